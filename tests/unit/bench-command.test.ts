@@ -130,12 +130,15 @@ describe('what is saved', () => {
       ({ benchmark, value }) => `${benchmark} ${value}`,
     );
 
-  it('saving keeps what was not measured again on the same kind of machine', async () => {
+  it('saving keeps what was not measured again, with the machine that measured it', async () => {
     await save(directory, resultsOf('this', row('read', 1), row('members', 2)), BENCHMARKS);
     await save(directory, resultsOf('this', row('commit', 3), row('read', 4)), BENCHMARKS);
     expect(saved()).toEqual(['commit 3', 'read 4', 'members 2']);
     await save(directory, resultsOf('another', row('read', 5)), BENCHMARKS);
-    expect(saved()).toEqual(['read 5']);
+    await save(directory, resultsOf('a third', row('members', 6)), BENCHMARKS);
+    expect(saved()).toEqual(['commit 3', 'read 5', 'members 6']);
+    const page = readFileSync(join(directory, 'README.md'), 'utf8');
+    expect(page.match(/; [a-z ]+\)\.$/gm)).toEqual(['; this).', '; another).', '; a third).']);
   });
 
   it('saving writes a page with pictures', async () => {

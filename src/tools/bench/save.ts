@@ -5,10 +5,10 @@ import type { Benchmark } from './benchmark.ts';
 import { membersCurve } from './curve.ts';
 import { short, type MeasuredRow, type Results } from './report.ts';
 
-/**
- * Writes the results, the charts and the page that shows them. Earlier results from this kind of machine stay if they
- * were not measured again.
- */
+/** A figure means little without its machine, and the benchmarks of one page may come from several. */
+type SavedRow = MeasuredRow & Pick<Results, 'machine'>;
+
+/** Writes the results, the charts and the page that shows them. Earlier results stay if they were not measured again. */
 export async function save(
   directory: string,
   results: Results,
@@ -16,10 +16,9 @@ export async function save(
 ): Promise<void> {
   const file = join(directory, 'results.json');
   const kept = (await readEarlier(file)).filter(
-    (row) =>
-      row.machine === results.machine && !results.rows.some(({ benchmark }) => benchmark === row.benchmark),
+    (row) => !results.rows.some(({ benchmark }) => benchmark === row.benchmark),
   );
-  const all = [...kept, ...results.rows];
+  const all = [...kept, ...withMachine(results)];
   const rows = benchmarks.flatMap(({ name }) => all.filter(({ benchmark }) => benchmark === name));
   await writeFile(file, `${JSON.stringify({ ...results, rows }, null, 2)}\n`);
   const sections: string[] = [];
@@ -33,22 +32,25 @@ export async function save(
   }
   const members = rows.filter(({ benchmark }) => benchmark === 'members');
   if (members.length > 0) await writeFile(join(directory, 'members-curve.svg'), membersCurve(members));
-  const text = [introduction(results.machine), ...sections].join('\n\n');
+  const text = [introduction(), ...sections].join('\n\n');
   await writeFile(join(directory, 'README.md'), `${text}\n`);
 }
 
-async function readEarlier(file: string): Promise<(MeasuredRow & { readonly machine: string })[]> {
+async function readEarlier(file: string): Promise<SavedRow[]> {
   const text = await readFile(file, 'utf8').catch(() => null); // The first run finds no results.
-  if (text === null) return [];
-  const { machine, rows } = JSON.parse(text) as Results;
-  return rows.map((row) => ({ ...row, machine }));
+  return text === null ? [] : withMachine(JSON.parse(text) as Results);
 }
 
-function introduction(machine: string): string {
+/** A saved row keeps the machine that it names. */
+function withMachine({ machine, rows }: Results): SavedRow[] {
+  return rows.map((row) => ({ machine, ...row }));
+}
+
+function introduction(): string {
   return `# What the cluster costs
 
-Written by \`npm run bench -- --save\`, which measures in real tabs of an installed browser. This was on
-${machine}.
+Written by \`npm run bench -- --save\`, which measures in real tabs of an installed browser. Each section names
+its machine. Compare ratios between sections, not times.
 
 Each figure is the median of several runs, with the extremes. Beside it is its floor: what the same tabs, channels and
 disks do without Raft, measured in turn with it in the same browser. The numbers are in [results.json](results.json).
@@ -70,7 +72,7 @@ floor, and a dashed mark the aim. Each pair has its own scale.
 More about [the core](core.md), [the disk](storage.md), and [which aims are not met, and why](unmet.md).`;
 }
 
-function sectionOf(name: string, about: string, rows: readonly MeasuredRow[]): string {
+function sectionOf(name: string, about: string, rows: readonly SavedRow[]): string {
   const [first] = rows;
   const pictures = [
     ...(rows.some(({ floor }) => floor !== undefined)
@@ -80,7 +82,7 @@ function sectionOf(name: string, about: string, rows: readonly MeasuredRow[]): s
   ];
   return [
     `## ${name}`,
-    `${about.charAt(0).toUpperCase()}${about.slice(1)} (${first?.measured ?? ''}).`,
+    `${about.charAt(0).toUpperCase()}${about.slice(1)} (${first?.measured ?? ''}; ${first?.machine ?? ''}).`,
     ...pictures,
     [
       '| | median | from – to | runs | floor | ratio | aim |',
