@@ -2,8 +2,7 @@ import type { RegisterEffect, RegisterInput, RegisterOptions } from '../core/abd
 import type { Registers } from '../core/abd/registers.ts';
 import { DecodeError, Reader, Writer } from '../core/bytes.ts';
 import type { MemberId } from '../core/ids.ts';
-import { decodeEntries, encodeEntries } from '../core/raft/entry-codec.ts';
-import { raftImage } from '../core/raft/image.ts';
+import { imageWithoutLog } from '../core/raft/image.ts';
 import type { Effect, Input } from '../core/raft/interface.ts';
 import type { Raft } from '../core/raft/state.ts';
 import { addEffects, EFFECT_CODES } from './effect-digest.ts';
@@ -279,22 +278,12 @@ export class Recording {
   }
 }
 
-/** A log of larger entries shares them with the node. */
-const MAX_COPIED_ENTRY_BYTES = 1024;
-
-/**
- * The state of Raft, with the log as bytes. Its entries would be thousands of objects for the garbage collector. Large
- * entries are few objects, and copies of them would double the log.
- */
+/** The state of Raft, with the log as bytes. Its entries would be thousands of objects for the garbage collector. */
 function ofRaft(raft: Raft): State {
-  const { log, ...rest } = raftImage(raft);
-  const logBytes = raft.log.bytesAfter(log.base.index);
-  const bytes = logBytes + (rest.snapshot?.data?.length ?? 0);
-  if (logBytes > MAX_COPIED_ENTRY_BYTES * log.entries.length)
-    return { image: () => ({ ...rest, log }), bytes };
-  const { base } = log;
-  const entries = encodeEntries(log.entries);
-  return { image: () => ({ ...rest, log: { entries: decodeEntries(entries), base } }), bytes };
+  const [rest, log] = [imageWithoutLog(raft), raft.log.copy()];
+  log.pack(raft.commitIndex, Number.POSITIVE_INFINITY);
+  const bytes = log.bytesAfter(log.firstIndex - 1) + (rest.snapshot?.data?.length ?? 0);
+  return { image: () => ({ ...rest, log: log.image() }), bytes };
 }
 
 function ofRegisters(registers: Registers): State {

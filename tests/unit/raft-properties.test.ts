@@ -1,3 +1,4 @@
+import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../src/core/ids.ts';
@@ -11,7 +12,7 @@ import {
 } from '../../src/core/raft/configuration.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { Configuration, Entry, Member } from '../../src/core/raft/log-entry.ts';
-import { RaftLog } from '../../src/core/raft/log.ts';
+import { entryBytes, RaftLog } from '../../src/core/raft/log.ts';
 import { CHANGE_KINDS } from '../../src/core/raft/message.ts';
 import * as progressOf from '../../src/core/raft/progress.ts';
 import { id } from '../support/core-cluster.ts';
@@ -134,11 +135,12 @@ describe('quorums', () => {
 describe('the log', () => {
   type Step =
     | { readonly do: 'append'; readonly count: number; readonly newer: number }
-    | { readonly do: 'truncate' | 'compact'; readonly at: number }
+    | { readonly do: 'truncate' | 'compact' | 'pack'; readonly at: number }
     | { readonly do: 'reset'; readonly ahead: number };
   const step: fc.Arbitrary<Step> = fc.oneof(
     fc.record({ do: fc.constant('append' as const), count: fc.nat(5), newer: fc.nat(2) }),
     fc.record({ do: fc.constantFrom('truncate' as const, 'compact' as const), at: fc.nat(20) }),
+    fc.record({ do: fc.constant('pack' as const), at: fc.nat(20) }),
     fc.record({ do: fc.constant('reset' as const), ahead: fc.nat(5) }),
   );
   const command = (length: number): Entry['payload'] => ({
@@ -147,19 +149,24 @@ describe('the log', () => {
     timeMs: 0,
   });
 
-  it('behaves like a list that starts at an index', () => {
+  it('behaves like a list that starts at an index, also where it is packed', () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
+      fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
         const log = new RaftLog([]);
+        let committed = 0;
         let base = { index: 0, term: 0 };
         let model: Entry[] = [];
         let term = 1;
         const lastIndex = (): number => base.index + model.length;
         for (const one of steps) {
-          if (one.do === 'append') {
+          const [copy, copied] = [log.copy(), model];
+          if (one.do === 'pack') {
+            committed = Math.max(committed, Math.min(one.at, lastIndex()));
+            log.pack(committed, 3, 2);
+          } else if (one.do === 'append') {
             term += one.newer;
             for (let count = 0; count < one.count; count += 1) {
-              const entry = { index: lastIndex() + 1, term, payload: command(count) };
+              const entry = { index: lastIndex() + 1, term, payload: command(count === 4 ? 2100 : count) };
               log.append(entry);
               model = [...model, entry];
             }
@@ -169,6 +176,7 @@ describe('the log', () => {
             log.reset(base);
           } else if (one.at > base.index && one.at <= lastIndex()) {
             if (one.do === 'truncate') {
+              if (one.at <= committed) continue;
               log.truncateFrom(one.at);
               model = model.filter(({ index }) => index < one.at);
             } else {
@@ -179,7 +187,15 @@ describe('the log', () => {
           }
           expect([log.firstIndex, log.lastIndex]).toEqual([base.index + 1, lastIndex()]);
           expect(log.lastTerm).toBe(model.at(-1)?.term ?? base.term);
-          expect(log.range(0, 100)).toEqual(model);
+          deepStrictEqual(log.range(0, 200), model);
+          deepStrictEqual(copy.range(0, 200), copied);
+          for (const [at, { index }] of model.entries()) {
+            deepStrictEqual(log.range(index, index + 2), model.slice(at, at + 3));
+            deepStrictEqual(log.batch(index, 1e6), model.slice(at));
+            expect(log.bytesAfter(index - 1)).toBe(
+              model.slice(at).reduce((sum, entry) => sum + entryBytes(entry), 0),
+            );
+          }
           for (let index = 0; index <= lastIndex() + 1; index += 1) {
             const expected =
               index === base.index ? base.term : model.find((entry) => entry.index === index)?.term;

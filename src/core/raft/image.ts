@@ -10,10 +10,14 @@ import type { Raft } from './state.ts';
 export type RaftImage = Omit<Raft, 'rules' | 'log'> & { readonly log: ReturnType<RaftLog['image']> };
 
 export function raftImage(raft: Raft): RaftImage {
+  return { ...imageWithoutLog(raft), log: raft.log.image() };
+}
+
+export function imageWithoutLog(raft: Raft): Omit<RaftImage, 'log'> {
   const plain: Partial<Raft> = { ...raft };
   Reflect.deleteProperty(plain, 'rules');
   Reflect.deleteProperty(plain, 'log');
-  return { ...(copied(plain) as Omit<Raft, 'rules' | 'log'>), log: raft.log.image() };
+  return copied(plain) as Omit<RaftImage, 'log'>;
 }
 
 /** What images of earlier releases lack. */

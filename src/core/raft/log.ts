@@ -1,8 +1,11 @@
 import { assert, broken } from '../assert.ts';
 import type { Entry } from './log-entry.ts';
+import { PackedEntries } from './packed-entries.ts';
 
 /** Approximate size of an entry in a message, besides its command. Batch limits count it. */
 const ENTRY_OVERHEAD_BYTES = 24;
+/** So many entries are packed together. Reading one of them decodes all. */
+const RUN_ENTRIES = 2048;
 
 export function entryBytes({ payload }: Entry, lengthOf = lengthAsStored): number {
   return ENTRY_OVERHEAD_BYTES + (payload.kind === 'command' ? lengthOf(payload.command) : 0);
@@ -24,10 +27,17 @@ export interface LogBase {
  * (§7). Invariants: indexes are contiguous, and terms never decrease along the log.
  */
 export class RaftLog {
+  /** The entries after the base up to `#packedTo`. */
+  #packed: PackedEntries;
+  /** At least the index of the base. */
+  #packedTo: number;
+  /** The entries after `#packedTo`. */
   #entries: Entry[];
-  /** For each entry, the uncompressed size of all entries up to it since this object was created. */
+  /** For each of these, the uncompressed size of all entries up to it since this object was created. */
   #ends: number[] = [];
+  /** That size at the base, and at `#packedTo`. */
   #baseEnd = 0;
+  #packedEnd = 0;
   #base: LogBase;
 
   constructor(
@@ -36,6 +46,8 @@ export class RaftLog {
     private readonly uncompressedLength = lengthAsStored,
   ) {
     this.#base = base;
+    this.#packed = new PackedEntries((entry) => entryBytes(entry, uncompressedLength));
+    this.#packedTo = base.index;
     this.#entries = [...entries];
     for (const [offset, entry] of this.#entries.entries()) {
       const expected = base.index + offset + 1;
@@ -47,7 +59,48 @@ export class RaftLog {
 
   /** The data from which an equal log can be built. */
   image(): { readonly entries: readonly Entry[]; readonly base: LogBase } {
-    return { entries: this.#entries.slice(), base: this.#base };
+    return { entries: this.range(0, this.lastIndex), base: this.#base };
+  }
+
+  /** An equal log that shares the entries, and decodes none. */
+  copy(): RaftLog {
+    const copy = new RaftLog([], this.#base, this.uncompressedLength);
+    copy.#packed = this.#packed.copy();
+    copy.#packedTo = this.#packedTo;
+    copy.#entries = this.#entries.slice();
+    copy.#ends = this.#ends.slice();
+    copy.#baseEnd = this.#baseEnd;
+    copy.#packedEnd = this.#packedEnd;
+    return copy;
+  }
+
+  /** Keeps the oldest entries as bytes from now on: at most `maxRuns` whole runs, up to `index`, which is committed. */
+  pack(index: number, maxRuns: number, runEntries = RUN_ENTRIES): void {
+    const runs = Math.floor((Math.min(index, this.lastIndex) - this.#packedTo) / runEntries);
+    const count = Math.min(runs, maxRuns) * runEntries;
+    if (count <= 0) return;
+    for (let at = 0; at < count; at += runEntries) {
+      const [start, end] = [this.#endAt(this.#packedTo + at), this.#endAt(this.#packedTo + at + runEntries)];
+      this.#packed.add(this.#entries.slice(at, at + runEntries), start, end);
+    }
+    this.#dropUnpacked(count);
+  }
+
+  #dropUnpacked(count: number): void {
+    this.#packedEnd = this.#endAt(this.#packedTo + count);
+    this.#packedTo += count;
+    this.#entries = this.#entries.slice(count);
+    this.#ends = this.#ends.slice(count);
+  }
+
+  #isPacked(index: number): boolean {
+    return index <= this.#packedTo && index > this.#base.index;
+  }
+
+  #endAt(index: number): number {
+    if (index === this.#packedTo) return this.#packedEnd;
+    const end = this.#isPacked(index) ? this.#packed.endAt(index) : this.#ends[index - this.#packedTo - 1];
+    return end ?? this.#baseEnd;
   }
 
   /** The index of the oldest entry in memory. Without one, the index of the next entry. */
@@ -56,15 +109,15 @@ export class RaftLog {
   }
 
   get lastIndex(): number {
-    return this.#base.index + this.#entries.length;
+    return this.#packedTo + this.#entries.length;
   }
 
   get lastTerm(): number {
-    return this.#entries.at(-1)?.term ?? this.#base.term ?? 0;
+    return this.#entries.at(-1)?.term ?? this.termAt(this.#packedTo) ?? 0;
   }
 
   get #lastEnd(): number {
-    return this.#ends.at(-1) ?? this.#baseEnd;
+    return this.#ends.at(-1) ?? this.#packedEnd;
   }
 
   #endAfter(entry: Entry): number {
@@ -73,40 +126,44 @@ export class RaftLog {
 
   /** The uncompressed size of all entries after `index` that are in memory. */
   bytesAfter(index: number): number {
-    return this.#lastEnd - (this.#ends[index - this.#base.index - 1] ?? this.#baseEnd);
+    return this.#lastEnd - this.#endAt(index);
   }
 
   /** Null beyond the end of the log, and for compacted entries before the base. */
   termAt(index: number): number | null {
     if (index === this.#base.index) return this.#base.term;
-    return this.#entries[index - this.#base.index - 1]?.term ?? null;
+    if (this.#isPacked(index)) return this.#packed.termAt(index) ?? null;
+    return this.#entries[index - this.#packedTo - 1]?.term ?? null;
   }
 
   at(index: number): Entry {
-    const entry = this.#entries[index - this.#base.index - 1];
+    const entry = this.#isPacked(index) ? this.#packed.at(index) : this.#entries[index - this.#packedTo - 1];
     if (entry === undefined) broken(`the log has an entry ${index}`);
     return entry;
   }
 
   /** The entries in memory from `from` to `to`, both included. */
   range(from: number, to: number): Entry[] {
-    const { index: base } = this.#base;
-    return this.#entries.slice(Math.max(0, from - base - 1), Math.max(0, to - base));
+    const packedTo = this.#packedTo;
+    const newer = this.#entries.slice(Math.max(0, from - packedTo - 1), Math.max(0, to - packedTo));
+    if (from > packedTo) return newer;
+    const older: Entry[] = [];
+    for (let index = Math.max(from, this.firstIndex); index <= Math.min(to, packedTo); index += 1)
+      older.push(this.at(index));
+    return older.concat(newer);
   }
 
   /** As many entries from `from` on as fit into `maxBytes`, but at least one if there is one. */
   batch(from: number, maxBytes: number): Entry[] {
     assert(from >= this.firstIndex, 'entries to send are not compacted');
-    const start = from - this.firstIndex;
-    let bytes = 0;
-    let end = start;
-    for (; end < this.#entries.length; end += 1) {
-      const entry = this.#entries[end];
-      assert(entry !== undefined, 'the index is within the log');
+    const entries: Entry[] = [];
+    for (let index = from, bytes = 0; index <= this.lastIndex; index += 1) {
+      const entry = this.at(index);
       bytes += entryBytes(entry);
-      if (bytes > maxBytes && end > start) break;
+      if (bytes > maxBytes && index > from) break;
+      entries.push(entry);
     }
-    return this.#entries.slice(start, end);
+    return entries;
   }
 
   append(entry: Entry): void {
@@ -120,7 +177,8 @@ export class RaftLog {
   /** Removes entry `index` and all later ones. */
   truncateFrom(index: number): void {
     assert(index >= this.firstIndex, 'compacted entries are never removed');
-    this.#entries.length = index - this.firstIndex;
+    assert(index > this.#packedTo, 'packed entries are committed, and so are never removed');
+    this.#entries.length = index - this.#packedTo - 1;
     this.#ends.length = this.#entries.length;
   }
 
@@ -129,10 +187,13 @@ export class RaftLog {
     if (index <= this.#base.index) return;
     assert(index <= this.lastIndex, 'only entries that exist are compacted');
     const base = { index, term: this.termAt(index) };
-    const removed = index - this.#base.index;
-    this.#baseEnd = this.#ends[removed - 1] ?? this.#baseEnd;
-    this.#entries = this.#entries.slice(removed);
-    this.#ends = this.#ends.slice(removed);
+    this.#baseEnd = this.#endAt(index);
+    if (index < this.#packedTo) {
+      this.#packed.dropBefore(index + 1);
+    } else {
+      this.#dropUnpacked(index - this.#packedTo);
+      this.#packed.clear();
+    }
     this.#base = base;
   }
 
@@ -141,6 +202,9 @@ export class RaftLog {
     this.#base = base;
     this.#entries = [];
     this.#baseEnd = this.#lastEnd;
+    this.#packed.clear();
+    this.#packedTo = base.index;
+    this.#packedEnd = this.#baseEnd;
     this.#ends = [];
   }
 

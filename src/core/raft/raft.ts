@@ -24,6 +24,11 @@ import {
 } from './state.ts';
 import * as transfer from './transfer.ts';
 
+/** The newest applied entries stay objects. By default, the log of a small state never has more. */
+const UNPACKED_ENTRIES = 10_000;
+/** Keeps a turn short after a restart with a long log. */
+const RUNS_PACKED_AT_ONCE = 4;
+
 /**
  * One turn of the state machine. Takes all inputs that have come since the last turn, and returns the effects to
  * carry out, in order. Everything that came together is written and sent together.
@@ -44,6 +49,7 @@ export function step(raft: Raft, inputs: readonly Input[]): Effect[] {
   reads.answerReads(raft);
   observer.askForNeeded(raft);
   emitSends(raft);
+  raft.log.pack(raft.appliedIndex - UNPACKED_ENTRIES, RUNS_PACKED_AT_ONCE);
   const { effects } = raft;
   raft.effects = [];
   return effects;

@@ -1,0 +1,93 @@
+import { broken } from '../assert.ts';
+import { decodeEntries, encodeEntries } from './entry-codec.ts';
+import type { Entry } from './log-entry.ts';
+
+/** Larger entries stay objects: they are few, and copying them would cost more than it saves. */
+const MAX_MEAN_BYTES = 1024;
+
+interface Run {
+  readonly first: number;
+  /** The size of all entries of the log before the first one. */
+  readonly start: number;
+  /** Null: the entries have different terms. */
+  readonly term: number | null;
+  readonly content: Uint8Array | readonly Entry[];
+}
+
+interface DecodedRun {
+  readonly run: Run;
+  readonly entries: readonly Entry[];
+  /** For each entry, the size of all entries of the log up to it. */
+  readonly ends: readonly number[];
+}
+
+/**
+ * The older entries of a long log, as runs of bytes. Only a member that lags needs them. As objects they would take several
+ * times the memory, and each garbage collection would visit them.
+ */
+export class PackedEntries {
+  #runs: Run[] = [];
+  /** The run that was read last. The next entry is mostly in it. */
+  #open: DecodedRun | null = null;
+
+  constructor(private readonly sizeOf: (entry: Entry) => number) {}
+
+  /** The entries follow the last run. `start`, `end`: the size of the log before and with them. */
+  add(entries: readonly Entry[], start: number, end: number): void {
+    const [first, last] = [entries[0], entries.at(-1)];
+    if (first === undefined) return;
+    const content = end - start > MAX_MEAN_BYTES * entries.length ? entries : encodeEntries(entries);
+    this.#runs.push({
+      first: first.index,
+      start,
+      term: first.term === last?.term ? first.term : null,
+      content,
+    });
+  }
+
+  at(index: number): Entry | undefined {
+    const { run, entries } = this.#read(index);
+    return entries[index - run.first];
+  }
+
+  termAt(index: number): number | undefined {
+    return this.#runs[this.#placeOf(index)]?.term ?? this.at(index)?.term;
+  }
+
+  endAt(index: number): number | undefined {
+    const { run, ends } = this.#read(index);
+    return ends[index - run.first];
+  }
+
+  /** Removes the runs before the one with this entry. */
+  dropBefore(index: number): void {
+    this.#runs.splice(0, this.#placeOf(index));
+    this.#open = null;
+  }
+
+  clear(): void {
+    this.#runs = [];
+    this.#open = null;
+  }
+
+  /** Shares the runs, because they never change. */
+  copy(): PackedEntries {
+    const copy = new PackedEntries(this.sizeOf);
+    copy.#runs = this.#runs.slice();
+    return copy;
+  }
+
+  #read(index: number): DecodedRun {
+    const open = this.#open;
+    if (open !== null && index >= open.run.first && index < open.run.first + open.entries.length) return open;
+    const run = this.#runs[this.#placeOf(index)] ?? broken(`entry ${index} is packed`);
+    const entries = run.content instanceof Uint8Array ? decodeEntries(run.content) : run.content;
+    let end = run.start;
+    const ends = entries.map((entry) => (end += this.sizeOf(entry)));
+    return (this.#open = { run, entries, ends });
+  }
+
+  #placeOf(index: number): number {
+    return this.#runs.findLastIndex(({ first }) => first <= index);
+  }
+}
