@@ -55,6 +55,25 @@ function shortUtf8Bytes(text: string): number {
   return bytes;
 }
 
+function decodeText(bytes: Uint8Array): string {
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    throw new DecodeError('a text is not UTF-8');
+  }
+}
+
+function isAscii(bytes: Uint8Array, from: number, to: number): boolean {
+  let bits = 0;
+  let at = from;
+  if (to - from > SHORT_TEXT_BYTES) {
+    const words = new DataView(bytes.buffer, bytes.byteOffset);
+    for (; at + 8 <= to; at += 8) bits |= words.getInt32(at, true) | words.getInt32(at + 4, true);
+  }
+  for (; at < to; at += 1) bits |= bytes[at] ?? 0;
+  return (bits & 0x80808080) === 0;
+}
+
 /** Appends to a buffer that grows. */
 export class Writer {
   #buffer: Uint8Array<ArrayBuffer>;
@@ -299,9 +318,14 @@ export function encodedTogether(write: (writer: Writer) => void): Uint8Array {
  * checked.
  */
 export class Reader {
-  #position = 0;
+  #position: number;
 
-  constructor(private readonly input: Uint8Array) {}
+  constructor(
+    private readonly input: Uint8Array,
+    position = 0,
+  ) {
+    this.#position = position;
+  }
 
   byte(): number {
     const value = this.input[this.#position];
@@ -349,11 +373,15 @@ export class Reader {
       this.#position += length;
       return String.fromCharCode.apply(null, codes);
     }
-    try {
-      return decoder.decode(this.#view(length));
-    } catch {
-      throw new DecodeError('a text is not UTF-8');
-    }
+    return decodeText(this.#view(length));
+  }
+
+  /** Checks a text and goes past it. Returns its length in bytes. */
+  skipText(maxBytes: number): number {
+    const length = this.#lengthWithin(maxBytes);
+    if (isAscii(this.input, this.#position, this.#position + length)) this.#position += length;
+    else decodeText(this.#view(length));
+    return length;
   }
 
   textOrNull(maxBytes: number): string | null {
@@ -401,6 +429,11 @@ export class Reader {
 
   get position(): number {
     return this.#position;
+  }
+
+  /** How much memory a view of the input keeps alive. */
+  get bufferBytes(): number {
+    return this.input.buffer.byteLength;
   }
 
   /** A view of the bytes read since `position`. */

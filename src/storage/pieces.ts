@@ -2,6 +2,7 @@ import { joinedChecksum } from '../core/raft/checksum.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
 import { corrupt } from './errors.ts';
 import { StorageError } from './storage.ts';
+import { nextTask } from './tasks.ts';
 
 /** The size of the pieces in which large snapshots are taken and stored. Each takes some milliseconds. */
 export const PIECE_BYTES = 128 * 1024;
@@ -149,15 +150,6 @@ export async function digestOf(piece: Uint8Array<ArrayBuffer>): Promise<string> 
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', piece));
   await nextTask();
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-async function nextTask(): Promise<void> {
-  const { port1, port2 } = new MessageChannel();
-  await new Promise((resolve) => {
-    port1.onmessage = resolve;
-    port2.postMessage(null);
-  });
-  port1.close();
 }
 
 /** Throws a `StorageError` if the stored snapshot consists of other pieces. */

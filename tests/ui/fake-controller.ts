@@ -28,6 +28,7 @@ import type {
 } from '../../src/lab/view.ts';
 import type { StatesExcerpt } from '../../src/lab/node/contract.ts';
 import { excerptOf } from '../../src/lab/node/excerpt.ts';
+import { machineWith } from '../support/machine-with.ts';
 import { id } from '../support/core-cluster.ts';
 
 /** A call that the page made, by the name it has in the public API. */
@@ -85,7 +86,7 @@ export class FakeController implements PageController {
 
   async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
     await this.#called('excerpt', filter);
-    return excerptOf(this.store, filter, limit, valueLength);
+    return excerptOf(machineWith(this.store), filter, limit, valueLength);
   }
 
   async openClass(): ReturnType<PageController['openClass']> {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { readAllStates } from '../../src/lab/api/all-states.ts';
 import { CapturedStates } from '../../src/lab/node/captured-states.ts';
 import type { LabNodeApi } from '../../src/lab/node/contract.ts';
+import { machineWith, setIn } from '../support/machine-with.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 type Ask = Parameters<typeof readAllStates>[0];
@@ -12,9 +13,10 @@ function nodeWith(states: Map<string, string>) {
   const pieces: number[] = [];
   const node = {
     captureStates: () => {
-      const capture = captured.add(states.entries());
+      const machine = machineWith(states);
+      const capture = captured.add(machine.entries());
       const first = captured.page(capture, 0);
-      states.clear();
+      for (const key of states.keys()) setIn(machine, key, null);
       pieces.push(first.texts.length / 2);
       return Promise.resolve({ capture, first, commitIndex: 7, lastIndex: 8 });
     },

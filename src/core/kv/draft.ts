@@ -1,5 +1,5 @@
 import type { Instruction } from './instruction.ts';
-import type { Item } from './item.ts';
+import type { ItemTable } from './item-table.ts';
 import type { LockTable } from './locks.ts';
 import type { Refusal } from './transaction.ts';
 
@@ -13,7 +13,7 @@ export interface EntryContext {
 }
 
 export interface State {
-  readonly items: ReadonlyMap<string, Item>;
+  readonly items: Pick<ItemTable, 'get'>;
   readonly locks: LockTable;
 }
 

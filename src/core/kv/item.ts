@@ -1,16 +1,17 @@
-import { utf8Bytes } from '../bytes.ts';
+import { utf8Bytes, type Reader, type Writer } from '../bytes.ts';
+import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** A key's value, and what the log says of it. Its revisions are indexes of entries. */
 export interface Item {
-  value: string;
+  readonly value: string;
   /** The revision at which the key began to exist. */
-  created: number;
+  readonly created: number;
   /** The revision of the newest change. */
-  modified: number;
+  readonly modified: number;
   /** How often the key was set since it exists. */
-  version: number;
+  readonly version: number;
   /** The session with which the key goes. 0: none. */
-  owner: number;
+  readonly owner: number;
 }
 
 /** What a key or a lock counts besides its text. It limits their number, and covers what a snapshot adds to the texts. */
@@ -19,4 +20,33 @@ const OVERHEAD_BYTES = 64;
 /** What a key counts for the limit of the state. */
 export function entryBytes(key: string, value: string): number {
   return OVERHEAD_BYTES + utf8Bytes(key) + utf8Bytes(value);
+}
+
+/** Writes a key with its item, as snapshots have them. Those of the first level have no revisions. */
+export function writeRecord(writer: Writer, key: string, item: Item, hasRevisions: boolean): void {
+  writer.text(key);
+  writer.text(item.value);
+  if (!hasRevisions) return;
+  writer.integer(item.created);
+  writer.integer(item.modified);
+  writer.integer(item.version);
+  writer.integer(item.owner);
+}
+
+export function readKey(record: Reader): string {
+  return record.text(MAX_TEXT_BYTES);
+}
+
+/** Reads a record with revisions. An item that was changed last before `firstRevision` counts as created with that one. */
+export function readItem(record: Reader, firstRevision: number): Item {
+  record.skipBytes(MAX_TEXT_BYTES);
+  const item = {
+    value: record.text(MAX_TEXT_BYTES),
+    created: record.integer(),
+    modified: record.integer(),
+    version: record.integer(),
+    owner: record.integer(),
+  };
+  if (item.modified >= firstRevision) return item;
+  return { ...item, created: firstRevision, modified: firstRevision, version: 1 };
 }

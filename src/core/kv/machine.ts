@@ -3,12 +3,12 @@ import { COORDINATION_LEVEL, judgeUndecodable } from '../level.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type Change } from './history.ts';
 import { decodeTransaction, type Instruction } from './instruction.ts';
+import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
-import { OrderedKeys } from './ordered-keys.ts';
-import { ArrivingItems, itemPieces } from './pieces.ts';
-import { keysWithin, type KeyRange } from './range.ts';
+import { ArrivingItems, followedBy, itemPieces } from './pieces.ts';
+import type { KeyRange } from './range.ts';
 import { encodeResult, type TransactionResult } from './transaction.ts';
 
 /** Hears of every change in the order of the log. It must not change the machine. */
@@ -32,14 +32,10 @@ export interface ArrivingState {
  * far.
  */
 export class KeyValueMachine {
-  #items = new Map<string, Item>();
+  #items = new ItemTable();
   readonly locks = new LockTable();
   readonly #history = new History();
   #owned = new OwnerIndex();
-  /** The snapshots that are being taken. Until they end, an item is replaced instead of changed. */
-  readonly #captures = new Set<object>();
-  /** Null until somebody asks for a range. */
-  #order: OrderedKeys | null = null;
   /** The index of the last entry that was applied. */
   #revision = 0;
   #hasRevisions = false;
@@ -137,8 +133,7 @@ export class KeyValueMachine {
     this.#revision = revision;
     this.#hasRevisions = true;
     this.#history.startAt(revision);
-    for (const [key, item] of this.#items)
-      this.#items.set(key, { ...item, created: revision, modified: revision, version: 1 });
+    this.#items.startRevisionsAt(revision);
   }
 
   /** All nodes know the same revisions. */
@@ -155,22 +150,26 @@ export class KeyValueMachine {
     return this.#items.get(key)?.value ?? null;
   }
 
-  item(key: string): Readonly<Item> | null {
+  item(key: string): Item | null {
     return this.#items.get(key) ?? null;
   }
 
-  *entries(): IterableIterator<[string, string]> {
-    for (const [key, { value }] of this.#items) yield [key, value];
+  /** How many keys there are. */
+  get size(): number {
+    return this.#items.size;
   }
 
-  range(range: KeyRange): (readonly [string, Readonly<Item>])[] {
-    this.#order ??= new OrderedKeys(this.#items.keys());
-    const found: (readonly [string, Item])[] = [];
-    for (const key of keysWithin(this.#order, range)) {
-      const item = this.#items.get(key);
-      if (item !== undefined) found.push([key, item]);
-    }
-    return found;
+  /** All keys as they are now. The machine may change while the caller reads them. */
+  view(): TableView {
+    return this.#items.view();
+  }
+
+  entries(): IterableIterator<[string, string]> {
+    return this.view().entries();
+  }
+
+  range(range: KeyRange): (readonly [string, Item])[] {
+    return this.#items.range(range);
   }
 
   /** All changes from `revision` on, in the order of the log. Null: some of them are no longer known. */
@@ -185,28 +184,13 @@ export class KeyValueMachine {
    */
   capture(head: Writer, level: number, pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
     const hasRevisions = level >= COORDINATION_LEVEL;
-    const [keys, items] = [[...this.#items.keys()], [...this.#items.values()]];
     const rest = encoded((writer) => {
       if (!hasRevisions) return;
       writer.integer(this.#revision);
       this.#history.snapshot(writer);
       this.locks.snapshot(writer);
     });
-    const capture = itemPieces(head, keys, items, hasRevisions, pieceBytes);
-    this.#captures.add(capture);
-    return this.#finish(capture, rest);
-  }
-
-  *#finish(
-    capture: Generator<Uint8Array<ArrayBuffer>, void>,
-    rest: Uint8Array<ArrayBuffer>,
-  ): Generator<Uint8Array<ArrayBuffer>, void> {
-    try {
-      yield* capture;
-    } finally {
-      this.#captures.delete(capture);
-    }
-    if (rest.length > 0) yield rest;
+    return followedBy(itemPieces(head, this.view(), hasRevisions, pieceBytes), rest);
   }
 
   /** Reads a snapshot beside the current state, which stays until `finish`. */
@@ -229,8 +213,6 @@ export class KeyValueMachine {
     this.#items = items;
     this.#owned = owned;
     this.#bytes = bytes;
-    this.#captures.clear();
-    this.#order = null;
     if (hasRevisions) {
       this.#revision = rest.integer();
       this.#history.restore(rest);
@@ -253,18 +235,9 @@ export class KeyValueMachine {
     if (owner !== 0) this.#owned.add(owner, key);
     if (value === null) {
       this.#items.delete(key);
-      this.#order?.delete(key);
-    } else if (item === undefined) {
-      this.#items.set(key, { value, created: revision, modified: revision, version: 1, owner });
-      this.#order?.add(key);
-    } else if (this.#captures.size > 0) {
-      const { created, version } = item;
-      this.#items.set(key, { value, created, modified: revision, version: version + 1, owner });
     } else {
-      item.value = value;
-      item.modified = revision;
-      item.version += 1;
-      item.owner = owner;
+      const created = item?.created ?? revision;
+      this.#items.set(key, { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner });
     }
     this.listener?.onSet(key, value);
   }

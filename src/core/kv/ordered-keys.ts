@@ -1,134 +1,185 @@
-/** A chunk with more keys is not sorted yet. */
-const MAX_CHUNK = 512;
-/** How many keys of a chunk are looked at to find its middle. */
-const SAMPLE = 15;
+/** How many keys a leaf has at most. To add a key moves no more than these. */
+const LEAF_KEYS = 256;
+/** A leaf grows and shrinks by so many keys. */
+const GROWTH_KEYS = 32;
+
+/** Neighbouring keys. */
+interface Leaf {
+  /** Two numbers for each key, in the order of the keys: its head and its id. */
+  pairs: Uint32Array;
+  count: number;
+  /** All keys between the bounds of this leaf start with the same so many characters. */
+  shared: number;
+}
 
 /**
- * Keys in the order in which `sort` puts them. They are kept in chunks, so that to add a key moves some hundred others
- * at most.
+ * Finds the id of a key, and lists ids in the order in which `sort` puts their keys. It is a B+ tree of two levels that
+ * holds no keys: `keyOf` reads them where they are stored. A search compares heads, the first characters in which the
+ * keys of a leaf can differ, and reads a key only if its head is equal.
  *
- * To sort a million keys at once would keep a node from its heartbeats for a second or more. So all keys begin in one
- * chunk, and this is a quicksort that goes on where somebody reads. The first reader waits for two passes over the keys,
- * and later ones for less.
+ * No operation visits all keys, as a hash table does when it grows.
  */
 export class OrderedKeys {
-  readonly #chunks: string[][];
-  /** No key of a chunk is smaller than its bound, or as large as the next one. */
+  readonly #leaves: Leaf[] = [];
+  /** No key of a leaf is smaller than its bound, or as large as the next one. */
   readonly #bounds = [''];
+  #size = 0;
+  /** The key of the last search, because a write looks its key up first. Null: keys have moved since. */
+  #sought: string | null = null;
+  /** Where that key is, or would be: the number of its leaf, the leaf, and the place in it. */
+  #at = 0;
+  #leaf: Leaf = { pairs: new Uint32Array(), count: 0, shared: 0 };
+  #place = 0;
+  #isFound = false;
 
-  constructor(keys: Iterable<string>) {
-    this.#chunks = [sortedIfSmall([...keys])];
+  constructor(private readonly keyOf: (id: number) => string) {
+    this.#leaves.push(this.#leaf);
   }
 
-  /** The key is not there yet. */
-  add(key: string): void {
-    const at = this.#placeOf(key);
-    const chunk = this.#chunkAt(at);
-    if (chunk.length > MAX_CHUNK) {
-      chunk.push(key);
-      return;
+  get size(): number {
+    return this.#size;
+  }
+
+  get(key: string): number | null {
+    return this.#seek(key) ? idAt(this.#leaf, this.#place) : null;
+  }
+
+  /** An id has at most 32 bits. `keyOf` must know the id of a new key already. */
+  set(key: string, id: number): void {
+    const isFound = this.#seek(key);
+    const leaf = this.#leaf;
+    const at = 2 * this.#place;
+    if (!isFound) {
+      if (2 * leaf.count === leaf.pairs.length) resize(leaf);
+      leaf.pairs.copyWithin(at + 2, at, 2 * leaf.count);
+      leaf.pairs[at] = headOf(key, leaf.shared);
+      leaf.count += 1;
+      this.#size += 1;
+      this.#sought = null;
     }
-    chunk.splice(countBelow(chunk, key), 0, key);
-    if (chunk.length > MAX_CHUNK) this.#replace(at, chunk, chunk.splice(MAX_CHUNK / 2));
+    leaf.pairs[at + 1] = id;
+    if (leaf.count === LEAF_KEYS) this.#split(this.#at, leaf);
   }
 
+  /** `keyOf` must still know the key. */
   delete(key: string): void {
-    const at = this.#sorted(() => this.#placeOf(key));
-    const chunk = this.#chunkAt(at);
-    const place = countBelow(chunk, key);
-    if (chunk[place] !== key) return;
-    chunk.splice(place, 1);
-    if (chunk.length > 0 || at === 0) return;
-    this.#chunks.splice(at, 1);
-    this.#bounds.splice(at, 1);
+    if (!this.#seek(key)) return;
+    const leaf = this.#leaf;
+    leaf.pairs.copyWithin(2 * this.#place, 2 * this.#place + 2, 2 * leaf.count);
+    leaf.count -= 1;
+    this.#size -= 1;
+    this.#sought = null;
+    if (leaf.pairs.length > 2 * (leaf.count + 2 * GROWTH_KEYS)) resize(leaf);
+    if (leaf.count > 0 || this.#at === 0) return;
+    this.#leaves.splice(this.#at, 1);
+    this.#bounds.splice(this.#at, 1);
+    this.#renewHeads(this.#at - 1);
   }
 
-  /** All keys from `start` on, `start` included. */
-  *upwards(start: string): IterableIterator<string> {
-    let at = this.#sorted(() => this.#placeOf(start));
-    for (let place = countBelow(this.#chunkAt(at), start); at < this.#chunks.length; place = 0) {
-      const chunk = this.#chunkAt(at);
-      for (; place < chunk.length; place += 1) yield chunk[place] ?? '';
-      const next = at + 1;
-      at = next < this.#chunks.length ? this.#sorted(() => next) : next;
+  /** The ids of all keys from `start` on, `start` included. No key may come or go meanwhile. */
+  *upwards(start: string): IterableIterator<number> {
+    this.#seek(start);
+    let [at, place] = [this.#at, this.#place];
+    for (let leaf = this.#leaves[at]; leaf !== undefined; at += 1, leaf = this.#leaves[at], place = 0)
+      for (; place < leaf.count; place += 1) yield idAt(leaf, place);
+  }
+
+  /** The ids of all keys below `end`, the largest first. Null: all keys. No key may come or go meanwhile. */
+  *downwards(end: string | null): IterableIterator<number> {
+    if (end !== null) this.#seek(end);
+    let [at, below] = end === null ? [this.#leaves.length - 1, LEAF_KEYS] : [this.#at, this.#place];
+    for (let leaf = this.#leaves[at]; leaf !== undefined; at -= 1, leaf = this.#leaves[at], below = LEAF_KEYS)
+      for (let place = Math.min(below, leaf.count) - 1; place >= 0; place -= 1) yield idAt(leaf, place);
+  }
+
+  /** Finds the place of the key. Returns whether it is there. */
+  #seek(key: string): boolean {
+    if (key === this.#sought) return this.#isFound;
+    this.#sought = key;
+    this.#at = lastUpTo(this.#bounds, key);
+    this.#leaf = this.#leaves[this.#at] ?? this.#leaf;
+    this.#isFound = this.#seekIn(this.#leaf, key);
+    return this.#isFound;
+  }
+
+  #seekIn(leaf: Leaf, key: string): boolean {
+    const head = headOf(key, leaf.shared);
+    let low = 0;
+    for (let high = leaf.count; low < high;) {
+      const middle = (low + high) >>> 1;
+      const otherHead = leaf.pairs[2 * middle] ?? 0;
+      const other = otherHead === head ? this.keyOf(idAt(leaf, middle)) : null;
+      if (other === key) {
+        this.#place = middle;
+        return true;
+      }
+      if (other === null ? otherHead < head : other < key) low = middle + 1;
+      else high = middle;
     }
+    this.#place = low;
+    return false;
   }
 
-  /** All keys below `end`, the largest first. Null: all keys. */
-  *downwards(end: string | null): IterableIterator<string> {
-    for (let below = end; ;) {
-      const limit = below;
-      const at = this.#sorted(
-        () => (limit === null ? this.#chunks.length : countBelow(this.#bounds, limit)) - 1,
-      );
-      const chunk = this.#chunkAt(at);
-      const count = limit === null ? chunk.length : countBelow(chunk, limit);
-      for (let place = count - 1; place >= 0; place -= 1) yield chunk[place] ?? '';
-      if (at <= 0) return;
-      below = this.#bounds[at] ?? '';
-    }
+  #split(at: number, lower: Leaf): void {
+    lower.count /= 2;
+    const upper = { ...lower, pairs: lower.pairs.subarray(2 * lower.count) };
+    resize(upper);
+    resize(lower);
+    this.#leaves.splice(at + 1, 0, upper);
+    this.#bounds.splice(at + 1, 0, this.keyOf(idAt(upper, 0)));
+    this.#renewHeads(at);
+    this.#renewHeads(at + 1);
   }
 
-  /** Sorts the chunk at the place that `find` returns, and as little as possible around it. Returns its new place. */
-  #sorted(find: () => number): number {
-    for (;;) {
-      const at = find();
-      const chunk = this.#chunkAt(at);
-      if (chunk.length <= MAX_CHUNK) return at;
-      const middle = middleOf(chunk);
-      const upper = takeFrom(chunk, middle);
-      this.#replace(at, sortedIfSmall(chunk), sortedIfSmall(upper), middle);
-    }
-  }
-
-  #replace(at: number, lower: string[], upper: string[], bound = upper[0] ?? ''): void {
-    this.#chunks.splice(at, 1, lower, upper);
-    this.#bounds.splice(at + 1, 0, bound);
-  }
-
-  #chunkAt(at: number): string[] {
-    return this.#chunks[at] ?? [];
-  }
-
-  /** The place of the chunk to which the key belongs. */
-  #placeOf(key: string): number {
-    const below = countBelow(this.#bounds, key);
-    return this.#bounds[below] === key ? below : below - 1;
+  /** The bounds of the leaf have changed. */
+  #renewHeads(at: number): void {
+    const leaf = this.#leaves[at];
+    const shared = sharedLength(this.#bounds[at] ?? '', this.#bounds[at + 1] ?? '');
+    if (leaf === undefined || shared === leaf.shared) return;
+    leaf.shared = shared;
+    for (let place = 0; place < leaf.count; place += 1)
+      leaf.pairs[2 * place] = headOf(this.keyOf(idAt(leaf, place)), shared);
   }
 }
 
-function sortedIfSmall(keys: string[]): string[] {
-  return keys.length > MAX_CHUNK ? keys : keys.sort();
+function idAt({ pairs }: Leaf, place: number): number {
+  return pairs[2 * place + 1] ?? 0;
 }
 
-/** A key that has about as many below it as above it, and some on either side. */
-function middleOf(keys: readonly string[]): string {
-  const sample = Array.from(
-    { length: SAMPLE },
-    (_, at) => keys[Math.floor((at * keys.length) / SAMPLE)] ?? '',
-  );
-  return sample.sort()[SAMPLE >> 1] ?? '';
+function resize(leaf: Leaf): void {
+  const pairs = new Uint32Array(2 * (leaf.count + GROWTH_KEYS));
+  pairs.set(leaf.pairs.subarray(0, 2 * leaf.count));
+  leaf.pairs = pairs;
 }
 
-/** Takes all keys that are not below `middle` out of the chunk. New arrays for all keys would take three times as long. */
-function takeFrom(chunk: string[], middle: string): string[] {
-  let below = 0;
-  for (let at = 0; at < chunk.length; at += 1) {
-    const key = chunk[at] ?? '';
-    if (key >= middle) continue;
-    chunk[at] = chunk[below] ?? '';
-    chunk[below] = key;
-    below += 1;
+/**
+ * The first 32 bits of the key from character `from` on. An ASCII character has 8 bits, and any other a one and its 16
+ * bits. So a smaller key never has a larger head.
+ */
+function headOf(key: string, from: number): number {
+  let head = 0;
+  for (let at = from, free = 32; free > 0 && at < key.length; at += 1) {
+    const code = key.charCodeAt(at);
+    const bits = code < 0x80 ? code : 0x10000 | code;
+    free -= code < 0x80 ? 8 : 17;
+    head |= free >= 0 ? bits << free : bits >>> -free;
   }
-  return chunk.splice(below);
+  return head >>> 0;
 }
 
-function countBelow(sorted: readonly string[], key: string): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
+function sharedLength(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return length;
+}
+
+/** The place of the last text that is not above `key`. The first one never is. */
+function lastUpTo(sorted: readonly string[], key: string): number {
+  let low = 1;
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? '') < key) low = middle + 1;
-    else high = middle;
+    if (key < (sorted[middle] ?? '')) high = middle;
+    else low = middle + 1;
   }
-  return low;
+  return low - 1;
 }

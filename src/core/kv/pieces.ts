@@ -1,11 +1,16 @@
 import { DecodeError, type Reader, type Writer } from '../bytes.ts';
 import { mixSeed } from '../random.ts';
-import { entryBytes, type Item } from './item.ts';
+import { ItemTable, type TableView } from './item-table.ts';
+import { entryBytes, readItem, readKey, writeRecord } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { OwnerIndex } from './owner-index.ts';
 
-/** Far more than fits into memory. It limits what a damaged snapshot can do. */
-const MAX_KEYS = 100_000_000;
+/** Far more than the largest state has. It limits what a damaged snapshot can do. */
+const MAX_KEYS = 30_000_000;
+/** `created`, `modified` and `version`. */
+const REVISION_FIELDS = 3;
+/** A record that fills so much of its piece stays in it. A smaller one is copied, or it would keep the piece in memory. */
+const MIN_KEPT_SHARE = 1 / 5;
 
 /**
  * Writes items after what `writer` holds, and returns the bytes in pieces of about `pieceBytes`. Where a piece ends
@@ -14,44 +19,54 @@ const MAX_KEYS = 100_000_000;
  */
 export function* itemPieces(
   writer: Writer,
-  keys: readonly string[],
-  items: readonly Readonly<Item>[],
+  { blocks, size, firstRevision }: TableView,
   hasRevisions: boolean,
   pieceBytes: number,
 ): Generator<Uint8Array<ArrayBuffer>, void> {
-  writer.integer(keys.length);
+  writer.integer(size);
   // The start of a snapshot is always new.
   yield writer.finish();
   writer.clear();
-  for (const [at, item] of items.entries()) {
-    const key = keys[at] ?? '';
-    const begin = writer.length;
-    writer.text(key);
-    writer.text(item.value);
-    if (hasRevisions) {
-      writer.integer(item.created);
-      writer.integer(item.modified);
-      writer.integer(item.version);
-      writer.integer(item.owner);
+  const areRecordsFinal = hasRevisions && firstRevision === 0;
+  for (const block of blocks) {
+    const { joined } = block;
+    // No piece ends within this block.
+    if (areRecordsFinal && joined !== null && writer.length + joined.length < pieceBytes / 2) {
+      writer.raw(joined);
+      continue;
     }
-    const { length } = writer;
-    const isEnd = length >= 2 * pieceBytes || endsAt(key, (4 * (length - begin)) / pieceBytes);
-    if (length < pieceBytes / 2 || !isEnd) continue;
-    yield writer.finish();
-    writer.clear();
+    for (let slot = 0; slot < block.slots; slot += 1) {
+      if (!block.has(slot)) continue;
+      const key = readKey(block.reader(slot));
+      const begin = writer.length;
+      if (areRecordsFinal) writer.raw(block.record(slot));
+      else writeRecord(writer, key, readItem(block.reader(slot), firstRevision), hasRevisions);
+      if (!isPieceEnd(key, writer.length - begin, writer.length, pieceBytes)) continue;
+      yield writer.finish();
+      writer.clear();
+    }
   }
   if (writer.length > 0) yield writer.finish();
 }
 
-/** Chooses this share of all keys. It looks at their last characters, which differ most. */
-function endsAt(key: string, share: number): boolean {
+export function* followedBy(
+  body: Generator<Uint8Array<ArrayBuffer>, void>,
+  tail: Uint8Array<ArrayBuffer>,
+): Generator<Uint8Array<ArrayBuffer>, void> {
+  yield* body;
+  if (tail.length > 0) yield tail;
+}
+
+/** Whether a piece of `length` bytes ends after this record. The last characters of its key decide: they differ most. */
+function isPieceEnd(key: string, recordBytes: number, length: number, pieceBytes: number): boolean {
+  if (length < pieceBytes / 2) return false;
   const hash = mixSeed(key.length, key, Math.max(0, key.length - 4));
-  return (hash >>> 16) / 0x10000 < share;
+  return length >= 2 * pieceBytes || (hash >>> 16) / 0x10000 < (4 * recordBytes) / pieceBytes;
 }
 
 /** The items of a snapshot, of which more and more arrives. */
 export class ArrivingItems {
-  readonly items = new Map<string, Item>();
+  readonly items = new ItemTable();
   readonly owned = new OwnerIndex();
   /** The size of all keys and values. */
   bytes = 0;
@@ -65,21 +80,31 @@ export class ArrivingItems {
     this.#left ??= reader.whole(() => reader.integer());
     if (this.#left === null) return;
     if (this.#left > MAX_KEYS) throw new DecodeError(`${this.#left} items, but the limit is ${MAX_KEYS}`);
-    const readItem = (): true => this.#readItem(reader);
-    while (this.#left > 0 && reader.whole(readItem) !== null) this.#left -= 1;
+    const readOne = (): true => (this.hasRevisions ? this.#readRecord(reader) : this.#readFirstLevel(reader));
+    while (this.#left > 0 && !reader.isAtEnd && reader.whole(readOne) !== null) this.#left -= 1;
   }
 
   get isComplete(): boolean {
     return this.#left === 0;
   }
 
-  #readItem(reader: Reader): true {
-    const [key, value] = [reader.text(MAX_TEXT_BYTES), reader.text(MAX_TEXT_BYTES)];
-    const number = (): number => (this.hasRevisions ? reader.integer() : 0);
-    const [created, modified, version, owner] = [number(), number(), number(), number()];
-    this.items.set(key, { value, created, modified, version, owner });
-    this.bytes += entryBytes(key, value);
+  #readRecord(reader: Reader): true {
+    const begin = reader.position;
+    const key = readKey(reader);
+    const valueBytes = reader.skipText(MAX_TEXT_BYTES);
+    for (let left = REVISION_FIELDS; left > 0; left -= 1) reader.integer();
+    const owner = reader.integer();
+    const record = reader.since(begin);
+    this.items.setRecord(key, record, record.length >= MIN_KEPT_SHARE * reader.bufferBytes);
+    this.bytes += entryBytes(key, '') + valueBytes;
     if (owner !== 0) this.owned.add(owner, key);
+    return true;
+  }
+
+  #readFirstLevel(reader: Reader): true {
+    const [key, value] = [readKey(reader), reader.text(MAX_TEXT_BYTES)];
+    this.items.set(key, { value, created: 0, modified: 0, version: 0, owner: 0 });
+    this.bytes += entryBytes(key, value);
     return true;
   }
 }

@@ -1,5 +1,3 @@
-import type { OrderedKeys } from './ordered-keys.ts';
-
 /** Keys in the order in which `sort` puts them. */
 export interface KeyRange {
   /** The first key, itself included. */
@@ -19,14 +17,4 @@ export function boundsOfPrefix(prefix: string): Pick<KeyRange, 'from' | 'to'> {
       return { from: prefix, to: prefix.slice(0, length - 1) + String.fromCharCode(last + 1) };
   }
   return { from: prefix, to: null };
-}
-
-export function keysWithin(keys: OrderedKeys, { from, to, limit, isReversed }: KeyRange): string[] {
-  const found: string[] = [];
-  for (const key of isReversed ? keys.downwards(to) : keys.upwards(from)) {
-    const isPast = isReversed ? key < from : to !== null && key >= to;
-    if (isPast || found.length >= limit) break;
-    found.push(key);
-  }
-  return found;
 }

@@ -4,6 +4,7 @@ import { IntegerMap } from '../integer-map.ts';
 import { COORDINATION_LEVEL, FIRST_LEVEL, judgeUndecodable, readLevel, writeLevel } from '../level.ts';
 import type { EntryContext } from '../kv/draft.ts';
 import type { ArrivingState } from '../kv/machine.ts';
+import { followedBy } from '../kv/pieces.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { decodeEnvelope, encodeReply, type Envelope, type Reply } from './envelope.ts';
 import { PiecewiseRestoring, type Restoring } from './restoring.ts';
@@ -307,14 +308,6 @@ export class SessionMachine {
       this.#sessions = sessions;
     };
   }
-}
-
-function* followedBy(
-  body: Generator<Uint8Array<ArrayBuffer>, void>,
-  tail: Uint8Array<ArrayBuffer>,
-): Generator<Uint8Array<ArrayBuffer>, void> {
-  yield* body;
-  yield tail;
 }
 
 /** Drops the replies to answered commands. It visits each number once, even if many later replies are kept. */

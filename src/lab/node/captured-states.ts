@@ -8,8 +8,10 @@ const PAGE_CHARACTERS = 1_048_576;
 const PATIENCE_MS = 30_000;
 
 interface Capture {
-  readonly keys: readonly string[];
-  readonly values: readonly string[];
+  readonly rest: Iterator<readonly [string, string]>;
+  /** The next key with its value, and the number of that key. */
+  ahead: IteratorResult<readonly [string, string]>;
+  at: number;
   /** Ends the wait for the page that reads the capture. */
   cancel: () => void;
 }
@@ -21,36 +23,32 @@ export class CapturedStates {
 
   constructor(private readonly clock: Pick<Clock, 'after'>) {}
 
-  /** Returns the number of the capture. */
+  /** Returns the number of the capture. `states` is read page by page, and must not change. */
   add(states: Iterable<readonly [string, string]>): number {
-    const [keys, values]: [string[], string[]] = [[], []];
-    for (const [key, value] of states) {
-      keys.push(key);
-      values.push(value);
-    }
+    const rest = states[Symbol.iterator]();
     this.#last += 1;
     const id = this.#last;
-    this.#captures.set(id, { keys, values, cancel: this.#expiry(id) });
+    this.#captures.set(id, { rest, ahead: rest.next(), at: 0, cancel: this.#expiry(id) });
     return id;
   }
 
-  /** The texts from key number `from` on. The last page ends the capture. */
+  /** The texts from key number `from` on, where the page before has ended. The last page ends the capture. */
   page(id: number, from: number): StatesPage {
     const capture = this.#captures.get(id);
-    if (capture === undefined) throw new Error('The node no longer holds these states. Read them again.');
+    if (capture?.at !== from) throw new Error('The node no longer holds these states. Read them again.');
     capture.cancel();
-    const { keys, values } = capture;
     const texts: string[] = [];
-    let [at, characters] = [from, 0];
-    while (at < keys.length && at < from + PAGE_KEYS && characters < PAGE_CHARACTERS) {
-      const [key = '', value = ''] = [keys[at], values[at]];
+    let characters = 0;
+    while (!capture.ahead.done && capture.at < from + PAGE_KEYS && characters < PAGE_CHARACTERS) {
+      const [key, value] = capture.ahead.value;
       texts.push(key, value);
       characters += key.length + value.length;
-      at += 1;
+      capture.ahead = capture.rest.next();
+      capture.at += 1;
     }
-    if (at < keys.length) {
+    if (!capture.ahead.done) {
       capture.cancel = this.#expiry(id);
-      return { texts, next: at };
+      return { texts, next: capture.at };
     }
     this.#captures.delete(id);
     return { texts, next: null };

@@ -113,7 +113,7 @@ export interface LabNodeApi extends NodeApi<NodeSnapshot, PageConfig> {
   openSession(timeoutMs: number): Promise<SessionResult>;
   log(from: number, to: number): LogEntryView[];
   /** The first `limit` keys that contain `filter`, each with the start of its value. It may be behind the leader. */
-  excerpt(filter: string, limit: number, valueLength: number): StatesExcerpt;
+  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
   captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure>;
   capturedStates(capture: number, from: number): StatesPage;
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;

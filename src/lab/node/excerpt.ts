@@ -1,28 +1,44 @@
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { nextTask } from '../../storage/tasks.ts';
 import { firstAt } from '../../trace/first-at.ts';
 import type { StatesExcerpt, StatesRow } from './contract.ts';
 
+/** A search looks at so many keys in some milliseconds. The node does its other work in between. */
+const KEYS_AT_ONCE = 10_000;
+
 /**
  * The first `limit` keys that contain `filter`, in their order, each with at most `valueLength` characters of its
- * value. It walks once over the map, which may have a hundred thousand keys, and creates nothing for those that it
- * leaves out.
+ * value. It shows the state at the time of the call.
  */
-export function excerptOf(
-  values: Iterable<readonly [string, string]>,
+export async function excerptOf(
+  values: Pick<KeyValueMachine, 'size' | 'range' | 'view'>,
   filter: string,
   limit: number,
   valueLength: number,
-): StatesExcerpt {
-  const rows: StatesRow[] = [];
+): Promise<StatesExcerpt> {
+  const rowOf = (key: string, value: string): StatesRow => ({
+    ...{ key, begin: value.slice(0, valueLength), length: value.length },
+  });
+  if (filter === '') {
+    const first = values.range({ from: '', to: null, limit, isReversed: false });
+    return {
+      rows: first.map(([key, { value }]) => rowOf(key, value)),
+      matching: values.size,
+      total: values.size,
+    };
+  }
+  const found: { readonly key: string; readonly readValue: () => string }[] = [];
   let [matching, total] = [0, 0];
-  for (const [key, value] of values) {
+  for (const [key, readValue] of values.view().keys()) {
     total += 1;
+    if (total % KEYS_AT_ONCE === 0) await nextTask();
     if (!key.includes(filter)) continue;
     matching += 1;
-    const last = rows.at(-1);
-    if (rows.length === limit && last !== undefined && key > last.key) continue;
-    const place = firstAt(rows, (row) => row.key, key);
-    rows.splice(place, 0, { key, begin: value.slice(0, valueLength), length: value.length });
-    if (rows.length > limit) rows.pop();
+    const last = found.at(-1);
+    if (found.length === limit && last !== undefined && key > last.key) continue;
+    const place = firstAt(found, (one) => one.key, key);
+    found.splice(place, 0, { key, readValue });
+    if (found.length > limit) found.pop();
   }
-  return { rows, matching, total };
+  return { rows: found.map(({ key, readValue }) => rowOf(key, readValue())), matching, total };
 }

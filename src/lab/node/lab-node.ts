@@ -150,8 +150,8 @@ export class LabNode implements HostedNode<NodeSnapshot> {
     return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
   }
 
-  excerpt(filter: string, limit: number, valueLength: number): StatesExcerpt {
-    return excerptOf(this.#node.core.values.entries(), filter, limit, valueLength);
+  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+    return excerptOf(this.#node.core.values, filter, limit, valueLength);
   }
 
   /** Captures the whole state at the moment at which the read is answered. */

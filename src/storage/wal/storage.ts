@@ -10,6 +10,7 @@ import {
   type StoredState,
   type WriteBatch,
 } from '../storage.ts';
+import { Tasks } from '../tasks.ts';
 import type { LogFile } from './file.ts';
 import { Log, type LogFiles, type LogOptions } from './log.ts';
 
@@ -44,6 +45,10 @@ export function openLogStorage(
 export class LogStorage implements Storage {
   #failure: StorageError | null = null;
   #lastCall: Promise<unknown> = Promise.resolve();
+  /**
+   * Gives each call a task of its own. The log blocks its thread during a flush. Messages that came meanwhile are handled
+   * before the next task, so that their writes share the next flush.
+   */
   readonly #tasks = new Tasks();
 
   constructor(
@@ -139,31 +144,5 @@ export class LogStorage implements Storage {
     this.host.onEnd();
     for (const file of files) file.close();
     return failure;
-  }
-}
-
-/**
- * Gives each call a task of its own. The log blocks its thread during a flush. Messages that came meanwhile are handled
- * before the next task, so that their writes share the next flush.
- */
-class Tasks {
-  readonly #channel = new MessageChannel();
-  #begin: () => void = () => undefined;
-
-  constructor() {
-    this.#channel.port1.onmessage = () => this.#begin();
-  }
-
-  async next(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#begin = resolve;
-      this.#channel.port2.postMessage(null);
-    });
-  }
-
-  /** Begins the next task at once. */
-  close(): void {
-    this.#channel.port1.close();
-    this.#begin();
   }
 }

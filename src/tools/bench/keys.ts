@@ -17,10 +17,7 @@ interface Costs {
 }
 
 interface MachineCosts extends Costs {
-  readonly firstRange: number;
   readonly ranges: number;
-  /** With an order to keep. */
-  readonly createdLater: number;
 }
 
 /** Measures what keys cost the state machine alone, and whether a key among many costs more than one among few. */
@@ -31,7 +28,7 @@ export const keys: Benchmark = {
     const rows: Row[] = [];
     for (const size of isQuick ? SIZES_IF_QUICK : SIZES) {
       tell(`${size.toLocaleString('en')} keys`);
-      const names = Array.from({ length: size + 2 * WRITES }, (_, at) => nameOf(at));
+      const names = Array.from({ length: size + WRITES }, (_, at) => nameOf(at));
       measureMap(names, size); // warm-up
       measureMachine(names, size);
       const [machines, maps]: [MachineCosts[], Costs[]] = [[], []];
@@ -59,9 +56,7 @@ function rowsOf(size: number, machines: readonly MachineCosts[], maps: readonly 
   return [
     row('a new key', WRITES, 'created', 'created'),
     row('a new value', WRITES, 'changed', 'changed'),
-    row('the first range', 1, 'firstRange'),
     row(`${RANGE_KEYS} keys in order`, RANGES, 'ranges'),
-    row('a new key, after a range', WRITES, 'createdLater', 'created'),
   ];
 }
 
@@ -94,9 +89,7 @@ function measureMachine(names: readonly string[], size: number): MachineCosts {
   return {
     created: time(() => write(names.slice(size, size + WRITES))),
     changed: time(() => write(names.slice(0, WRITES))),
-    firstRange: time(() => read(1)),
     ranges: time(() => read(RANGES)),
-    createdLater: time(() => write(names.slice(size + WRITES))),
   };
 }
 

@@ -1,0 +1,154 @@
+import { broken } from '../assert.ts';
+import { Writer } from '../bytes.ts';
+import { readItem, readKey, writeRecord, type Item } from './item.ts';
+import { OrderedKeys } from './ordered-keys.ts';
+import type { KeyRange } from './range.ts';
+import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
+
+const writer = new Writer();
+
+/**
+ * All keys with their items, in the order in which the keys were created (docs/decisions/0043). They are kept as bytes,
+ * as a snapshot has them. A million objects would take several times the memory, and stop the node for each garbage
+ * collection.
+ *
+ * The id of a key is `BLOCK_SLOTS` times the number of its block, plus its slot.
+ */
+export class ItemTable {
+  /** By number, and the oldest first. */
+  readonly #blocks = new Map<number, RecordBlock>();
+  readonly #freeNumbers: number[] = [];
+  /** The number of the block that takes new keys. Null: the next key starts one. */
+  #newest: number | null = null;
+  readonly #keys = new OrderedKeys((id) => this.#keyOf(id));
+  /** A view may read any block of an earlier generation, so a write copies such a block first. */
+  #generation = 0;
+  /** Items that were changed last before this revision count as created with it. 0: there are none. */
+  #firstRevision = 0;
+
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  get(key: string): Item | undefined {
+    const id = this.#keys.get(key);
+    return id === null ? undefined : this.#itemOf(id);
+  }
+
+  set(key: string, item: Item): void {
+    writer.clear();
+    writeRecord(writer, key, item, true);
+    this.setRecord(key, writer.view(), false);
+  }
+
+  /** Takes a record with revisions. `mayKeep`: its bytes never change, so the table needs no copy. */
+  setRecord(key: string, record: Uint8Array, mayKeep: boolean): void {
+    const known = this.#keys.get(key);
+    const id = known ?? this.#nextId();
+    this.#writable(numberOf(id)).put(id % BLOCK_SLOTS, record, mayKeep);
+    if (known === null) this.#keys.set(key, id);
+  }
+
+  delete(key: string): void {
+    const id = this.#keys.get(key);
+    if (id === null) return;
+    this.#keys.delete(key);
+    const number = numberOf(id);
+    const block = this.#writable(number);
+    block.put(id % BLOCK_SLOTS, NO_RECORD, false);
+    if (block.count === 0) this.#remove(number);
+    else if (4 * block.count < block.slots) this.#closeGaps(number, block);
+  }
+
+  /** All items count as created with this revision. Their records stay as they are, so this takes no time. */
+  startRevisionsAt(revision: number): void {
+    if (this.size > 0) this.#firstRevision = revision;
+  }
+
+  range({ from, to, limit, isReversed }: KeyRange): (readonly [string, Item])[] {
+    const found: (readonly [string, Item])[] = [];
+    for (const id of isReversed ? this.#keys.downwards(to) : this.#keys.upwards(from)) {
+      const key = this.#keyOf(id);
+      const isPast = isReversed ? key < from : to !== null && key >= to;
+      if (isPast || found.length >= limit) break;
+      found.push([key, this.#itemOf(id)]);
+    }
+    return found;
+  }
+
+  /** The table as it is now. It copies no record, and needs no end. */
+  view(): TableView {
+    this.#generation += 1;
+    return new TableView([...this.#blocks.values()], this.size, this.#firstRevision);
+  }
+
+  #nextId(): number {
+    if (this.#newest === null || this.#block(this.#newest).slots === BLOCK_SLOTS) {
+      this.#newest = this.#freeNumbers.pop() ?? this.#blocks.size;
+      this.#blocks.set(this.#newest, new RecordBlock(this.#generation));
+    }
+    return this.#newest * BLOCK_SLOTS + this.#block(this.#newest).slots;
+  }
+
+  #remove(number: number): void {
+    this.#blocks.delete(number);
+    this.#freeNumbers.push(number);
+    if (this.#newest === number) this.#newest = null;
+  }
+
+  /** Moves the records to the first slots. Each stays in its old slot until the search for its key is over. */
+  #closeGaps(number: number, block: RecordBlock): void {
+    let next = 0;
+    for (let slot = 0; slot < block.slots; slot += 1) {
+      if (!block.has(slot)) continue;
+      this.#keys.set(readKey(block.reader(slot)), number * BLOCK_SLOTS + next);
+      block.moveDown(slot, next);
+      next += 1;
+    }
+    block.cutAt(next);
+  }
+
+  #writable(number: number): RecordBlock {
+    const block = this.#block(number);
+    if (block.generation === this.#generation) return block;
+    const copy = block.copy(this.#generation);
+    this.#blocks.set(number, copy);
+    return copy;
+  }
+
+  #block(number: number): RecordBlock {
+    return this.#blocks.get(number) ?? broken('each key has a block');
+  }
+
+  #keyOf(id: number): string {
+    return readKey(this.#block(numberOf(id)).reader(id % BLOCK_SLOTS));
+  }
+
+  #itemOf(id: number): Item {
+    return readItem(this.#block(numberOf(id)).reader(id % BLOCK_SLOTS), this.#firstRevision);
+  }
+}
+
+function numberOf(id: number): number {
+  return Math.floor(id / BLOCK_SLOTS);
+}
+
+/** A table as it was at one moment. */
+export class TableView {
+  constructor(
+    readonly blocks: readonly RecordBlock[],
+    readonly size: number,
+    readonly firstRevision: number,
+  ) {}
+
+  /** Each key with a function that reads its value, in the order in which the keys were created. */
+  *keys(): IterableIterator<[string, () => string]> {
+    for (const block of this.blocks)
+      for (let slot = 0; slot < block.slots; slot += 1)
+        if (block.has(slot)) yield [readKey(block.reader(slot)), () => readItem(block.reader(slot), 0).value];
+  }
+
+  *entries(): IterableIterator<[string, string]> {
+    for (const [key, readValue] of this.keys()) yield [key, readValue()];
+  }
+}

@@ -1,0 +1,115 @@
+import { Reader } from '../bytes.ts';
+
+/** How many records a block has at most. */
+export const BLOCK_SLOTS = 128;
+/** A larger record has a buffer of its own, so a write moves at most 64 KiB. */
+const MAX_PACKED_BYTES = 512;
+
+export const NO_RECORD = new Uint8Array();
+
+/** Records of any length in numbered slots. The small ones share one buffer, without gaps and in the order of the slots. */
+export class RecordBlock {
+  #packed = NO_RECORD;
+  /** Where each slot ends in `#packed`. An empty slot has no bytes there, and neither has a large record. */
+  #ends: number[] = [];
+  /** The large records, by slot. Their bytes never change. Null: there never was one. */
+  #large: Map<number, Uint8Array> | null = null;
+  #count = 0;
+
+  /** `generation`: tells the owner whether somebody else may still read this block. */
+  constructor(readonly generation: number) {}
+
+  /** How many slots there are, the empty ones included. */
+  get slots(): number {
+    return this.#ends.length;
+  }
+
+  /** How many records there are. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** All records, one after the other. Null: some are large. Valid until the next change. */
+  get joined(): Uint8Array | null {
+    return this.#large?.size ? null : this.#packed.subarray(0, this.#startOf(this.slots));
+  }
+
+  has(slot: number): boolean {
+    return this.#startOf(slot) < this.#startOf(slot + 1) || this.#large?.has(slot) === true;
+  }
+
+  /** Valid until the next change. */
+  record(slot: number): Uint8Array {
+    return this.#large?.get(slot) ?? this.#packed.subarray(this.#startOf(slot), this.#startOf(slot + 1));
+  }
+
+  /** Reads from the start of a record on. It does not know the record's end. */
+  reader(slot: number): Reader {
+    const large = this.#large?.get(slot);
+    return large === undefined ? new Reader(this.#packed, this.#startOf(slot)) : new Reader(large);
+  }
+
+  /**
+   * Fills a slot, or the one after the last. `NO_RECORD` empties it. `mayKeep`: the bytes never change, so a large record
+   * needs no copy.
+   */
+  put(slot: number, record: Uint8Array, mayKeep: boolean): void {
+    if (slot === this.slots) this.#ends.push(this.#startOf(slot));
+    else if (this.has(slot)) this.#count -= 1;
+    if (record.length > 0) this.#count += 1;
+    const isLarge = record.length > MAX_PACKED_BYTES;
+    if (isLarge) (this.#large ??= new Map()).set(slot, mayKeep ? record : record.slice());
+    else this.#large?.delete(slot);
+    this.#pack(slot, isLarge ? NO_RECORD : record);
+  }
+
+  /** Gives a record an earlier slot. All slots from that one up to the record's own are empty. */
+  moveDown(from: number, to: number): void {
+    this.#ends.fill(this.#startOf(from + 1), to, from);
+    const large = this.#large?.get(from);
+    this.#large?.delete(from);
+    if (large !== undefined) this.#large?.set(to, large);
+  }
+
+  /** Removes the slots from this one on, which are empty. */
+  cutAt(slot: number): void {
+    this.#ends = this.#ends.slice(0, slot);
+  }
+
+  copy(generation: number): RecordBlock {
+    const copy = new RecordBlock(generation);
+    copy.#packed = this.#packed.slice();
+    copy.#ends = this.#ends.slice();
+    copy.#large = this.#large && new Map(this.#large);
+    copy.#count = this.#count;
+    return copy;
+  }
+
+  #pack(slot: number, record: Uint8Array): void {
+    const start = this.#startOf(slot);
+    const end = this.#startOf(slot + 1);
+    const growth = record.length - (end - start);
+    if (growth !== 0) {
+      const length = this.#startOf(this.slots);
+      const needed = Math.max(length, length + growth);
+      // The slots to come will probably be like those that are there.
+      const expected = Math.ceil((needed * BLOCK_SLOTS) / this.slots);
+      if (needed > this.#packed.length) this.#resize(Math.min(expected, 8 * needed), length);
+      if (end < length) this.#packed.copyWithin(end + growth, end, length);
+      for (let at = slot; at < this.slots; at += 1) this.#ends[at] = (this.#ends[at] ?? 0) + growth;
+      if (growth < 0 && 2 * needed < this.#packed.length) this.#resize(needed, needed);
+    }
+    this.#packed.set(record, start);
+  }
+
+  /** Leaves some room, because records grow by a byte now and then. */
+  #resize(capacity: number, length: number): void {
+    const packed = new Uint8Array(capacity + (capacity >> 5));
+    packed.set(this.#packed.subarray(0, length));
+    this.#packed = packed;
+  }
+
+  #startOf(slot: number): number {
+    return slot === 0 ? 0 : (this.#ends[slot - 1] ?? 0);
+  }
+}

@@ -1,0 +1,29 @@
+/** Lets other tasks run before its user goes on. A timer would wait for at least a millisecond. */
+export class Tasks {
+  readonly #channel = new MessageChannel();
+  #begin: () => void = () => undefined;
+
+  constructor() {
+    this.#channel.port1.onmessage = () => this.#begin();
+  }
+
+  /** Resolves in a new task. Only one caller may wait at a time. */
+  async next(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#begin = resolve;
+      this.#channel.port2.postMessage(null);
+    });
+  }
+
+  /** A caller that waits goes on at once. */
+  close(): void {
+    this.#channel.port1.close();
+    this.#begin();
+  }
+}
+
+export async function nextTask(): Promise<void> {
+  const tasks = new Tasks();
+  await tasks.next();
+  tasks.close();
+}
