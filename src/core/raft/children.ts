@@ -1,8 +1,10 @@
 import type { MemberId } from '../ids.ts';
 import { findMember } from './configuration.ts';
 import { HELD_BACK_MS, mostHeldBack } from './idle-learners.ts';
+import { entryBytes } from './log.ts';
 import { MAX_ANCESTORS } from './log-entry.ts';
 import type { RaftMessage, Route, SnapshotResponse } from './message.ts';
+import { retryTick } from './retry.ts';
 import { sendPart, snapshotToSend } from './snapshot-sender.ts';
 import {
   configurationInForce,
@@ -29,6 +31,7 @@ export function hearObserver(raft: Raft, id: MemberId, index: number): void {
   const child = childOf(raft, id) ?? adopt(raft, id);
   if (child === null) return;
   child.heardAtTick = raft.ticks;
+  if (index === child.index && !child.isWaiting && raft.ticks < child.retryAtTick) return;
   child.index = index;
   child.isWaiting = true;
   child.isAsking = true;
@@ -80,7 +83,7 @@ function adopt(raft: Raft, id: MemberId): Child | null {
   if (isMember || raft.removed || !isFull(raft) || !isSupplied(raft)) return null;
   if (raft.children.size >= (raft.options.maxChildren ?? MAX_CHILDREN)) return null;
   const [heardAtTick, suppliedAtTick] = [raft.ticks, Number.NEGATIVE_INFINITY];
-  const times = { heardAtTick, suppliedAtTick, proposedAtTick: raft.ticks };
+  const times = { heardAtTick, suppliedAtTick, retryAtTick: 0, proposedAtTick: raft.ticks };
   const child = { index: 0, isWaiting: true, isAsking: true, ...times, transfer: null };
   raft.children.set(id, child);
   return child;
@@ -167,8 +170,8 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
     const { snapshot, receivedBytes } = child.transfer;
     // The observer may have all parts, and its last answer was lost. Any part makes it repeat that.
     const offset = Math.min(receivedBytes, snapshot.metadata.bytes - 1);
-    sendPart(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
-    noteSupplied(raft, child);
+    const end = sendPart(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
+    noteSupplied(raft, child, end - offset);
     return;
   }
   const { id: from, term, commitIndex, options } = raft;
@@ -180,10 +183,12 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
       : { prevIndex: child.index, prevTerm: prevTerm ?? 0 };
   const route = routeOf(raft);
   send(raft, { type: 'appendRequest', from, to, term, ...previous, entries, commitIndex, route });
-  if (entries.length > 0) noteSupplied(raft, child);
+  const bytes = entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+  if (bytes > 0) noteSupplied(raft, child, bytes);
 }
 
-function noteSupplied({ ticks }: Raft, child: Child): void {
+function noteSupplied(raft: Raft, child: Child, bytes: number): void {
   child.isWaiting = false;
-  child.suppliedAtTick = ticks;
+  child.suppliedAtTick = raft.ticks;
+  child.retryAtTick = retryTick(raft, bytes);
 }

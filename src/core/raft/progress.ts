@@ -31,6 +31,8 @@ export interface Progress {
   inflight: { readonly lastIndex: number; readonly bytes: number }[];
   inflightBytes: number;
   transfer: SnapshotTransfer | null;
+  /** Before this tick, the leader takes nothing in flight for lost (`retry.ts`). */
+  retryAtTick: number;
   /** The leader's tick at which this progress was created. */
   sinceTick: number;
   /** The highest commit index that the leader has sent to this member. */
@@ -67,6 +69,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
     inflight: [],
     inflightBytes: 0,
     transfer: null,
+    retryAtTick: 0,
     sinceTick: tick,
     commitIndexSent: 0,
     readRound: 0,

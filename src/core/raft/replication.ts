@@ -16,6 +16,7 @@ import type {
 import { headStartTicks, quietTicks } from './pace.ts';
 import * as progressOf from './progress.ts';
 import { createProgress, type Progress } from './progress.ts';
+import { retryTick } from './retry.ts';
 import { advanceSnapshot, offerSnapshot, resumeSnapshot, sendSnapshot } from './snapshot-sender.ts';
 import {
   becomeFollower,
@@ -170,7 +171,9 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   let bytes = 0;
   for (const entry of entries) bytes += entryBytes(entry);
   progressOf.recordSent(progress, prevIndex + entries.length, bytes);
-  if (entries.length > 0) progress.suppliedAtTick = raft.ticks;
+  if (entries.length === 0) return;
+  progress.suppliedAtTick = raft.ticks;
+  progress.retryAtTick = retryTick(raft, Math.max(bytes, progress.inflightBytes));
 }
 
 export function broadcastHeartbeat(raft: Raft, leadership: Leadership): void {
@@ -184,7 +187,7 @@ export function broadcastHeartbeat(raft: Raft, leadership: Leadership): void {
       const { calledAtTick } = progress;
       if (raft.ticks - calledAtTick < quiet) continue;
       progress.calledAtTick = raft.ticks - (calledAtTick === 0 ? headStartTicks(raft, configuration, id) : 0);
-      progressOf.abandonTransfer(progress);
+      if (isAway(raft, configuration, id, progress)) progressOf.abandonTransfer(progress);
     }
     const { id: from, term } = raft;
     const commitIndex = raft.rules.commitIndexForFollower(raft.commitIndex, progress.matchIndex);
@@ -218,6 +221,7 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
   const progress = heardFrom(raft, message.from, message.type);
   if (progress === null) return;
   progress.readRound = Math.max(progress.readRound, message.readRound);
+  if (raft.ticks < progress.retryAtTick && progressOf.isPaused(progress, raft.options)) return;
   if (progress.state === 'snapshot') {
     resumeSnapshot(raft, message.from, progress);
     return;

@@ -15,6 +15,7 @@ import type {
   OperationResult,
 } from './message.ts';
 import { appendAsLeader, noteUse } from './replication.ts';
+import { transitTicks } from './retry.ts';
 import { whyNoRoom } from './room.ts';
 import {
   ACCEPTED,
@@ -134,7 +135,13 @@ function queueAgain(raft: Raft, request: RequestId, pending: PendingRequest, not
 export function repeatLostRequests(raft: Raft): void {
   const { leader } = raft;
   if (leader === null) return;
-  for (const [request, pending] of raft.requests.where((each) => isLost(raft, leader, each))) {
+  const overdue = raft.requests.where((each) => isLost(raft, leader, each));
+  let bytes = 0;
+  for (const [, { operation }] of overdue)
+    if (operation.kind === 'command') bytes += operation.command.length;
+  for (const [request, pending] of overdue) {
+    if (pending.stage.kind === 'forwarded') pending.stage.graceTicks ??= transitTicks(raft, bytes);
+    if (!isLost(raft, leader, pending)) continue;
     pending.isUncertain = true;
     queueAgain(raft, request, pending, raft.ticks);
   }
@@ -144,7 +151,8 @@ function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingReque
   if (operation.kind !== 'command' || !operation.repeatable) return false;
   if (stage.kind === 'accepted') return raft.leadership === null;
   if (stage.kind !== 'forwarded') return false;
-  return stage.to !== leader || stage.atTick <= raft.ticks - raft.options.electionTimeoutTicks[0];
+  const patienceTicks = raft.options.electionTimeoutTicks[0] + (stage.graceTicks ?? 0);
+  return stage.to !== leader || stage.atTick + patienceTicks <= raft.ticks;
 }
 
 export function handleForwardResponse(raft: Raft, message: ForwardResponse): void {

@@ -2,6 +2,7 @@ import type { MemberId } from '../ids.ts';
 import type { HeldSnapshot } from './log-entry.ts';
 import type { Route, SnapshotResponse } from './message.ts';
 import { awaitSnapshot, beginSnapshot, messageBytes, type Progress } from './progress.ts';
+import { retryTick } from './retry.ts';
 import { isSnapshotDurable, refuse, send, sendStored, type Raft } from './state.ts';
 
 /**
@@ -48,6 +49,7 @@ function sendParts(raft: Raft, to: MemberId, progress: Progress): void {
     transfer.sentBytes - transfer.acknowledgedBytes < WINDOW_PARTS * partBytes
   ) {
     transfer.sentBytes = sendPart(raft, to, transfer.snapshot, transfer.sentBytes, partBytes);
+    progress.retryAtTick = retryTick(raft, transfer.sentBytes - transfer.acknowledgedBytes);
   }
 }
 
@@ -77,6 +79,8 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
   }
   // The receiver's count decides: it may have lost all parts, or have some from an earlier leader.
   const isLost = message.receivedBytes < transfer.acknowledgedBytes;
+  if (message.receivedBytes > transfer.acknowledgedBytes)
+    progress.retryAtTick = retryTick(raft, transfer.sentBytes - message.receivedBytes);
   transfer.acknowledgedBytes = message.receivedBytes;
   if (isLost) transfer.sentBytes = message.receivedBytes;
   transfer.sentBytes = Math.max(transfer.sentBytes, message.receivedBytes);
@@ -84,8 +88,8 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
 }
 
 /**
- * Called when the member answers a heartbeat. If it has acknowledged no part since its last heartbeat answer, the
- * parts in flight are lost and are sent again. Otherwise each acknowledgement already makes room for more parts.
+ * Called when the member answers a heartbeat, and the parts in flight have had time to arrive. If it has acknowledged
+ * none since its last such answer, they are lost and are sent again. Otherwise each acknowledgement already makes room for more parts.
  */
 export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;

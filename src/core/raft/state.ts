@@ -34,7 +34,8 @@ export interface Origin {
 /** How far an operation of this node's own clients has got. */
 export type RequestStage =
   | { readonly kind: 'queued'; readonly notBeforeTick: number }
-  | { readonly kind: 'forwarded'; readonly to: MemberId; readonly atTick: number }
+  /** `graceTicks`: the extra time that it got, because large commands were in flight when it was overdue. */
+  | { readonly kind: 'forwarded'; readonly to: MemberId; readonly atTick: number; graceTicks?: number }
   /** This node accepted the operation as leader, or the operation is a read whose batch waits for its read index. */
   | { readonly kind: 'accepted' };
 
@@ -148,6 +149,8 @@ export interface Child {
   isAsking: boolean;
   heardAtTick: number;
   suppliedAtTick: number;
+  /** Before this tick, what it was sent last may still be on its way (`retry.ts`). */
+  retryAtTick: number;
   /** When the leader was last asked to make it a member. */
   proposedAtTick: number;
   /** It lacks compacted entries, and has the first `receivedBytes` of this snapshot. */
