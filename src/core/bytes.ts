@@ -27,24 +27,11 @@ const MAX_INTEGER_BYTES = 8;
 /** One unit of a JavaScript string needs at most this many bytes in UTF-8. */
 const MAX_UTF8_BYTES = 3;
 
-const scratch = new Uint8Array(16_384);
+const BEYOND_ASCII = /[\u0080-\uffff]/;
 
 /** The length of a text in UTF-8. */
 export function utf8Bytes(text: string): number {
-  return text.length <= SHORT_TEXT_BYTES ? shortUtf8Bytes(text) : longUtf8Bytes(text);
-}
-
-function longUtf8Bytes(text: string): number {
-  let bytes = 0;
-  for (let rest = text; rest !== '';) {
-    const { read, written } = encoder.encodeInto(rest, scratch);
-    bytes += written;
-    rest = rest.slice(read);
-  }
-  return bytes;
-}
-
-function shortUtf8Bytes(text: string): number {
+  if (text.length > SHORT_TEXT_BYTES && !BEYOND_ASCII.test(text)) return text.length;
   let bytes = text.length;
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
@@ -376,22 +363,22 @@ export class Reader {
     return decodeText(this.#view(length));
   }
 
-  /** Checks a text and goes past it. Returns its length in bytes. */
-  skipText(maxBytes: number): number {
+  /** Checks a text and goes past it. */
+  skipText(maxBytes: number): void {
     const length = this.#lengthWithin(maxBytes);
     if (isAscii(this.input, this.#position, this.#position + length)) this.#position += length;
     else decodeText(this.#view(length));
-    return length;
   }
 
   textOrNull(maxBytes: number): string | null {
     return this.bool() ? this.text(maxBytes) : null;
   }
 
-  /** Goes past a text or bytes without looking at them. */
-  skipBytes(maxBytes: number): void {
+  /** Goes past a text or bytes without looking at them. Returns their length. */
+  skipBytes(maxBytes: number): number {
     const length = this.#lengthWithin(maxBytes);
     this.#position += length;
+    return length;
   }
 
   /** Reads a length, and checks that so many bytes follow. */

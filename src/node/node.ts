@@ -45,6 +45,8 @@ const WATCH_READ_MS = 1000;
 /** How long a node that ends waits until others know that its locks are free. */
 const GOODBYE_MS = 500;
 const WATCH_RETRY_MS = 100;
+/** A node that starts owes nobody an answer yet, and a database takes longer to begin a read than to read a piece. */
+const START_READ_BYTES = 32 * PIECE_BYTES;
 
 export interface RunningParts {
   readonly clusterId: string;
@@ -101,7 +103,7 @@ export class Node<S = never> {
     const { snapshot } = stored;
     if (snapshot?.data === null) {
       const restoring = state.machine.restoring();
-      await readState(parts.storage.staging, snapshot.metadata, PIECE_BYTES, restoring, (level) => {
+      await readState(parts.storage.staging, snapshot.metadata, START_READ_BYTES, restoring, (level) => {
         if (level > LEVEL) throw newerVersion();
         return true;
       });

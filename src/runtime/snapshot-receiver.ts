@@ -1,3 +1,4 @@
+import { concatenate } from '../core/bytes.ts';
 import { FIRST_LEVEL, levelOfSnapshot } from '../core/level.ts';
 import type { Input } from '../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
@@ -86,35 +87,34 @@ export class SnapshotReceiver {
   }
 }
 
-/** So many pieces are read at once: a database takes longer to begin than to read one. */
-const PIECES_READ = 16;
-
 /**
- * Reads the state of a snapshot in the storage, some pieces at a time. Returns the snapshot's level. It ends early when the
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` in each task. Returns the snapshot's level. It ends early when the
  * state is no longer wanted.
  */
 export async function readState(
   staging: StagingStorage | null | undefined,
   { index, bytes }: SnapshotMetadata,
-  pieceBytes: number,
+  bytesAtOnce: number,
   restoring: Restoring,
   isWanted: (level: number) => boolean,
 ): Promise<number> {
-  const read = async (from: number): Promise<Uint8Array> => {
-    const part = await staging?.read(index, from, PIECES_READ * pieceBytes);
-    if (!part?.length) throw new Error('The storage has lost a part of a snapshot.');
-    return part;
+  const read = async (from: number): Promise<Uint8Array[]> => {
+    const range = [index, from, bytesAtOnce] as const;
+    const found = await (staging?.readPieces?.(...range) ?? staging?.read(...range));
+    const parts = found instanceof Uint8Array ? [found] : found;
+    if (!parts?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
+    return parts;
   };
   let level = FIRST_LEVEL;
   let next = read(0);
   for (let at = 0; at < bytes;) {
-    const part = await next;
-    if (at === 0) level = levelOfSnapshot(part);
+    const parts = await next;
+    if (at === 0) level = levelOfSnapshot(concatenate(parts));
     if (!isWanted(level)) break;
-    at += part.length;
+    for (const { length } of parts) at += length;
     // The storage reads while this decodes.
     if (at < bytes) next = read(at);
-    restoring.add(part);
+    for (const part of parts) restoring.add(part);
   }
   return level;
 }

@@ -51,13 +51,23 @@ export class DatabasePieces {
     offset: number,
     length: number,
   ): Promise<Uint8Array | null> {
+    const pieces = await this.readPieces(db, index, offset, length);
+    return pieces && concatenate(pieces).subarray(0, length);
+  }
+
+  /** As `StagingStorage.readPieces`. Throws a `StorageError` if a piece is missing or damaged. */
+  async readPieces(
+    db: PieceDatabase,
+    index: number,
+    offset: number,
+    length: number,
+  ): Promise<Uint8Array[] | null> {
     const ranges = this.known.find(index, offset, length);
     if (ranges === null) return null;
     const { store } = db.transaction('pieces');
-    const parts = ranges.map(async ({ piece, from, to }) =>
-      (await this.#readPiece(store, piece)).subarray(from, to),
+    return Promise.all(
+      ranges.map(async ({ piece, from }) => (await this.#readPiece(store, piece)).subarray(from)),
     );
-    return concatenate(await Promise.all(parts));
   }
 
   async #readPiece(store: PieceStore, piece: StoredPiece): Promise<Uint8Array> {

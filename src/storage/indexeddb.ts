@@ -103,6 +103,7 @@ class IndexedDbStorage implements Storage {
     },
     read: (index, offset, length) =>
       this.#inOrder(() => this.#pieces.readPart(this.#pieceDatabase, index, offset, length)),
+    readPieces: (...range) => this.#inOrder(() => this.#pieces.readPieces(this.#pieceDatabase, ...range)),
   };
 
   async load(): Promise<StoredState> {

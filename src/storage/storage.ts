@@ -77,6 +77,11 @@ export interface StagingStorage {
    * pieces of a snapshot at `index`.
    */
   read(index: number, offset: number, length: number): Promise<Uint8Array | null>;
+  /**
+   * Reads as `read` does, but goes on to the end of the last piece, and does not join the pieces. A state can keep them
+   * without a copy. Absent: the storage has only `read`.
+   */
+  readPieces?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;
 }
 
 /**

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concatenate, DecodeError, encoded, Reader, Writer } from '../../src/core/bytes.ts';
 import { ItemTable, type TableView } from '../../src/core/kv/item-table.ts';
-import type { Item } from '../../src/core/kv/item.ts';
+import { entryBytes, type Item } from '../../src/core/kv/item.ts';
 import { ArrivingItems, itemPieces } from '../../src/core/kv/pieces.ts';
 
 const ALL = { from: '', to: null, limit: Number.POSITIVE_INFINITY, isReversed: false };
@@ -66,6 +66,9 @@ describe('the table of items', () => {
         expect(keys.map((key) => table.get(key))).toEqual(keys.map((key) => model.get(key)));
         expect(table.range(ALL).map(([key]) => key)).toEqual([...model.keys()].sort());
         expect([...table.view().entries()]).toEqual([...model].map(([key, { value }]) => [key, value]));
+        expect(table.bytes).toBe(
+          [...model].reduce((sum, [key, { value }]) => sum + entryBytes(key, value), 0),
+        );
         // A restored table has other blocks, but the same pieces.
         expect(piecesOf(tableOf(bytesOf(model)).view()).map(hex)).toEqual(piecesOf(table.view()).map(hex));
       }),

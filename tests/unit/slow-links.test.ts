@@ -55,7 +55,12 @@ class SlowLink {
 }
 
 /** A leads. All members but X have a snapshot of this size. X has nothing, and observes if it is no member. */
-function clusterWith(bytes: number, voters: string, learners: string): [CoreCluster, SlowLink] {
+function clusterWith(
+  bytes: number,
+  voters: string,
+  learners: string,
+  more: Partial<RaftOptions> = {},
+): [CoreCluster, SlowLink] {
   const cluster = new CoreCluster();
   const data = new Uint8Array(bytes).fill(1);
   const metadata = {
@@ -65,7 +70,7 @@ function clusterWith(bytes: number, voters: string, learners: string): [CoreClus
   const stored = { hardState: { term: 1, votedFor: null, commitIndex: 9 }, snapshot: { metadata, data } };
   const members = voters + learners;
   for (const name of new Set(`${members}X`))
-    cluster.add(name, name === 'X' ? {} : stored, { ...OPTIONS, maxMembers: members.length });
+    cluster.add(name, name === 'X' ? {} : stored, { ...OPTIONS, ...more, maxMembers: members.length });
   const link = new SlowLink(cluster, 'X');
   cluster.elect('A');
   cluster.input('X', { type: 'level', member: id('B'), level: 2, observers: true });
@@ -122,4 +127,16 @@ it('a follower behind a slow link passes each large write on once', () => {
   expect(effects.filter((one) => one.type === 'send' && one.message.type === 'forwardRequest').length).toBe(
     16,
   );
+});
+
+it('a large state gets its next snapshot after half its size in entries, but not while a member catches up', () => {
+  const [cluster] = clusterWith(20 * MB, 'ABX', '', { snapshotEntries: 1 });
+  const snapshotsAfter = (megabytes: number): boolean[] => {
+    for (let count = 0; count < 20 * megabytes; count += 1) cluster.request('A', LARGE);
+    cluster.tick(2);
+    return ['A', 'B'].map((name) => cluster.raft(name).snapshot?.metadata.index !== 9);
+  };
+  expect(snapshotsAfter(9)).toEqual([false, false]);
+  expect(snapshotsAfter(2)).toEqual([false, true]);
+  expect(snapshotsAfter(10)).toEqual([true, true]);
 });

@@ -1,6 +1,6 @@
 import { broken } from '../assert.ts';
-import { Writer } from '../bytes.ts';
-import { readItem, readKey, writeRecord, type Item } from './item.ts';
+import { Writer, type Reader } from '../bytes.ts';
+import { countedBytes, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
@@ -25,6 +25,12 @@ export class ItemTable {
   #generation = 0;
   /** Items that were changed last before this revision count as created with it. 0: there are none. */
   #firstRevision = 0;
+  #bytes = 0;
+
+  /** What all keys and values count for the limit of the state. */
+  get bytes(): number {
+    return this.#bytes;
+  }
 
   get size(): number {
     return this.#keys.size;
@@ -33,6 +39,11 @@ export class ItemTable {
   get(key: string): Item | undefined {
     const id = this.#keys.get(key);
     return id === null ? undefined : this.#itemOf(id);
+  }
+
+  bytesOf(key: string): number {
+    const id = this.#keys.get(key);
+    return id === null ? 0 : countedBytes(this.#reader(id));
   }
 
   set(key: string, item: Item): void {
@@ -45,13 +56,16 @@ export class ItemTable {
   setRecord(key: string, record: Uint8Array, mayKeep: boolean): void {
     const known = this.#keys.get(key);
     const id = known ?? this.#nextId();
+    this.#bytes -= this.bytesOf(key);
     this.#writable(numberOf(id)).put(id % BLOCK_SLOTS, record, mayKeep);
+    this.#bytes += countedBytes(this.#reader(id));
     if (known === null) this.#keys.set(key, id);
   }
 
   delete(key: string): void {
     const id = this.#keys.get(key);
     if (id === null) return;
+    this.#bytes -= this.bytesOf(key);
     this.#keys.delete(key);
     const number = numberOf(id);
     const block = this.#writable(number);
@@ -120,12 +134,16 @@ export class ItemTable {
     return this.#blocks.get(number) ?? broken('each key has a block');
   }
 
+  #reader(id: number): Reader {
+    return this.#block(numberOf(id)).reader(id % BLOCK_SLOTS);
+  }
+
   #keyOf(id: number): string {
-    return readKey(this.#block(numberOf(id)).reader(id % BLOCK_SLOTS));
+    return readKey(this.#reader(id));
   }
 
   #itemOf(id: number): Item {
-    return readItem(this.#block(numberOf(id)).reader(id % BLOCK_SLOTS), this.#firstRevision);
+    return readItem(this.#reader(id), this.#firstRevision);
   }
 }
 

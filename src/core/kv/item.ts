@@ -22,6 +22,11 @@ export function entryBytes(key: string, value: string): number {
   return OVERHEAD_BYTES + utf8Bytes(key) + utf8Bytes(value);
 }
 
+/** `entryBytes` of a record. */
+export function countedBytes(record: Reader): number {
+  return OVERHEAD_BYTES + record.skipBytes(MAX_TEXT_BYTES) + record.skipBytes(MAX_TEXT_BYTES);
+}
+
 /** Writes a key with its item, as snapshots have them. Those of the first level have no revisions. */
 export function writeRecord(writer: Writer, key: string, item: Item, hasRevisions: boolean): void {
   writer.text(key);

@@ -39,8 +39,6 @@ export class KeyValueMachine {
   /** The index of the last entry that was applied. */
   #revision = 0;
   #hasRevisions = false;
-  /** The size of all keys and values. */
-  #bytes = 0;
   /** Null: nobody listens. */
   listener: KeyValueListener | null = null;
   /** Hears when somebody got a lock, gave it back or asked for it. Null: any may have changed. */
@@ -74,7 +72,7 @@ export class KeyValueMachine {
 
   /** The size of all keys, values and locks. The snapshot is larger by no more than the history. */
   get bytes(): number {
-    return this.#bytes + this.locks.bytes;
+    return this.#items.bytes + this.locks.bytes;
   }
 
   /**
@@ -102,13 +100,8 @@ export class KeyValueMachine {
       if (op === 'LOCK') growth += entryBytes(key, '');
     }
     for (const [key, value] of changes)
-      growth += (value === null ? 0 : entryBytes(key, value)) - this.#bytesOf(key);
+      growth += (value === null ? 0 : entryBytes(key, value)) - this.#items.bytesOf(key);
     return growth;
-  }
-
-  #bytesOf(key: string): number {
-    const item = this.#items.get(key);
-    return item === undefined ? 0 : entryBytes(key, item.value);
   }
 
   /** Sessions have ended, and so does what they own. */
@@ -207,12 +200,11 @@ export class KeyValueMachine {
     };
   }
 
-  #replace({ items, owned, bytes }: ArrivingItems, hasRevisions: boolean, rest: Reader): void {
+  #replace({ items, owned }: ArrivingItems, hasRevisions: boolean, rest: Reader): void {
     const before = this.#revision;
     this.#hasRevisions = hasRevisions;
     this.#items = items;
     this.#owned = owned;
-    this.#bytes = bytes;
     if (hasRevisions) {
       this.#revision = rest.integer();
       this.#history.restore(rest);
@@ -229,8 +221,6 @@ export class KeyValueMachine {
     const [item, revision] = [this.#items.get(key), this.#revision];
     if (item === undefined && value === null) return;
     this.#history.add(revision, key, value, item?.value ?? null);
-    if (item !== undefined) this.#bytes -= entryBytes(key, item.value);
-    if (value !== null) this.#bytes += entryBytes(key, value);
     if (item !== undefined && item.owner !== 0) this.#owned.remove(item.owner, key);
     if (owner !== 0) this.#owned.add(owner, key);
     if (value === null) {

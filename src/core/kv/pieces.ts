@@ -1,7 +1,7 @@
 import { DecodeError, type Reader, type Writer } from '../bytes.ts';
 import { mixSeed } from '../random.ts';
 import { ItemTable, type TableView } from './item-table.ts';
-import { entryBytes, readItem, readKey, writeRecord } from './item.ts';
+import { readItem, readKey, writeRecord } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { OwnerIndex } from './owner-index.ts';
 
@@ -68,8 +68,6 @@ function isPieceEnd(key: string, recordBytes: number, length: number, pieceBytes
 export class ArrivingItems {
   readonly items = new ItemTable();
   readonly owned = new OwnerIndex();
-  /** The size of all keys and values. */
-  bytes = 0;
   /** How many are still to come. Null: their number is. */
   #left: number | null = null;
 
@@ -91,12 +89,11 @@ export class ArrivingItems {
   #readRecord(reader: Reader): true {
     const begin = reader.position;
     const key = readKey(reader);
-    const valueBytes = reader.skipText(MAX_TEXT_BYTES);
+    reader.skipText(MAX_TEXT_BYTES);
     for (let left = REVISION_FIELDS; left > 0; left -= 1) reader.integer();
     const owner = reader.integer();
     const record = reader.since(begin);
     this.items.setRecord(key, record, record.length >= MIN_KEPT_SHARE * reader.bufferBytes);
-    this.bytes += entryBytes(key, '') + valueBytes;
     if (owner !== 0) this.owned.add(owner, key);
     return true;
   }
@@ -104,7 +101,6 @@ export class ArrivingItems {
   #readFirstLevel(reader: Reader): true {
     const [key, value] = [readKey(reader), reader.text(MAX_TEXT_BYTES)];
     this.items.set(key, { value, created: 0, modified: 0, version: 0, owner: 0 });
-    this.bytes += entryBytes(key, value);
     return true;
   }
 }

@@ -27,23 +27,21 @@ function createTables(): Int32Array {
 export function crc32(bytes: Uint8Array, before = 0): number {
   let value = ~before;
   let at = 0;
-  for (; at + STRIDE <= bytes.length; at += STRIDE) {
-    value =
-      part(7, (bytes[at] ?? 0) ^ value) ^
-      part(6, (bytes[at + 1] ?? 0) ^ (value >>> 8)) ^
-      part(5, (bytes[at + 2] ?? 0) ^ (value >>> 16)) ^
-      part(4, (bytes[at + 3] ?? 0) ^ (value >>> 24)) ^
-      part(3, bytes[at + 4] ?? 0) ^
-      part(2, bytes[at + 5] ?? 0) ^
-      part(1, bytes[at + 6] ?? 0) ^
-      part(0, bytes[at + 7] ?? 0);
-  }
-  for (; at < bytes.length; at += 1) value = (value >>> 8) ^ part(0, (bytes[at] ?? 0) ^ value);
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  for (const last = bytes.length - STRIDE; at <= last; at += STRIDE)
+    value = ofWord(4 * SIZE, words.getInt32(at, true) ^ value) ^ ofWord(0, words.getInt32(at + 4, true));
+  for (; at < bytes.length; at += 1) value = (value >>> 8) ^ (TABLES[((bytes[at] ?? 0) ^ value) & 0xff] ?? 0);
   return (value ^ -1) >>> 0;
 }
 
-function part(table: number, byte: number): number {
-  return TABLES[table * SIZE + (byte & 0xff)] ?? 0;
+/** The effect of four bytes. `table`: where the table of the last one starts. */
+function ofWord(table: number, word: number): number {
+  return (
+    (TABLES[table + 3 * SIZE + (word & 0xff)] ?? 0) ^
+    (TABLES[table + 2 * SIZE + ((word >>> 8) & 0xff)] ?? 0) ^
+    (TABLES[table + SIZE + ((word >>> 16) & 0xff)] ?? 0) ^
+    (TABLES[table + (word >>> 24)] ?? 0)
+  );
 }
 
 /** The checksum of bytes with the checksum `before`, followed by `length` bytes with the checksum `after`. */

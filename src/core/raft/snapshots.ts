@@ -5,6 +5,8 @@ import { configurationUpTo, snapshotIndex, trace, type Raft } from './state.ts';
 
 /** Log compaction (§7; dissertation, chapter 5): taking snapshots. */
 
+const LARGE_STATE_BYTES = 8 * 1024 * 1024;
+
 /**
  * Asks the state machine for a snapshot once it has applied enough. Must run before this turn's entries are
  * delivered: the snapshot shows the state at `appliedIndex` only if no entry is on its way to the state machine.
@@ -19,8 +21,7 @@ export function askForSnapshot(raft: Raft): void {
   const isDue =
     (index - Math.max(snapshotIndex(raft), raft.failedSnapshotIndex) >= options.snapshotEntries ||
       raft.deliveredBytes >= options.snapshotBytes) &&
-    // A large state is written again only once the log has grown as large (dissertation §5.1.2).
-    raft.deliveredBytes >= (raft.snapshot?.metadata.bytes ?? 0);
+    raft.deliveredBytes >= leastLogBytes(raft);
   if (!isDue && !raft.isSnapshotWanted) return;
   const term = raft.log.termAt(index);
   const held = configurationUpTo(raft, index);
@@ -35,6 +36,23 @@ export function askForSnapshot(raft: Raft): void {
   };
   raft.deliveredBytes = 0;
   raft.effects.push({ type: 'snapshot', index });
+}
+
+/**
+ * A state is written again only once the log has grown as large (dissertation §5.1.2). The log is in memory, so half of
+ * that is enough for a large state, unless a member is catching up: it would need another snapshot.
+ */
+function leastLogBytes(raft: Raft): number {
+  const bytes = raft.snapshot?.metadata.bytes ?? 0;
+  if (bytes <= LARGE_STATE_BYTES || isAnyCatchingUp(raft)) return bytes;
+  return Math.max(LARGE_STATE_BYTES, bytes / 2);
+}
+
+function isAnyCatchingUp({ leadership, children, ticks, options }: Raft): boolean {
+  for (const { isCaughtUp, heardAtTick } of leadership?.progress.values() ?? [])
+    if (!isCaughtUp && heardAtTick >= ticks - options.electionTimeoutTicks[1]) return true;
+  for (const { transfer } of children.values()) if (transfer !== null) return true;
+  return false;
 }
 
 export function handleSnapshotTaken(raft: Raft, index: number, data: Uint8Array): void {

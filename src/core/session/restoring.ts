@@ -3,7 +3,7 @@ import type { ArrivingState } from '../kv/machine.ts';
 
 /** Reads a snapshot that comes in pieces, beside the machine's current state. Both methods throw `DecodeError`. */
 export interface Restoring {
-  /** Reads the next piece. Pieces may end anywhere. */
+  /** Reads the next piece. Pieces may end anywhere. The state may keep the bytes, so they must not change. */
   add(piece: Uint8Array): void;
   /** All pieces are there. Their state takes the place of the current one. */
   finish(): void;
