@@ -82,7 +82,11 @@ export class Driver {
       feed: (input: Input) => this.#feed(input),
       fail: (error: unknown) => this.fail(error),
     };
-    this.#snapshots = new SnapshotTaker({ ...snapshotPorts, settled: () => this.#receiver.settled() });
+    this.#snapshots = new SnapshotTaker({
+      ...snapshotPorts,
+      logBytes: () => raft.deliveredBytes,
+      settled: () => this.#receiver.settled(),
+    });
     this.#receiver = new SnapshotReceiver({
       ...snapshotPorts,
       maxLevel: raft.options.level,

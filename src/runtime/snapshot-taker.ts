@@ -4,12 +4,22 @@ import type { Input } from '../core/raft/interface.ts';
 import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
+/**
+ * A snapshot advances so many times as fast as the log grows. Pieces and writes of the log take turns in the storage. With
+ * one piece in each turn, large writes would add several states to the log before the snapshot is complete.
+ */
+const PACE = 4;
+/** A write of the log waits for no more pieces than these. */
+const MAX_PIECES_IN_TURN = 16;
+
 export interface SnapshotTakerPorts {
   readonly machine: Pick<StateMachine, 'capture' | 'snapshot'>;
   /** Null: the storage has no pieces, so all snapshots are taken at once. */
   readonly staging: StagingStorage | null;
   /** The size of a piece. A snapshot that is no larger is taken at once. */
   readonly pieceBytes: number;
+  /** The size of the entries that were applied since the snapshot began. */
+  readonly logBytes: () => number;
   /** Resolves once nothing else stores pieces. */
   readonly settled: () => Promise<void>;
   readonly feed: (input: Input) => void;
@@ -59,27 +69,49 @@ export class SnapshotTaker {
   async #stage(
     staging: StagingStorage,
     index: number,
-    pieces: Iterable<Uint8Array<ArrayBuffer>>,
+    pieces: Iterator<Uint8Array<ArrayBuffer>>,
   ): Promise<void> {
     const capture = this.#current;
     const { feed } = this.ports;
     await this.ports.settled();
     if (this.#current !== capture) return;
     let [bytes, checksum] = [0, 0];
-    for (const piece of pieces) {
-      const own = await staging.stage(index, bytes, piece);
+    for (;;) {
+      const some = takePieces(pieces, staging.stageAll ? PACE * this.ports.logBytes() - bytes : 0);
+      const [first] = some;
+      if (first === undefined) break;
+      const own = await (staging.stageAll?.(index, bytes, some) ?? staging.stage(index, bytes, first));
       if (this.#current !== capture) return;
       if (own === null) {
         this.cancel();
         feed({ type: 'snapshotFailed', index });
         return;
       }
-      checksum = joinedChecksum(checksum, own, piece.length);
-      bytes += piece.length;
+      const checksums = [own].flat();
+      for (const [at, { length }] of some.entries()) {
+        checksum = joinedChecksum(checksum, checksums[at] ?? 0, length);
+        bytes += length;
+      }
     }
     this.#current = null;
     feed({ type: 'snapshotStaged', index, bytes, checksum });
   }
+}
+
+/** The next pieces, until they have `wantedBytes`, but at least one if there is one. */
+function takePieces(
+  pieces: Iterator<Uint8Array<ArrayBuffer>>,
+  wantedBytes: number,
+): Uint8Array<ArrayBuffer>[] {
+  const taken: Uint8Array<ArrayBuffer>[] = [];
+  let bytes = 0;
+  do {
+    const next = pieces.next();
+    if (next.done === true) break;
+    taken.push(next.value);
+    bytes += next.value.length;
+  } while (bytes < wantedBytes && taken.length < MAX_PIECES_IN_TURN);
+  return taken;
 }
 
 function* followedBy(

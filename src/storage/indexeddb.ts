@@ -19,7 +19,7 @@ import {
   type NodeSchema,
   type OpenVersion,
 } from './member-database.ts';
-import { digestOf, PIECE_BYTES, type StoredPiece } from './pieces.ts';
+import { digestOf, PIECE_BYTES, stageInTurn, type StoredPiece } from './pieces.ts';
 import {
   StorageError,
   type Storage,
@@ -86,21 +86,18 @@ class IndexedDbStorage implements Storage {
   readonly staging: StagingStorage = {
     stage: async (index, offset, piece, isNeeded = false) => {
       const digest = await digestOf(piece);
-      const stage = async (): Promise<number> => {
-        await this.#upgradeTo(PIECES_VERSION);
-        return this.#pieces.stage(this.#pieceDatabase, index, offset, piece, digest);
-      };
+      const stage = (): Promise<number> => this.#stage(index, offset, piece, digest);
       return this.#inOrder(async () => {
-        try {
-          return await stage();
-        } catch (error) {
-          if (databaseError(error).kind !== 'quota') throw error;
-          if (!isNeeded) return null;
-          await this.makeRoom();
-          return stage();
-        }
+        const checksum = await stage().catch(nullIfFull);
+        if (checksum !== null || !isNeeded) return checksum;
+        await this.makeRoom();
+        return stage();
       });
     },
+    stageAll: (index, offset, pieces) =>
+      this.#inOrder(() =>
+        stageInTurn(offset, pieces, (...piece) => this.#stage(index, ...piece).catch(nullIfFull)),
+      ),
     read: (index, offset, length) =>
       this.#inOrder(() => this.#pieces.readPart(this.#pieceDatabase, index, offset, length)),
     readPieces: (...range) => this.#inOrder(() => this.#pieces.readPieces(this.#pieceDatabase, ...range)),
@@ -236,12 +233,21 @@ class IndexedDbStorage implements Storage {
     const { metadata, data } = batch.snapshot;
     if (data === null || data.length <= PIECE_BYTES) return batch;
     checkBatch(batch, this.#extent);
-    await this.#upgradeTo(PIECES_VERSION);
     for (let offset = 0; offset < data.length; offset += PIECE_BYTES) {
       const piece = data.slice(offset, offset + PIECE_BYTES);
-      await this.#pieces.stage(this.#pieceDatabase, metadata.index, offset, piece, await digestOf(piece));
+      await this.#stage(metadata.index, offset, piece, await digestOf(piece));
     }
     return { ...batch, snapshot: { metadata, data: null } };
+  }
+
+  async #stage(
+    index: number,
+    offset: number,
+    piece: Uint8Array<ArrayBuffer>,
+    digest: string,
+  ): Promise<number> {
+    await this.#upgradeTo(PIECES_VERSION);
+    return this.#pieces.stage(this.#pieceDatabase, index, offset, piece, digest);
   }
 
   get #pieceDatabase(): PieceDatabase {
@@ -349,6 +355,11 @@ class IndexedDbStorage implements Storage {
       throw this.#failure;
     }
   }
+}
+
+function nullIfFull(error: unknown): null {
+  if (databaseError(error).kind !== 'quota') throw error;
+  return null;
 }
 
 /** The stores that the batch changes. The transaction locks no others. */

@@ -152,6 +152,27 @@ export async function digestOf(piece: Uint8Array<ArrayBuffer>): Promise<string> 
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
+/** Stages each piece at its offset, and returns their checksums. Null: `stage` has found no room for one. */
+export async function stageInTurn(
+  offset: number,
+  pieces: readonly Uint8Array<ArrayBuffer>[],
+  stage: (
+    offset: number,
+    piece: Uint8Array<ArrayBuffer>,
+    digest: string,
+  ) => Promise<number | null> | number | null,
+): Promise<number[] | null> {
+  const checksums: number[] = [];
+  let at = offset;
+  for (const piece of pieces) {
+    const checksum = await stage(at, piece, await digestOf(piece));
+    if (checksum === null) return null;
+    checksums.push(checksum);
+    at += piece.length;
+  }
+  return checksums;
+}
+
 /** Throws a `StorageError` if the stored snapshot consists of other pieces. */
 export function checkPieces({ bytes, checksum }: SnapshotMetadata, pieces: readonly StoredPiece[]): void {
   const joined = pieces.reduce((before, piece) => joinedChecksum(before, piece.checksum, piece.bytes), 0);

@@ -73,6 +73,15 @@ export interface StagingStorage {
     isNeeded?: boolean,
   ): Promise<number | null>;
   /**
+   * Stages pieces that follow each other, with no write in between. Resolves with their checksums. Null: there is no room
+   * for all of them. Absent: the storage has only `stage`.
+   */
+  stageAll?(
+    index: number,
+    offset: number,
+    pieces: readonly Uint8Array<ArrayBuffer>[],
+  ): Promise<number[] | null>;
+  /**
    * Up to `length` bytes from `offset` on, of the stored snapshot or of one that is being staged. Null: the storage has no
    * pieces of a snapshot at `index`.
    */

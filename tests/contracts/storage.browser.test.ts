@@ -519,6 +519,18 @@ describe('a snapshot in pieces', () => {
     return { identity, snapshot };
   }
 
+  it('several pieces are stored in one turn, and are read as they were stored', async () => {
+    const storage = await open(newIdentity());
+    await storage.load();
+    await stage(storage, 4, 'a');
+    const pieces = Array.from('bac', piece);
+    const staged = storage.staging?.stageAll?.(4, 1000, pieces);
+    const read = storage.staging?.readPieces?.(4, 1500, 1600);
+    expect(await staged).toEqual(pieces.map((each) => crc32(each)));
+    expect(await read).toEqual([piece('b').subarray(500), piece('a'), piece('c')]);
+    await storage.close();
+  });
+
   it('other tasks run between pieces that are stored already', async () => {
     const storage = await open(newIdentity());
     await storage.load();

@@ -93,7 +93,9 @@ it('a log in files that 2ed3fa9 has written opens, and takes snapshots in pieces
   const data = machine.snapshot();
   const metadata = { ...snapshot.metadata, index: 12, bytes: data.length, checksum: crc32(data) };
   const half = Math.ceil(data.length / 2);
-  for (const at of [0, half]) await storage.staging.stage(12, at, data.slice(at, at + half));
+  await storage.staging.stage(12, 0, data.slice(0, half));
+  const rest = [data.slice(half, -5), data.slice(-5)];
+  expect(await storage.staging.stageAll?.(12, half, rest)).toEqual(rest.map((piece) => crc32(piece)));
   await storage.write(batch({ snapshot: { metadata, data: null }, compactTo: 12 }));
   await storage.close();
   const found = files.map(({ bytes }) => bytes);

@@ -8,6 +8,7 @@ import type { Input } from '../../src/core/raft/interface.ts';
 import { encodeEnvelope } from '../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../src/core/session/machine.ts';
 import { SnapshotTaker } from '../../src/runtime/snapshot-taker.ts';
+import type { StagingStorage } from '../../src/storage/storage.ts';
 
 const PIECE_BYTES = 200;
 
@@ -23,6 +24,7 @@ class Scene {
   readonly taker = new SnapshotTaker({
     machine: this.machine,
     pieceBytes: PIECE_BYTES,
+    logBytes: () => 0,
     settled: () => Promise.resolve(),
     staging: {
       stage: (_index, offset, piece) => {
@@ -95,6 +97,41 @@ describe('taking a snapshot', () => {
     const { length: bytes } = before;
     expect(scene.fed).toEqual([{ type: 'snapshotStaged', index: 7, bytes, checksum: crc32(before) }]);
   });
+
+  it.each([
+    [0, 1],
+    [500, 16],
+  ])(
+    'with %i bytes of entries between two turns, a turn has up to %i pieces, and the log stays small',
+    async (perTurn, most) => {
+      const { machine } = new Scene(2000);
+      const turns: (readonly Uint8Array[])[] = [];
+      const fed = await new Promise<Input>((feed, fail) => {
+        const staging: StagingStorage = {
+          stage: () => Promise.reject(new Error('all pieces come through stageAll')),
+          stageAll: (_index, offset, pieces) => {
+            expect(offset).toBe(concatenate(turns.flat()).length);
+            turns.push(pieces);
+            return Promise.resolve(pieces.map((piece) => crc32(piece)));
+          },
+          read: () => Promise.resolve(null),
+        };
+        const ports = {
+          machine,
+          staging,
+          feed,
+          fail,
+          pieceBytes: PIECE_BYTES,
+          settled: () => Promise.resolve(),
+        };
+        new SnapshotTaker({ ...ports, logBytes: () => perTurn * turns.length }).take(7);
+      });
+      const whole = machine.snapshot();
+      expect(fed).toEqual({ type: 'snapshotStaged', index: 7, bytes: whole.length, checksum: crc32(whole) });
+      expect(Math.max(...turns.map(({ length }) => length))).toBeLessThanOrEqual(most);
+      expect(perTurn * turns.length).toBeLessThan(whole.length / 4);
+    },
+  );
 
   it('most pieces stay the same when a few keys change', async () => {
     const scene = new Scene(500);

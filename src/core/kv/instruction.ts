@@ -90,6 +90,16 @@ function writeRest(writer: Writer, instruction: Instruction): void {
   }
 }
 
+/** The value in UTF-8 of a transaction that starts by setting a key to one. */
+export function firstValue(command: Uint8Array): Uint8Array {
+  const reader = new Reader(command);
+  reader.integer();
+  reader.byte();
+  reader.skipBytes(MAX_TEXT_BYTES);
+  reader.bool();
+  return reader.bytes(MAX_TEXT_BYTES);
+}
+
 /** The key of the first instruction. Throws `DecodeError`. */
 export function firstKey(command: Uint8Array): string | null {
   const reader = new Reader(command);

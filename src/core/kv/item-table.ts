@@ -46,9 +46,10 @@ export class ItemTable {
     return id === null ? 0 : countedBytes(this.#reader(id));
   }
 
-  set(key: string, item: Item): void {
+  /** `utf8`: the value, if the caller has it encoded. */
+  set(key: string, item: Item, utf8?: Uint8Array): void {
     writer.clear();
-    writeRecord(writer, key, item, true);
+    writeRecord(writer, key, item, true, utf8);
     this.setRecord(key, writer.view(), false);
   }
 

@@ -27,10 +27,20 @@ export function countedBytes(record: Reader): number {
   return OVERHEAD_BYTES + record.skipBytes(MAX_TEXT_BYTES) + record.skipBytes(MAX_TEXT_BYTES);
 }
 
-/** Writes a key with its item, as snapshots have them. Those of the first level have no revisions. */
-export function writeRecord(writer: Writer, key: string, item: Item, hasRevisions: boolean): void {
+/**
+ * Writes a key with its item, as snapshots have them. Those of the first level have no revisions. `utf8`: the value, if
+ * the caller has it encoded.
+ */
+export function writeRecord(
+  writer: Writer,
+  key: string,
+  item: Item,
+  hasRevisions: boolean,
+  utf8?: Uint8Array,
+): void {
   writer.text(key);
-  writer.text(item.value);
+  if (utf8 === undefined) writer.text(item.value);
+  else writer.bytes(utf8);
   if (!hasRevisions) return;
   writer.integer(item.created);
   writer.integer(item.modified);

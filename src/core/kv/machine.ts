@@ -2,7 +2,7 @@ import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
 import { COORDINATION_LEVEL, judgeUndecodable } from '../level.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type Change } from './history.ts';
-import { decodeTransaction, type Instruction } from './instruction.ts';
+import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
@@ -52,16 +52,19 @@ export class KeyValueMachine {
     } catch (error) {
       return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.level) });
     }
-    return encodeResult(this.transact(instructions, at));
+    return encodeResult(this.transact(instructions, at, command));
   }
 
-  /** Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. */
-  transact(instructions: readonly Instruction[], at: EntryContext): TransactionResult {
+  /**
+   * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. `command`:
+   * the instructions as they were encoded. It saves encoding a value again.
+   */
+  transact(instructions: readonly Instruction[], at: EntryContext, command?: Uint8Array): TransactionResult {
     this.#revision = at.revision;
     // Almost all transactions are a single SET, which needs no check.
     const first = instructions[0];
     if (instructions.length === 1 && first?.op === 'SET') {
-      this.#set(first.key, first.val, 0);
+      this.#set(first.key, first.val, 0, command && first.val !== null ? firstValue(command) : undefined);
       return { applied: true };
     }
     const { draft, refused } = evaluate(instructions, { items: this.#items, locks: this.locks }, at);
@@ -217,7 +220,7 @@ export class KeyValueMachine {
     this.onLock(null);
   }
 
-  #set(key: string, value: string | null, owner: number): void {
+  #set(key: string, value: string | null, owner: number, utf8?: Uint8Array): void {
     const [item, revision] = [this.#items.get(key), this.#revision];
     if (item === undefined && value === null) return;
     this.#history.add(revision, key, value, item?.value ?? null);
@@ -227,7 +230,11 @@ export class KeyValueMachine {
       this.#items.delete(key);
     } else {
       const created = item?.created ?? revision;
-      this.#items.set(key, { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner });
+      this.#items.set(
+        key,
+        { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner },
+        utf8,
+      );
     }
     this.listener?.onSet(key, value);
   }

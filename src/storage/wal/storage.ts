@@ -1,7 +1,7 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import { storageError, takenAway } from '../errors.ts';
 import { writeInRoom } from '../full-disk.ts';
-import { digestOf } from '../pieces.ts';
+import { digestOf, stageInTurn } from '../pieces.ts';
 import {
   StorageError,
   type MakeRoom,
@@ -68,6 +68,13 @@ export class LogStorage implements Storage {
         return stage();
       });
     },
+    stageAll: (index, offset, pieces) =>
+      this.#inOrder(() =>
+        stageInTurn(offset, pieces, (...piece) => {
+          if (this.#failure !== null) throw this.#failure; // the files were taken away between two pieces
+          return this.log.inRoom(() => this.log.stage(index, ...piece));
+        }),
+      ),
     read: (...range) => this.#inOrder(() => this.log.read(...range)),
   };
 
