@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { WatchTurns } from '../../src/lab/tabs/in-turn.ts';
 import { LiveFeed, newest } from '../../src/lab/tabs/live.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
 import type { NodeSnapshot } from '../../src/lab/node/contract.ts';
@@ -62,6 +63,14 @@ it.each([
     expect(new Set(asked.flat()).size).toBe(count);
   },
 );
+
+it.each([9, 19, 99])('among %i other nodes, a page asks each voter ten times for each learner', (count) => {
+  const turns = new WatchTurns();
+  const nodes = Array.from({ length: count }, (_, at) => at);
+  const asked = Array.from({ length: 60 }, () => turns.take(nodes, (node) => node < 3)).flat();
+  const times = nodes.map((node) => asked.filter((one) => one === node).length);
+  expect(times).toEqual(nodes.map((node) => (node < 3 ? 20 : 2)));
+});
 
 it('heartbeats make room for elections, the oldest first', () => {
   const events = Array.from({ length: 100 }, (_, seq) => {

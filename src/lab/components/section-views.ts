@@ -19,8 +19,8 @@ interface Shown {
 /**
  * Decides which view each section of a long page shows. Visible sections follow every change, lists a few times a
  * second, and the others less often, because updating all of them ten times a second would slow the nodes down. A
- * change of members changes the height of sections, so all sections follow it at once. Otherwise one would grow when
- * the reader scrolls to it.
+ * change of members changes the height of sections, so all sections of a visible page follow it at once. Otherwise one
+ * would grow when the reader scrolls to it.
  */
 export class SectionViews implements ReactiveController {
   readonly #shown = new Map<string, Shown>();
@@ -52,7 +52,11 @@ export class SectionViews implements ReactiveController {
     const shown = this.#shown.get(id);
     const now = performance.now();
     const due = shown === undefined ? now : shown.at + this.#periodOf(id);
-    if (shown === undefined || due <= now || membersOf(shown.view) !== membersOf(current)) {
+    if (
+      shown === undefined ||
+      due <= now ||
+      (!document.hidden && membersOf(shown.view) !== membersOf(current))
+    ) {
       this.#shown.set(id, { view: current, at: now });
       return current;
     }

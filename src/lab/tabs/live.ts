@@ -1,4 +1,4 @@
-import { InTurn } from './in-turn.ts';
+import { WatchTurns } from './in-turn.ts';
 import type { LabMessage } from './messages.ts';
 import type { Answer, NodeTimes } from './node-times.ts';
 import type { TraceInvariants } from '../../check/trace-invariants.ts';
@@ -69,7 +69,7 @@ export class LiveFeed {
   readonly #taken = new Map<string, number>();
   /** When each node was asked that has not answered yet. Asking a slow node again would not make it faster. */
   readonly #asked = new Map<string, number>();
-  readonly #turns = new InTurn();
+  readonly #turns = new WatchTurns();
   #timer: ReturnType<typeof setInterval> | null = null;
 
   constructor(private readonly ports: LivePorts) {}
@@ -177,7 +177,11 @@ export class LiveFeed {
   #ask(): void {
     const own = this.ports.snapshot();
     if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId);
-    for (const { page, memberId } of this.#turns.take(this.ports.others()))
+    const voters = own?.members.filter(({ kind }) => kind === 'voter');
+    // Without its node, this page does not know who votes.
+    const isVoter = ({ memberId }: { memberId: string }): boolean =>
+      voters?.some(({ id }) => id === memberId) ?? true;
+    for (const { page, memberId } of this.#turns.take(this.ports.others(), isVoter))
       if (this.#mayAsk(memberId))
         this.ports.send(page, { type: 'watch', after: this.#takenOf(memberId), askedAt: pageTime() });
   }
