@@ -26,6 +26,7 @@ import { pingMember } from './ping.ts';
 import { checkKey, checkValue } from '../../cluster/text-checks.ts';
 
 const MAX_TIMEOUT_MS = 3_600_000;
+const LONGEST_SNAPSHOT_MS = 600_000;
 
 /** The parts of the page that the operations use. Null: no node is running. */
 export interface OperationPorts {
@@ -171,8 +172,13 @@ function createRaft(
     transferLeadership: (name) => change('transfer', name),
     async snapshot() {
       const timeoutMs = timing.requestTimeoutMs;
-      const failure = await withNode<null>(timeoutMs, (node) => node.takeSnapshot(timeoutMs));
-      if (failure !== null) throw new Error(failure.reason);
+      const ask = (awaited: number | null): Promise<Failure | number | null> =>
+        withNode<number | null>(timeoutMs, (node) => node.takeSnapshot(timeoutMs, awaited));
+      const deadline = performance.now() + LONGEST_SNAPSHOT_MS;
+      let answer = await ask(null);
+      while (typeof answer === 'number' && performance.now() < deadline) answer = await ask(answer);
+      if (typeof answer === 'number') throw new Error('The snapshot is not complete after ten minutes.');
+      if (answer !== null) throw new Error(answer.reason);
     },
   };
 }

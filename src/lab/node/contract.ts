@@ -131,6 +131,9 @@ export interface LabNodeApi extends NodeApi<NodeSnapshot, PageConfig> {
   pause(): void;
   resume(): void;
   campaign(): WriteResult;
-  /** Null: a snapshot covers everything that was applied when this was called. */
-  takeSnapshot(timeoutMs: number): Promise<Failure | null>;
+  /**
+   * Null: a snapshot covers everything that was applied when this was called. A number: the node is still taking one. A
+   * call with that number as `awaited` waits on.
+   */
+  takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null>;
 }

@@ -189,15 +189,15 @@ export class LabNode implements HostedNode<NodeSnapshot> {
     this.#node.core.registers?.resume();
   }
 
-  /** Null: a snapshot covers everything that was applied when this was called. Otherwise, why there is none. */
-  async takeSnapshot(timeoutMs: number): Promise<Failure | null> {
+  /** As `LabNodeApi.takeSnapshot`. */
+  async takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null> {
     const { raft, driver } = this.#node.core;
-    const { appliedIndex } = raft;
+    const appliedIndex = awaited ?? raft.appliedIndex;
     if (snapshotIndex(raft) >= appliedIndex) return null;
     const reason = driver.stoppedReason;
     if (reason !== null) return { outcome: 'failed', code: 'not-running', reason };
     return new Promise((resolve) => {
-      const finish = (result: Failure | null): void => {
+      const finish = (result: Failure | number | null): void => {
         cancel();
         this.plug.awaitingSnapshot.delete(check);
         resolve(result);
@@ -205,11 +205,17 @@ export class LabNode implements HostedNode<NodeSnapshot> {
       const check = (): void => {
         if (snapshotIndex(raft) >= appliedIndex) finish(null);
       };
-      const cancel = systemClock.after(timeoutMs, () =>
-        finish({ outcome: 'unknown', code: 'timed-out', reason: 'No snapshot was taken in the time given.' }),
-      );
+      const cancel = systemClock.after(timeoutMs, () => {
+        if (raft.snapshotUnderWay !== null && !driver.isPaused) finish(appliedIndex);
+        else
+          finish({
+            outcome: 'unknown',
+            code: 'timed-out',
+            reason: 'No snapshot was taken in the time given.',
+          });
+      });
       this.plug.awaitingSnapshot.add(check);
-      driver.compact();
+      if (awaited === null) driver.compact();
     });
   }
 

@@ -126,7 +126,7 @@ const api: LabNodeApi = {
   pause: () => host.node.pause(),
   resume: () => host.node.resume(),
   campaign: () => host.node.campaign(),
-  takeSnapshot: (timeoutMs) => host.node.takeSnapshot(timeoutMs),
+  takeSnapshot: (timeoutMs, awaited) => host.node.takeSnapshot(timeoutMs, awaited),
 };
 
 expose(api);
