@@ -65,10 +65,10 @@ export class ClusterTabs {
     return new ClusterTabs(server, tools, `http://localhost:${server.port}/${query}`);
   }
 
-  async openTab(): Promise<Page> {
+  async openTab(timeoutMs = READY_TIMEOUT_MS): Promise<Page> {
     const page = await this.tools.browser.openTab(this.url);
     this.pages.push(page);
-    await untilReady(page);
+    await untilReady(page, timeoutMs);
     return page;
   }
 
@@ -123,8 +123,8 @@ export async function statusOf(page: Page): Promise<Status> {
   return page.evaluate(() => window.tabraft.status());
 }
 
-export async function untilReady(page: Page): Promise<Status> {
-  return page.evaluate((ms) => window.tabraft.ready(ms), READY_TIMEOUT_MS);
+export async function untilReady(page: Page, timeoutMs = READY_TIMEOUT_MS): Promise<Status> {
+  return page.evaluate((ms) => window.tabraft.ready(ms), timeoutMs);
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Page } from 'playwright';
 const PERIOD_MS = 5;
 
 interface Watched {
-  /** The longest pause since it was asked for last, in milliseconds. */
+  /** Ends the watch. Returns the longest pause, in milliseconds. */
   takeLongestPause(): number;
 }
 
@@ -30,16 +30,15 @@ export async function addIdleWorker(page: Page): Promise<void> {
 /** Runs in the worker. */
 function watch(periodMs: number): void {
   let [last, longest] = [performance.now(), 0];
-  setInterval(() => {
+  const timer = setInterval(() => {
     const now = performance.now();
     longest = Math.max(longest, now - last - periodMs);
     last = now;
   }, periodMs);
   const watched: Watched = {
     takeLongestPause() {
-      const taken = longest;
-      longest = 0;
-      return taken;
+      clearInterval(timer);
+      return longest;
     },
   };
   Object.assign(globalThis, watched);

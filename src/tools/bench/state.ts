@@ -1,17 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import { statusOf, watchReady, type ClusterTabs } from './cluster-tabs.ts';
 import type { FloorTabs } from './floor-tabs.ts';
+import { collectGarbage } from './garbage.ts';
 import { load } from './loads.ts';
 import { addIdleWorker, watchPauses } from './pauses.ts';
-import { renderersUnder } from './processes.ts';
+import { renderersUnder, reportedUnder } from './processes.ts';
 import { reloadUntilCaughtUp } from './reload.ts';
+import { short } from './report.ts';
 
 const TABS = 3;
 const KEY_BYTES = 10;
 const POLL_MS = 50;
-/** Time for the tabs to write their snapshots and to collect their garbage. */
-const REST_MS = 10_000;
+const RELOADS = 3;
+/** The browser is idle once it uses less than this share of a processor for one period. */
+const IDLE_SHARE = 0.6;
+const IDLE_PERIOD_MS = 3000;
+const LONGEST_WAIT_MS = 900_000;
 
 interface State {
   readonly what: string;
@@ -27,13 +32,15 @@ const STATES: readonly State[] = [
   { what: '1,000,000 keys', keys: 1_000_000, ...SMALL },
   { what: '50 MB of 60 KB values', keys: 833, ...LARGE },
   { what: '100 MB of 60 KB values', keys: 1667, ...LARGE },
+  { what: '500 MB of 60 KB values', keys: 8333, ...LARGE },
 ];
 const STATES_IF_QUICK: readonly State[] = [{ what: '20 MB of 60 KB values', keys: 333, ...LARGE }];
 
 /** Fills a cluster with each state once: writing a million keys takes minutes. */
 export const state: Benchmark = {
   name: 'state',
-  about: 'large states: pauses and leader changes while they are written, memory, a new tab and a reload',
+  about:
+    'large states: pauses and leader changes while they are written, memory, a snapshot, a reload and a new tab',
   isLong: true,
   run: async (context) => {
     const rows: Row[] = [];
@@ -50,87 +57,164 @@ export const state: Benchmark = {
   },
 };
 
+interface Scene {
+  readonly context: BenchContext;
+  readonly cluster: ClusterTabs;
+  readonly floor: FloorTabs;
+  readonly state: State;
+  /** The size of all keys and values. */
+  readonly bytes: number;
+}
+
 async function measure(
   context: BenchContext,
   cluster: ClusterTabs,
   floor: FloorTabs,
-  { what, keys, valueBytes, inFlight }: State,
+  state: State,
 ): Promise<Row[]> {
-  const { lab, tell } = context;
-  const bytes = keys * (KEY_BYTES + valueBytes);
-  const row = (measured: Parameters<typeof rowOf>[1]): Row =>
-    rowOf('state', { ...measured, figure: `${what}: ${measured.figure}` });
+  const scene = { context, cluster, floor, state, bytes: state.keys * (KEY_BYTES + state.valueBytes) };
+  const rows: Row[] = [];
+  for (const step of [write, reload, snapshot, join]) {
+    for (const measured of await step(scene)) {
+      const figure = `${state.what}: ${measured.figure}`;
+      context.tell(`${figure}: ${measured.values.map(short).join(', ')} ${measured.unit}`);
+      rows.push(rowOf('state', { ...measured, figure }));
+    }
+  }
+  return rows;
+}
+
+async function write(scene: Scene): Promise<Measured[]> {
+  const { context, cluster, state, bytes } = scene;
   const leader = await cluster.leader();
   const { term } = await statusOf(leader);
-  const idle = await lab.showEmptyPage();
-  await addIdleWorker(idle);
-  const emptyBytes = await memoryOf(context);
-  const idlePause = await watchPauses(idle);
-  const pauses = await Promise.all(cluster.pages.map(watchPauses));
-  tell(`${what}: writing`);
-  const begun = performance.now();
-  await cluster.run(leader, {
-    ...load(context, 'put', inFlight, valueBytes),
-    ...{ durationMs: null, count: keys, keys, isRepeated: true },
+  await addIdleWorker(await context.lab.showEmptyPage());
+  const empty = await memoryOf(scene);
+  const pauses = await pausesDuring(scene, 'while it is written', 200, async () => {
+    await cluster.run(leader, {
+      ...load(context, 'put', state.inFlight, state.valueBytes),
+      ...{ durationMs: null, count: state.keys, keys: state.keys, isRepeated: true },
+    });
+    await untilIdle(context);
   });
-  const writtenMs = performance.now() - begun;
-  await pause(REST_MS);
-  const longest = await Promise.all(pauses.map((take) => take()));
-  const idleMs = await idlePause();
   const changes = (await statusOf(leader)).term - term;
-  const heldBytes = (await memoryOf(context)) - emptyBytes;
-  tell(
-    `${what}: written in ${(writtenMs / 1000).toFixed(1)} s, pauses ${longest.map((ms) => ms.toFixed(0)).join(', ')} ms, ` +
-      `${changes} terms, ${(heldBytes / 1e6).toFixed(0)} MB`,
-  );
-  const read = await floor.run({ kind: 'read', bytes });
-  const reloaded = await reload(cluster);
-  const sent = await floor.run({ kind: 'transfer', bytes });
-  const joined = await join(cluster);
+  const full = await memoryOf(scene);
+  const memory = (figure: string, kind: keyof Memory): Measured => ({
+    ...{ figure, unit: 'MB', values: [(full[kind] - empty[kind]) / 1e6] },
+    floor: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
+    aim: { bound: 'at most', limit: 2 },
+  });
   return [
-    row({
-      ...{ figure: 'longest pause of a worker while it is written', unit: 'ms', values: longest },
-      floor: { what: 'a worker that does nothing', values: [idleMs] },
-      aim: { bound: 'at most', limit: 200, of: 'value' },
-    }),
-    row({
-      ...{ figure: 'new terms while it is written', unit: 'terms', values: [changes] },
-      aim: { bound: 'at most', limit: 0, of: 'value' },
-    }),
-    row({
-      ...{ figure: 'memory', unit: 'MB', values: [heldBytes / 1e6] },
-      floor: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
-      aim: { bound: 'at most', limit: 2 },
-    }),
-    row({
-      ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [joined] },
-      floor: { what: 'the same bytes through a channel', values: [sent.p50] },
-    }),
-    row({
-      ...{ figure: 'a reload until it has caught up', unit: 'ms', values: [reloaded] },
-      floor: { what: 'reading the same bytes', values: [read.p50] },
-      aim: { bound: 'at most', limit: 2 },
-    }),
+    pauses,
+    termsOf('while it is written', changes),
+    memory('memory', 'residentBytes'),
+    memory('memory without garbage', 'keptBytes'),
   ];
 }
 
-/** The resident memory of all tabs. */
-async function memoryOf({ lab }: BenchContext): Promise<number> {
-  const renderers = await renderersUnder((await lab.browser()).pid);
-  return renderers.reduce((sum, { residentBytes }) => sum + residentBytes, 0);
-}
-
-async function reload(cluster: ClusterTabs): Promise<number> {
+/** The log is as long as the writes have left it. */
+async function reload({ context, cluster, floor, bytes }: Scene): Promise<Measured[]> {
   const page = await cluster.follower();
-  await page.bringToFront();
   await watchReady(page);
-  return reloadUntilCaughtUp(page);
+  const [floors, values]: [number[], number[]] = [[], []];
+  while (values.length < Math.min(context.runs, RELOADS)) {
+    floors.push((await floor.run({ kind: 'read', bytes })).p50);
+    await untilIdle(context);
+    await page.bringToFront();
+    values.push(await reloadUntilCaughtUp(page));
+    await untilIdle(context);
+  }
+  return [
+    {
+      ...{ figure: 'a reload until it has caught up', unit: 'ms', values },
+      floor: { what: 'reading the same bytes', values: floors },
+      aim: { bound: 'at most', limit: 2 },
+    },
+  ];
 }
 
-async function join(cluster: ClusterTabs): Promise<number> {
-  const { commitIndex } = await statusOf(await cluster.leader());
+/** One tab after the other, as if each had a device of its own. */
+async function snapshot(scene: Scene): Promise<Measured[]> {
+  const { context, cluster } = scene;
+  // Without a new entry, a node that has just taken a snapshot would take none.
+  await cluster.runHidden(await cluster.leader(), { ...load(context, 'put'), durationMs: null, count: 1 });
+  await untilIdle(context);
+  const values: number[] = [];
+  const pauses = await pausesDuring(scene, 'during snapshot()', 50, async () => {
+    for (const page of cluster.pages) {
+      const begun = performance.now();
+      await page.evaluate(() => window.tabraft.raft.snapshot());
+      values.push(performance.now() - begun);
+    }
+  });
+  return [{ figure: 'snapshot()', unit: 'ms', values }, pauses];
+}
+
+async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured[]> {
+  await untilIdle(context);
+  const sent = await floor.run({ kind: 'transfer', bytes });
+  const { commitIndex, term } = await statusOf(await cluster.leader());
   const begun = performance.now();
-  const page = await cluster.openTab();
+  const page = await cluster.openTab(LONGEST_WAIT_MS);
   while ((await statusOf(page)).appliedIndex < commitIndex) await pause(POLL_MS);
-  return performance.now() - begun;
+  return [
+    {
+      ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [performance.now() - begun] },
+      floor: { what: 'the same bytes through a channel', values: [sent.p50] },
+    },
+    termsOf('while it joins', (await statusOf(page)).term - term),
+  ];
+}
+
+function termsOf(when: string, changes: number): Measured {
+  const aim = { bound: 'at most', limit: 0, of: 'value' } as const;
+  return { figure: `new terms ${when}`, unit: 'terms', values: [changes], aim };
+}
+
+/** The worst of all workers counts. */
+async function pausesDuring(
+  { context, cluster }: Scene,
+  when: string,
+  limit: number,
+  work: () => Promise<void>,
+): Promise<Measured> {
+  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  const ends = await Promise.all(cluster.pages.map(watchPauses));
+  await work();
+  const longest = Math.max(...(await Promise.all(ends.map((end) => end()))));
+  return {
+    ...{ figure: `longest pause of a worker ${when}`, unit: 'ms', values: [longest] },
+    floor: { what: 'a worker that does nothing', values: [await endIdle()] },
+    aim: { bound: 'at most', limit, of: 'value' },
+  };
+}
+
+/** Hides all tabs, and waits until they have written their snapshots. */
+async function untilIdle({ lab }: BenchContext): Promise<void> {
+  await lab.showEmptyPage();
+  const { pid } = await lab.browser();
+  const usedMs = async (): Promise<number> =>
+    (await reportedUnder(pid)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
+  for (let waitedMs = 0; waitedMs < LONGEST_WAIT_MS; waitedMs += IDLE_PERIOD_MS) {
+    const before = await usedMs();
+    await pause(IDLE_PERIOD_MS);
+    if ((await usedMs()) - before < IDLE_SHARE * IDLE_PERIOD_MS) return;
+  }
+  throw new Error('The browser does not become idle.');
+}
+
+/** The resident memory of all tabs, before and after their garbage is collected. */
+interface Memory {
+  readonly residentBytes: number;
+  readonly keptBytes: number;
+}
+
+async function memoryOf({ context, cluster }: Scene): Promise<Memory> {
+  const { pid } = await context.lab.browser();
+  const resident = async (): Promise<number> =>
+    (await renderersUnder(pid)).reduce((sum, { residentBytes }) => sum + residentBytes, 0);
+  const residentBytes = await resident();
+  for (const page of cluster.pages) await collectGarbage(page);
+  await untilIdle(context);
+  return { residentBytes, keptBytes: await resident() };
 }

@@ -1,3 +1,4 @@
+import { valueOf } from '../load/values.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
 import type { FloorLoad, FloorPlace, FromFloorWorker, PageRequest, ToFloorWorker } from './contract.ts';
 import { FloorDisk } from './disk.ts';
@@ -11,8 +12,8 @@ type Load<K extends FloorLoad['kind']> = Extract<FloorLoad, { kind: K }>;
 /** Handles the requests of the page. It calls `answer` for each completed one. */
 type Serve = (requests: readonly PageRequest[], answer: (number: number) => void) => void;
 
-/** The size of the records that are written only to be read. */
-const RECORD_BYTES = 65_536;
+/** The size of the records that are written only to be read: that of the pieces of a snapshot. */
+const RECORD_BYTES = 131_072;
 
 /** One tab of the floor: its disk, its channels and, in tab 0, the load. */
 class FloorWorker {
@@ -156,8 +157,10 @@ class FloorWorker {
   }
 
   async #read({ bytes }: Load<'read'>): Promise<LoadResult> {
+    // Like the values of the cluster. The browser compresses equal bytes, and would read almost nothing from its disk.
+    const noise = new TextEncoder().encode(valueOf('noise', RECORD_BYTES));
     for (let left = bytes; left > 0; left -= RECORD_BYTES) {
-      const record = new Uint8Array(Math.min(left, RECORD_BYTES)).fill(7);
+      const record = noise.slice(0, left);
       await new Promise<void>((resolve) => this.disk.write(record, resolve));
     }
     const begun = performance.now();
