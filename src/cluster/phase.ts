@@ -30,7 +30,7 @@ export function phaseOf(
     const waiting = isLinked
       ? 'Waiting for the leader to add this tab'
       : 'Looking for another tab of this cluster; at least one must be open';
-    return { phase: 'joining', detail: status.joinRefusal ?? waiting };
+    return { phase: 'joining', detail: status.joinRefusal ?? describeArrival(status) ?? waiting };
   }
   if (!status.hasQuorum) {
     const { length } = status.members.filter(({ kind, reachable }) => kind === 'voter' && !reachable);
@@ -38,6 +38,14 @@ export function phaseOf(
     return { phase: 'no-quorum', detail };
   }
   return { phase: status.members.length === 1 ? 'alone' : 'ready', detail: null };
+}
+
+/** What a joining tab gets from its leader. That may take minutes. Null: it hears no leader. */
+export function describeArrival({ arriving }: NodeStatus): string | null {
+  if (arriving === undefined) return null;
+  const part =
+    arriving === 'entries' ? '' : `: ${arriving.percent} % of ${Math.ceil(arriving.bytes / 1e6)} MB`;
+  return `This tab is getting the cluster’s data${part}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { MemberView, NodeStatus, Role } from '../node/contract.ts';
 import type { Room } from '../node/space.ts';
 import type { SignalingState } from './mesh/signaling-client.ts';
-import { phaseOf, type MemberPhase } from './phase.ts';
+import { describeArrival, phaseOf, type MemberPhase } from './phase.ts';
 
 export interface ClusterStatus {
   /**
@@ -63,11 +63,13 @@ function messageFor(
 ): string | null {
   if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
   const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
+  const arrival = status && describeArrival(status);
   switch (phase) {
     case 'starting':
       return stoppedReason ?? 'This tab opens its storage.';
     case 'joining':
       if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
+      if (arrival !== null) return `${arrival}.`;
       if (isLinked) return 'This tab waits until the others add it. Most of them must be open for that.';
       return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
     case 'no-quorum':

@@ -26,6 +26,7 @@ export function buildPageView(
     ...facts,
     ...phaseAndDetail(member),
     paused: member?.snapshot?.paused ?? false,
+    isSupplied: member?.snapshot?.arriving !== undefined,
     isRefused: typeof member?.snapshot?.joinRefusal === 'string',
     isReplaced: member?.isReplaced ?? false,
     status,

@@ -179,6 +179,8 @@ export interface PageView {
   paused: boolean;
   /** The leader does not add this tab. `phaseDetail` says why. */
   isRefused: boolean;
+  /** This tab joins, and the leader is sending it the data. */
+  isSupplied: boolean;
   /** This page has seen the learner as a voter. While it was away, another member took its vote. */
   isReplaced: boolean;
   status: Status;

@@ -79,6 +79,11 @@ export interface NodeStatus {
   readonly removedWhileAway: boolean;
   /** Why the leader does not add this node. Null: it is a member, or has not been refused. */
   readonly joinRefusal: string | null;
+  /**
+   * What a joining node is getting from its leader: entries, or a snapshot of which a part is there. Absent: it has joined,
+   * or hears no leader.
+   */
+  readonly arriving?: 'entries' | { readonly bytes: number; readonly percent: number };
   /** The cluster has as many members as it can have. */
   readonly isFull: boolean;
   /** The node from which an observer gets everything. Null: this node is no observer. */

@@ -246,8 +246,8 @@ export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends N
 /** The parts of a status that every page acts on. */
 export function gistOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, arriving } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const standing = [name, role, term, leader, hasQuorum, members, links, paused, removed, stoppedReason];
-  return [...standing, level, joinRefusal, isFull, parent, counters, room];
+  return [...standing, level, joinRefusal, isFull, parent, counters, room, arriving];
 }

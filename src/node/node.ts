@@ -231,6 +231,7 @@ export class Node<S = never> {
       removed: raft.removed,
       removedWhileAway: raft.removed && this.#wasAway,
       joinRefusal: joinRefusal(raft),
+      ...this.#arrival(),
       isFull: isFull(raft),
       parent: raft.parent?.id ?? null,
       stoppedReason: driver.stoppedReason ?? (raft.removed ? REMOVED : null),
@@ -355,6 +356,15 @@ export class Node<S = never> {
     const { leader, parent } = this.core.raft;
     const id = parent === null ? leader : parent.route.leader;
     return id === null ? null : this.nameOf(id);
+  }
+
+  #arrival(): Pick<NodeStatus, 'arriving'> {
+    const { leader, incoming } = this.core.raft;
+    if (this.#role() !== 'joining' || leader === null || !this.pinger.isReachable(leader)) return {};
+    if (incoming === null) return { arriving: 'entries' };
+    const { bytes } = incoming.metadata;
+    // Screen readers read each step aloud, so there are few.
+    return { arriving: { bytes, percent: 10 * Math.floor((10 * incoming.receivedBytes) / bytes) } };
   }
 
   #role(): Role {

@@ -450,6 +450,7 @@ export function readyView(): PageView {
     ],
     isReplaced: false,
     isRefused: false,
+    isSupplied: false,
     targetVoters: 3,
     test: null,
     lesson: null,

@@ -168,3 +168,12 @@ describe('the phase that the lab shows', () => {
     expect(phaseOf(node({}), reason, true)).toEqual({ phase: 'stopped', detail: reason });
   });
 });
+
+it('a joining tab says how much of the data it has, for as long as it hears a leader', () => {
+  const arriving = { bytes: 99_500_000, percent: 30 };
+  const messageOf = (more: Partial<NodeStatus>): string | null =>
+    clusterStatus(sources({ ...JOINING, ...more }, { isLinked: true })).message;
+  expect(messageOf({ arriving })).toBe('This tab is getting the cluster’s data: 30 % of 100 MB.');
+  expect(messageOf({ arriving: 'entries' })).toBe('This tab is getting the cluster’s data.');
+  expect(messageOf({})).toMatch(/^This tab waits until the others add it/);
+});

@@ -230,7 +230,9 @@ function joining(view: PageView): Banner {
     id: 'joining',
     level: 'info',
     title: 'Joining the cluster',
-    text: `${detailOf(view)} It happens by itself as soon as members with a majority are open. If their tabs are gone for good, start a new cluster under Join.${linkDoubt(view)}`,
+    text: view.isSupplied
+      ? `${detailOf(view)} Keep it open.`
+      : `${detailOf(view)} It happens by itself as soon as members with a majority are open. If their tabs are gone for good, start a new cluster under Join.${linkDoubt(view)}`,
     action: null,
   };
 }
