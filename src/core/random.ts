@@ -29,10 +29,10 @@ export function drawOne<T>(random: Random, list: readonly T[]): T | undefined {
   return list[nextInteger(random, 0, Math.max(0, list.length - 1))];
 }
 
-/** The FNV-1a hash of the text, such as an id, with the seed as its start. `from`: the first character that counts. */
-export function mixSeed(seed: number, text: string, from = 0): number {
+/** The FNV-1a hash of the text, such as an id, with the seed as its start. */
+export function mixSeed(seed: number, text: string): number {
   let hash = seed;
-  for (let position = from; position < text.length; position += 1) {
+  for (let position = 0; position < text.length; position += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(position), 0x01000193);
   }
   return hash;

@@ -123,3 +123,18 @@ describe('the table of items', () => {
     expect([0, 1].map((slot) => block?.record(slot).buffer === bytes.buffer)).toEqual([true, false]);
   });
 });
+
+describe.each([100, 3000, 5000, 7500, 20_000])('pieces of 16 KB with values of %i bytes', (length) => {
+  it.each(['', '/body'])(
+    'stay the same behind a deleted key, if keys end with their number and "%s"',
+    (end) => {
+      const table = new ItemTable();
+      for (let at = 0; at < 2e6 / length; at += 1)
+        table.set(`page/${10_000 + at}${end}`, itemOf('x'.repeat(length)));
+      const before = new Set(piecesOf(table.view()).map(hex));
+      table.delete(`page/10000${end}`);
+      expect(before.size).toBeGreaterThan(80);
+      expect(piecesOf(table.view()).filter((piece) => !before.has(hex(piece))).length).toBeLessThan(10);
+    },
+  );
+});

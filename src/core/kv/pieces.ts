@@ -1,9 +1,10 @@
 import { DecodeError, type Reader, type Writer } from '../bytes.ts';
-import { mixSeed } from '../random.ts';
+import { createRandom, mixSeed, nextFraction } from '../random.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { readItem, readKey, writeRecord } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { OwnerIndex } from './owner-index.ts';
+import { MAX_PACKED_BYTES } from './record-block.ts';
 
 /** Far more than the largest state has. It limits what a damaged snapshot can do. */
 const MAX_KEYS = 30_000_000;
@@ -57,11 +58,15 @@ export function* followedBy(
   if (tail.length > 0) yield tail;
 }
 
-/** Whether a piece of `length` bytes ends after this record. The last characters of its key decide: they differ most. */
+/**
+ * Whether a piece of `length` bytes ends after this record. A large record may end even a short piece. Otherwise all pieces
+ * would have the same number of such records, and one deleted key would shift all that follow.
+ */
 function isPieceEnd(key: string, recordBytes: number, length: number, pieceBytes: number): boolean {
-  if (length < pieceBytes / 2) return false;
-  const hash = mixSeed(key.length, key, Math.max(0, key.length - 4));
-  return length >= 2 * pieceBytes || (hash >>> 16) / 0x10000 < (4 * recordBytes) / pieceBytes;
+  if (length >= 2 * pieceBytes) return true;
+  const isLarge = recordBytes > Math.max(MAX_PACKED_BYTES, pieceBytes / 8);
+  if (!isLarge && length < pieceBytes / 2) return false;
+  return nextFraction(createRandom(mixSeed(1, key))) < ((isLarge ? 1 : 4) * recordBytes) / pieceBytes;
 }
 
 /** The items of a snapshot, of which more and more arrives. */

@@ -3,7 +3,7 @@ import { Reader } from '../bytes.ts';
 /** How many records a block has at most. */
 export const BLOCK_SLOTS = 128;
 /** A larger record has a buffer of its own, so a write moves at most 64 KiB. */
-const MAX_PACKED_BYTES = 512;
+export const MAX_PACKED_BYTES = 512;
 
 export const NO_RECORD = new Uint8Array();
 
