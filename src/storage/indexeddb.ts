@@ -34,6 +34,8 @@ import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf 
 type LogStore = IDBPObjectStore<NodeSchema, StoreName[], 'log', 'readwrite'>;
 type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
 
+const DELETIONS_AT_ONCE = 64;
+
 /** The members of a cluster whose databases this browser holds. */
 export async function listStoredMembers(clusterId: string): Promise<string[]> {
   const prefix = `${NAME_PREFIX}/${clusterId}/`;
@@ -207,6 +209,7 @@ class IndexedDbStorage implements Storage {
     done.catch(() => undefined); // if something else fails first, that error is reported
     try {
       if (batch.truncateFrom !== null) await this.#truncate(transaction, batch.truncateFrom);
+      if (batch.snapshot !== null) await this.#removePieces(transaction, batch.snapshot, batch.inTransfer);
       this.#put(transaction, batch, state);
       if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
       // Without this, the browser first returns here to ask for more requests.
@@ -281,7 +284,7 @@ class IndexedDbStorage implements Storage {
   /** A failed request aborts the transaction, which reports the error. */
   #put(
     transaction: IDBTransaction,
-    { hardState, snapshot, inTransfer, entries, registers, replica }: WriteBatch,
+    { hardState, snapshot, entries, registers, replica }: WriteBatch,
     state: HardState | null,
   ): void {
     const put = <S extends StoreName>(
@@ -308,12 +311,27 @@ class IndexedDbStorage implements Storage {
       const { data } = snapshot;
       const pieces = this.#piecesOf(snapshot);
       put('snapshot', data === null ? { metadata, pieces } : { metadata, data }, 'snapshot');
-      for (const id of this.#pieces.known.obsolete(snapshot.metadata.index, pieces, inTransfer))
-        transaction.objectStore('pieces').delete(id);
     }
     for (const register of registers ?? []) put('registers', encodeRegister(register), register.key);
     if (replica !== undefined && replica !== null) put('replica', replica, 'replica');
     if (state !== null) put('state', state, 'hardState');
+  }
+
+  /** Removes the pieces that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
+  async #removePieces(
+    transaction: IDBTransaction,
+    snapshot: HeldSnapshot,
+    inTransfer: WriteBatch['inTransfer'],
+  ): Promise<void> {
+    const obsolete = this.#pieces.known.obsolete(
+      snapshot.metadata.index,
+      this.#piecesOf(snapshot),
+      inTransfer,
+    );
+    for (const [at, id] of obsolete.entries()) {
+      const request = transaction.objectStore('pieces').delete(id);
+      if ((at + 1) % DELETIONS_AT_ONCE === 0) await wrap(request);
+    }
   }
 
   /** Removes the runs whose entries are all covered. A run that is covered in part stays unchanged. */

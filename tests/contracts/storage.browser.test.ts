@@ -531,6 +531,19 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
+  it('one write removes more pieces than it asks for in one task', async () => {
+    const { identity } = await stored();
+    const storage = await open(identity);
+    await storage.load();
+    const letters = String.fromCharCode(...Array.from({ length: 150 }, (_, at) => at));
+    await storage.write(batch(named(await stage(storage, 6, letters))));
+    const last = await stage(storage, 8, 'ab');
+    await storage.write(batch(named(last)));
+    expect((await load(storage)).snapshot).toEqual(last);
+    await storage.close();
+    expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
+  });
+
   it('other tasks run between pieces that are stored already', async () => {
     const storage = await open(newIdentity());
     await storage.load();
