@@ -5,6 +5,8 @@ export interface ProcessUse {
   readonly pid: number;
   readonly isRenderer: boolean;
   readonly residentBytes: number;
+  /** The part of that which is no file. The system takes the others away as it likes. */
+  readonly anonymousBytes: number;
   /** User and system time since the process started. */
   readonly cpuMs: number;
 }
@@ -48,6 +50,7 @@ async function describe(
     // (proc(5)).
     const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ') ?? [];
     const residentKb = /^VmRSS:\s+(\d+)/m.exec(status ?? '')?.[1] ?? '0';
+    const anonymousKb = /^RssAnon:\s+(\d+)/m.exec(status ?? '')?.[1] ?? '0';
     return [
       {
         ...{ pid: Number(name), parent: Number(fields[1]) },
@@ -55,6 +58,7 @@ async function describe(
           pid: Number(name),
           isRenderer: command?.includes('--type=renderer') ?? false,
           residentBytes: 1024 * Number(residentKb),
+          anonymousBytes: 1024 * Number(anonymousKb),
           cpuMs: TICK_MS * (Number(fields[11]) + Number(fields[12])),
         },
       },

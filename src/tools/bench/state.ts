@@ -203,7 +203,7 @@ async function untilIdle({ lab }: BenchContext): Promise<void> {
   throw new Error('The browser does not become idle.');
 }
 
-/** The resident memory of all tabs, before and after their garbage is collected. */
+/** The resident memory of all tabs without their files, before and after their garbage is collected. */
 interface Memory {
   readonly residentBytes: number;
   readonly keptBytes: number;
@@ -212,7 +212,7 @@ interface Memory {
 async function memoryOf({ context, cluster }: Scene): Promise<Memory> {
   const { pid } = await context.lab.browser();
   const resident = async (): Promise<number> =>
-    (await renderersUnder(pid)).reduce((sum, { residentBytes }) => sum + residentBytes, 0);
+    (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0);
   const residentBytes = await resident();
   for (const page of cluster.pages) await collectGarbage(page);
   await untilIdle(context);
