@@ -88,8 +88,8 @@ export class SnapshotReceiver {
 }
 
 /**
- * Reads the state of a snapshot in the storage, about `bytesAtOnce` in each task. Returns the snapshot's level. It ends early when the
- * state is no longer wanted.
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` in each task. Returns the snapshot's level. It ends
+ * early when the state is no longer wanted.
  */
 export async function readState(
   staging: StagingStorage | null | undefined,

@@ -1459,6 +1459,13 @@ describe('a hidden page', () => {
     const members = [...controller.view.status.members, newcomer];
     controller.changeStatus({ members });
     expect(await lanes()).toBe(members.length);
+    // In a large cluster, it makes the places just before it is drawn.
+    const many = [...members, ...Array.from('EFGHIJ', (name) => ({ ...newcomer, id: name, name }))];
+    controller.changeStatus({ members: many });
+    expect(await lanes()).toBe(members.length);
+    vi.spyOn(document, 'hidden', 'get').mockReturnValue(false);
+    document.dispatchEvent(new Event('visibilitychange'));
+    expect(await lanes()).toBe(many.length);
   });
 
   test('says how the node is at once, renews its sections seldom, and all of them when it is seen', async () => {

@@ -160,7 +160,10 @@ describe('a transaction with an alternative', () => {
 });
 
 describe('a range', () => {
-  const keyOf = fc.string({ maxLength: 3, unit: fc.constantFrom('a', 'b', '/', '\uffff', '\ud83d', 'é') });
+  const keyOf = fc.string({
+    maxLength: 3,
+    unit: fc.constantFrom('a', 'b', '/', '\uffff', '\ud83d', '😀', 'é'),
+  });
 
   it('agrees with a sorted list, from either end, whatever was set and deleted', () => {
     fc.assert(
@@ -170,15 +173,17 @@ describe('a range', () => {
         (changes, from, to, limit, isReversed) => {
           const store = new Store();
           const range = { from, to, limit, isReversed };
+          const there = new Set<string>();
           for (const [at, [key, isSet]] of changes.entries()) {
-            // From the first range on, the order is kept while keys change.
             if (at === 20) store.machine.range(range);
-            store.machine.transact([{ op: 'SET', key, val: isSet ? key : null }], entryAt(at));
+            store.machine.apply(
+              encodeTransaction([{ op: 'SET', key, val: isSet ? key : null }]),
+              entryAt(at),
+            );
+            // A command is UTF-8, so only the bounds of a range can have half of a surrogate pair.
+            there[isSet ? 'add' : 'delete'](Buffer.from(key).toString());
           }
-          const within = [...store.machine.entries()]
-            .map(([key]) => key)
-            .filter((key) => key >= from && (to === null || key < to))
-            .sort();
+          const within = [...there].filter((key) => key >= from && (to === null || key < to)).sort();
           if (isReversed) within.reverse();
           expect(store.machine.range(range).map(([key]) => key)).toEqual(within.slice(0, limit));
         },

@@ -57,7 +57,8 @@ export class KeyValueMachine {
 
   /**
    * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. `command`:
-   * the instructions as they were encoded. It saves encoding a value again.
+   * the instructions as they were encoded. It saves encoding a value again. No text has half of a surrogate pair, because
+   * instructions are decoded from UTF-8.
    */
   transact(instructions: readonly Instruction[], at: EntryContext, command?: Uint8Array): TransactionResult {
     this.#revision = at.revision;

@@ -1,4 +1,5 @@
 import type { LitElement, ReactiveController } from 'lit';
+import { FEW_TABS } from '../../cluster/mesh/topology.ts';
 import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../view.ts';
 
@@ -19,8 +20,8 @@ interface Shown {
 /**
  * Decides which view each section of a long page shows. Visible sections follow every change, lists a few times a
  * second, and the others less often, because updating all of them ten times a second would slow the nodes down. A
- * change of members changes the height of sections, so all sections of a visible page follow it at once. Otherwise one
- * would grow when the reader scrolls to it.
+ * change of members changes the height of sections, so all sections follow it at once. Otherwise one would grow when
+ * the reader scrolls to it.
  */
 export class SectionViews implements ReactiveController {
   readonly #shown = new Map<string, Shown>();
@@ -55,7 +56,7 @@ export class SectionViews implements ReactiveController {
     if (
       shown === undefined ||
       due <= now ||
-      (!document.hidden && membersOf(shown.view) !== membersOf(current))
+      (followsMembers(current) && membersOf(shown.view) !== membersOf(current))
     ) {
       this.#shown.set(id, { view: current, at: now });
       return current;
@@ -102,6 +103,11 @@ export class SectionViews implements ReactiveController {
     if (this.#renewal !== null) clearTimeout(this.#renewal.timer);
     this.#renewal = null;
   }
+}
+
+/** In a large cluster, each newcomer would make all hidden tabs render. They do so just before they are seen. */
+function followsMembers({ status }: PageView): boolean {
+  return !document.hidden || status.members.length <= FEW_TABS + 1;
 }
 
 function membersOf({ status }: PageView): string {

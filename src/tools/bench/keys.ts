@@ -17,7 +17,10 @@ interface Costs {
 }
 
 interface MachineCosts extends Costs {
+  readonly firstRange: number;
   readonly ranges: number;
+  /** After ranges were read. */
+  readonly createdLater: number;
 }
 
 /** Measures what keys cost the state machine alone, and whether a key among many costs more than one among few. */
@@ -28,7 +31,7 @@ export const keys: Benchmark = {
     const rows: Row[] = [];
     for (const size of isQuick ? SIZES_IF_QUICK : SIZES) {
       tell(`${size.toLocaleString('en')} keys`);
-      const names = Array.from({ length: size + WRITES }, (_, at) => nameOf(at));
+      const names = Array.from({ length: size + 2 * WRITES }, (_, at) => nameOf(at));
       measureMap(names, size); // warm-up
       measureMachine(names, size);
       const [machines, maps]: [MachineCosts[], Costs[]] = [[], []];
@@ -56,7 +59,9 @@ function rowsOf(size: number, machines: readonly MachineCosts[], maps: readonly 
   return [
     row('a new key', WRITES, 'created', 'created'),
     row('a new value', WRITES, 'changed', 'changed'),
+    row('the first range', 1, 'firstRange'),
     row(`${RANGE_KEYS} keys in order`, RANGES, 'ranges'),
+    row('a new key, after a range', WRITES, 'createdLater', 'created'),
   ];
 }
 
@@ -89,7 +94,9 @@ function measureMachine(names: readonly string[], size: number): MachineCosts {
   return {
     created: time(() => write(names.slice(size, size + WRITES))),
     changed: time(() => write(names.slice(0, WRITES))),
+    firstRange: time(() => read(1)),
     ranges: time(() => read(RANGES)),
+    createdLater: time(() => write(names.slice(size + WRITES))),
   };
 }
 
