@@ -1,5 +1,5 @@
 import type { Register } from '../core/abd/register.ts';
-import { entryBytes } from '../core/raft/log.ts';
+import { totalBytes } from '../core/raft/log.ts';
 import type { Storage, WriteBatch } from '../storage/storage.ts';
 
 interface Waiting {
@@ -54,7 +54,7 @@ export class Disk {
     const waiting = this.#waiting;
     let [count, bytes] = [0, 0];
     for (const { batch } of waiting) {
-      for (const entry of batch.entries) bytes += entryBytes(entry);
+      bytes += totalBytes(batch.entries);
       if (bytes > MAX_JOINED_BYTES && count > 0) break;
       count += 1;
     }

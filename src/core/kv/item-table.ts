@@ -1,11 +1,9 @@
 import { broken } from '../assert.ts';
-import { Writer, type Reader } from '../bytes.ts';
+import { lendEncoded, type Reader } from '../bytes.ts';
 import { countedBytes, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
-
-const writer = new Writer();
 
 /**
  * All keys with their items, in the order in which the keys were created (docs/decisions/0043). They are kept as bytes,
@@ -48,9 +46,10 @@ export class ItemTable {
 
   /** `utf8`: the value, if the caller has it encoded. */
   set(key: string, item: Item, utf8?: Uint8Array): void {
-    writer.clear();
-    writeRecord(writer, key, item, true, utf8);
-    this.setRecord(key, writer.view(), false);
+    lendEncoded(
+      (writer) => writeRecord(writer, key, item, true, utf8),
+      (record) => this.setRecord(key, record, false),
+    );
   }
 
   /** Takes a record with revisions. `mayKeep`: its bytes never change, so the table needs no copy. */

@@ -1,7 +1,7 @@
 import type { MemberId } from '../ids.ts';
 import { findMember } from './configuration.ts';
 import { HELD_BACK_MS, mostHeldBack } from './idle-learners.ts';
-import { entryBytes } from './log.ts';
+import { totalBytes } from './log.ts';
 import { MAX_ANCESTORS } from './log-entry.ts';
 import type { RaftMessage, Route, SnapshotResponse } from './message.ts';
 import { retryTick } from './retry.ts';
@@ -183,8 +183,7 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
       : { prevIndex: child.index, prevTerm: prevTerm ?? 0 };
   const route = routeOf(raft);
   send(raft, { type: 'appendRequest', from, to, term, ...previous, entries, commitIndex, route });
-  const bytes = entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
-  if (bytes > 0) noteSupplied(raft, child, bytes);
+  if (entries.length > 0) noteSupplied(raft, child, totalBytes(entries));
 }
 
 function noteSupplied(raft: Raft, child: Child, bytes: number): void {

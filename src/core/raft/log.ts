@@ -11,6 +11,12 @@ export function entryBytes({ payload }: Entry, lengthOf = lengthAsStored): numbe
   return ENTRY_OVERHEAD_BYTES + (payload.kind === 'command' ? lengthOf(payload.command) : 0);
 }
 
+export function totalBytes(entries: readonly Entry[]): number {
+  let bytes = 0;
+  for (const entry of entries) bytes += entryBytes(entry);
+  return bytes;
+}
+
 function lengthAsStored(command: Uint8Array): number {
   return command.length;
 }

@@ -2,7 +2,7 @@ import { assert } from '../assert.ts';
 import type { MemberId } from '../ids.ts';
 import { allMembers, findMember, isQuorum } from './configuration.ts';
 import { isHeldBack } from './idle-learners.ts';
-import { entryBytes } from './log.ts';
+import { totalBytes } from './log.ts';
 import type { Entry, Payload } from './log-entry.ts';
 import { checkEntries, isOutdated, newerNotice } from './levels.ts';
 import type {
@@ -168,8 +168,7 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   const { id: from, term, commitIndex } = raft;
   send(raft, { type: 'appendRequest', from, to, term, prevIndex, prevTerm, entries, commitIndex });
   progress.commitIndexSent = commitIndex;
-  let bytes = 0;
-  for (const entry of entries) bytes += entryBytes(entry);
+  const bytes = totalBytes(entries);
   progressOf.recordSent(progress, prevIndex + entries.length, bytes);
   if (entries.length === 0) return;
   progress.suppliedAtTick = raft.ticks;
