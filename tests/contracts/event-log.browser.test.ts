@@ -101,6 +101,22 @@ describe('the picture in words', () => {
     await expect.element(page.getByText(`${fewer.length} events, newest last`)).toBeVisible();
   });
 
+  test('renders a few dozen rows, not all, when it is hidden in the middle of an update', async () => {
+    tell(1000);
+    await expect.poll(() => isSeen(TRACE[999])).toBe(true);
+    const [shown, rows] = [log(), scroller()];
+    let added = 0;
+    new MutationObserver((changes) => {
+      added += changes
+        .flatMap(({ addedNodes }) => [...addedNodes])
+        .filter((node) => node instanceof Element).length;
+    }).observe(rows, { childList: true, subtree: true });
+    app.style.display = 'none';
+    shown.leftOut = new Set();
+    await untilPainted();
+    expect(added).toBeLessThan(100);
+  });
+
   test('keeps 20,000 of them, with a few dozen in the page, and follows the newest', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);

@@ -197,11 +197,14 @@ export class EventLog extends LitElement {
   #measure(row: HTMLElement): void {
     const virtualizer = this.#virtual.getVirtualizer();
     const { height } = row.getBoundingClientRect();
+    // A hidden row has no height. The virtualizer would render all rows in turn to fill the list, in one task.
+    if (height === 0) return;
     const known = virtualizer.itemSizeCache.get(row.id);
     // Ignore differences within the rounding. Otherwise measuring would never end.
     if (known === undefined || Math.abs(known - height) > SAME_HEIGHT)
       virtualizer.resizeItem(Number(row.dataset['index']), height);
   }
+
   #followButton(): unknown {
     const isFollowing = this.held === null;
     return html`<wa-button

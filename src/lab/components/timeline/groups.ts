@@ -61,8 +61,8 @@ export function groupOf(event: TraceEvent): Group {
 
 /** The events that readers look for first. */
 export const LANDMARKS = {
-  election: ({ kind, ...event }: TraceEvent) =>
-    kind === 'quorum-lost' || (kind === 'role' && 'role' in event && event.role !== 'follower'),
+  election: (event: TraceEvent) =>
+    event.kind === 'quorum-lost' || (event.kind === 'role' && event.role !== 'follower'),
   error: ({ kind }: TraceEvent) => kind === 'error' || kind === 'refused',
 } as const satisfies Record<string, (event: TraceEvent) => boolean>;
 export type Landmark = keyof typeof LANDMARKS;
