@@ -1,6 +1,7 @@
 import type { Payload } from '../core/raft/log-entry.ts';
 import { TraceHash, wordAt } from './hash.ts';
 
+export const NOOP_DIGEST = 0;
 const HEAD_BYTES = 16;
 const TAIL_BYTES = 8;
 
@@ -10,7 +11,7 @@ const TAIL_BYTES = 8;
  * its session and number) and the end.
  */
 export function payloadDigest(payload: Payload): number {
-  if (payload.kind === 'noop') return 0;
+  if (payload.kind === 'noop') return NOOP_DIGEST;
   if (payload.kind === 'command') return commandDigest(payload.command) >>> 2;
   const hash = new TraceHash();
   hash.text(JSON.stringify(payload.kind === 'level' ? payload.level : payload.configuration));

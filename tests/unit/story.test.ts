@@ -87,6 +87,25 @@ describe('why an operation ended as unknown', () => {
     expect(entry).toBeNull();
   });
 
+  it('takes neither the first entry of a term nor a change of members for the write', () => {
+    const noop: Told = [2500, 'B', { ...APPEND, first: 13, terms: [6], digests: [0] }];
+    const both: Told = [1001, 'B', { ...APPEND, first: 11, terms: [5, 5], digests: [7, 1] }];
+    const members: Told = [
+      1001,
+      'B',
+      { kind: 'configuration', index: 11, voters: ['B'], learners: [], outgoing: null },
+    ];
+    expect(tell(LEAD, members, both, noop, UNKNOWN).entry).toEqual({ index: 12, term: 5 });
+    expect(tell(LEAD, noop, UNKNOWN).sentences.at(-1)).toBe('Nothing of it is in the log of B.');
+  });
+
+  it('leaves out what was stored before the node got the write, and after it gave up', () => {
+    const other = (time: number): Told => [time, 'B', { ...APPEND, first: 11, digests: [time] }];
+    const events = eventsOf([LEAD, other(700), WRITTEN, UNKNOWN, other(3200)]);
+    const asked = { node: id('B'), key: 'k', from: 500, to: 3500, leader: id('B'), term: 5 };
+    expect(storyOf(events, asked, { nameOf, clock: String }).entry).toEqual({ index: 12, term: 5 });
+  });
+
   it('names a fault of a test once, though it disturbed both members', () => {
     const ids = ['test:flaky:drop:all'];
     const faults = (name: string): Told => [900, name, { kind: 'faults', rules: ids, own: ids }];

@@ -1,6 +1,7 @@
 import type { MemberId } from '../../core/ids.ts';
+import { NOOP_DIGEST } from '../digest.ts';
 import type { TraceEvent } from '../event.ts';
-import { entryIn, fateOf } from './entry-fate.ts';
+import { entryIn, fateOf, type Stored } from './entry-fate.ts';
 import { SLACK_MS, type EventOf, type Story, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
@@ -39,18 +40,17 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
       : `${nameOf(node)} sent it to ${nameOf(leader)}, who led term ${term}.`;
   const who = leader === node ? [leader] : [leader, node];
   const causes = new Set(who.flatMap((one) => troubleOf(events, one, asked, telling)));
-  const appends = appendsDuring(events, asked, leader);
+  const writes = writesDuring(events, timeAtNode(events, asked), leader);
   // Sent again, a command has the same digest.
-  if (new Set(appends.flatMap(({ digests }) => digests)).size > 1) {
+  if (new Set(writes.map(({ digest }) => digest)).size > 1) {
     const open = 'Other writes were under way, so the events do not tell which entry it became.';
     return { sentences: [way, ...causes, open], event, entry: null };
   }
-  const [append] = appends;
-  if (append === undefined) {
+  const [stored] = writes;
+  if (stored === undefined) {
     const none = `Nothing of it is in the log of ${nameOf(leader)}.`;
     return { sentences: [way, ...causes, none], event, entry: null };
   }
-  const stored = entryIn(append, 0);
   const { index, term: storedIn } = stored;
   const { sentences } = fateOf(events, stored, telling);
   return { sentences: [way, ...causes, ...sentences], event, entry: { index, term: storedIn } };
@@ -85,14 +85,29 @@ export function isResultOf(
   return key === null || event.keys.includes(key) || event.operations > event.keys.length;
 }
 
-/** What the leader has appended while the client waited. */
-function appendsDuring(
+type Span = Pick<Unanswered, 'from' | 'to'>;
+
+/** While the node had the operation. Its client may have been busy for longer, as one that sets and clears a fault is. */
+function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {
+  const [only, another] = events
+    .filter((event) => isResultOf(event, asked))
+    .filter(({ node, time, mostMs }) => node === asked.node && time - mostMs >= asked.from - CLOCK_MS);
+  return only === undefined || another !== undefined
+    ? asked
+    : { from: only.time - only.mostMs, to: only.time };
+}
+
+/** The entries that the leader has appended in this time, without those that are known to be no writes. */
+function writesDuring(
   events: readonly TraceEvent[],
-  { from, to }: Unanswered,
+  { from, to }: Span,
   leader: MemberId,
-): EventOf<'append'>[] {
-  return events.filter(
-    (event): event is EventOf<'append'> =>
-      event.kind === 'append' && event.node === leader && event.time >= from - CLOCK_MS && event.time <= to,
-  );
+): (Stored & { digest: number })[] {
+  const own = events.filter(({ node, time }) => node === leader && time >= from - CLOCK_MS && time <= to);
+  const changes = own.filter((event) => event.kind === 'configuration');
+  return own
+    .filter((event) => event.kind === 'append')
+    .flatMap((append) => append.digests.map((digest, at) => ({ ...entryIn(append, at), digest })))
+    .filter(({ digest }) => digest !== NOOP_DIGEST)
+    .filter(({ index, time }) => !changes.some((change) => change.index === index && change.time === time));
 }
