@@ -1,4 +1,5 @@
 import type { Page } from '@playwright/test';
+import type { Present } from '../../src/lab/components/present.ts';
 import { agreedLeader, expect, openCluster, test } from './support/fixtures.ts';
 
 /** The smallest text of the picture, as large as it is drawn, in CSS pixels. */
@@ -58,6 +59,10 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
       (await leading.status()).name ?? '',
     );
   const doomed = await agreedLeader(tabs);
+  // The key kills the leader that the page shows.
+  await expect
+    .poll(() => page.locator('tabraft-present').evaluate((shown: Present) => shown.view?.status.leader))
+    .toBe((await doomed.status()).name);
   await page.keyboard.press('k');
   await expect.poll(async () => (await doomed.status()).role).toBe('stopped');
   await agreedLeader(tabs.filter((other) => other !== doomed));
