@@ -181,6 +181,8 @@ export interface RaftOptions {
    * snapshots stay in memory.
    */
   readonly pieceBytes?: number;
+  /** The log packs its applied entries at once, in runs of so many. Absent: it packs only thousands of old ones. */
+  readonly runEntries?: number;
   /** Entries that stay behind a snapshot, for followers that lag a little. */
   readonly retainedEntries: number;
   /** The cluster refuses commands that would make the state larger than this. */

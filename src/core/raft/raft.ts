@@ -49,7 +49,8 @@ export function step(raft: Raft, inputs: readonly Input[]): Effect[] {
   reads.answerReads(raft);
   observer.askForNeeded(raft);
   emitSends(raft);
-  raft.log.pack(raft.appliedIndex - UNPACKED_ENTRIES, RUNS_PACKED_AT_ONCE);
+  const { runEntries } = raft.options;
+  raft.log.pack(raft.appliedIndex - (runEntries ? 0 : UNPACKED_ENTRIES), RUNS_PACKED_AT_ONCE, runEntries);
   const { effects } = raft;
   raft.effects = [];
   return effects;

@@ -581,7 +581,8 @@ function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level,
     memberNames: [],
-    ...(mix.pieceBytes !== null && { pieceBytes: mix.pieceBytes }),
+    // What only large states have in a browser.
+    ...(mix.pieceBytes !== null && { pieceBytes: mix.pieceBytes, runEntries: 4 }),
     ...mix.limits,
   };
 }
