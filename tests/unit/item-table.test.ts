@@ -4,6 +4,7 @@ import { concatenate, DecodeError, encoded, Reader, Writer } from '../../src/cor
 import { ItemTable, type TableView } from '../../src/core/kv/item-table.ts';
 import { entryBytes, type Item } from '../../src/core/kv/item.ts';
 import { ArrivingItems, itemPieces } from '../../src/core/kv/pieces.ts';
+import { RecordBlock } from '../../src/core/kv/record-block.ts';
 
 const ALL = { from: '', to: null, limit: Number.POSITIVE_INFINITY, isReversed: false };
 
@@ -92,6 +93,16 @@ describe('the table of items', () => {
       if (at % 1000 !== 0) table.delete(`job ${at}`);
     }
     expect([table.size, table.view().blocks.length]).toEqual([20, 1]);
+  });
+
+  it('keeps its buffer while a value grows and shrinks', () => {
+    const block = new RecordBlock(0);
+    const buffers = new Set<ArrayBufferLike>();
+    for (let at = 0; at < 100; at += 1) {
+      block.put(0, new Uint8Array([40, 30, 25][at % 3] ?? 0), false);
+      buffers.add(block.record(0).buffer);
+    }
+    expect(buffers.size).toBe(1);
   });
 
   it('gives equal revisions to items of the first level, whether they were written or restored', () => {

@@ -100,8 +100,9 @@ export class History {
   }
 
   #sizeAt(at: number): number {
-    const [key, value, previous] = [this.#keys[at], this.#values[at], this.#previous[at]];
-    return (key?.length ?? 0) + (value?.length ?? 0) + (previous?.length ?? 0);
+    return (
+      (this.#keys[at]?.length ?? 0) + (this.#values[at]?.length ?? 0) + (this.#previous[at]?.length ?? 0)
+    );
   }
 
   /** Lets go of its texts, too, which may be large. */

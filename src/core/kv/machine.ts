@@ -222,7 +222,8 @@ export class KeyValueMachine {
   }
 
   #set(key: string, value: string | null, owner: number, utf8?: Uint8Array): void {
-    const [item, revision] = [this.#items.get(key), this.#revision];
+    const item = this.#items.get(key);
+    const revision = this.#revision;
     if (item === undefined && value === null) return;
     this.#history.add(revision, key, value, item?.value ?? null);
     if (item !== undefined && item.owner !== 0) this.#owned.remove(item.owner, key);

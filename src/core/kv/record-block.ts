@@ -93,11 +93,11 @@ export class RecordBlock {
       const length = this.#startOf(this.slots);
       const needed = Math.max(length, length + growth);
       // The slots to come will probably be like those that are there.
-      const expected = Math.ceil((needed * BLOCK_SLOTS) / this.slots);
-      if (needed > this.#packed.length) this.#resize(Math.min(expected, 8 * needed), length);
+      const expected = Math.min(Math.ceil((needed * BLOCK_SLOTS) / this.slots), 8 * needed);
+      if (needed > this.#packed.length) this.#resize(expected, length);
       if (end < length) this.#packed.copyWithin(end + growth, end, length);
       for (let at = slot; at < this.slots; at += 1) this.#ends[at] = (this.#ends[at] ?? 0) + growth;
-      if (growth < 0 && 2 * needed < this.#packed.length) this.#resize(needed, needed);
+      if (growth < 0 && 2 * expected < this.#packed.length) this.#resize(needed, needed);
     }
     this.#packed.set(record, start);
   }
