@@ -2,7 +2,8 @@ import { formatCount } from './format.ts';
 
 export const cancelled = 'The test is cancelled, and what it broke is healed.';
 export const newCluster = 'This tab is in a cluster of its own now.';
-export const startedAnew = 'This tab has started a new cluster with its data. Share the new link under Join.';
+export const startedAnew =
+  'This tab has started a new cluster with its data. Share the new link under Invite.';
 
 export function promoted(name: string): string {
   return `${name} is a voter now.`;

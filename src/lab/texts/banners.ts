@@ -232,7 +232,7 @@ function joining(view: PageView): Banner {
     title: 'Joining the cluster',
     text: view.isSupplied
       ? `${detailOf(view)} Keep it open.`
-      : `${detailOf(view)} It happens by itself as soon as members with a majority are open. If their tabs are gone for good, start a new cluster under Join.${linkDoubt(view)}`,
+      : `${detailOf(view)} It happens by itself as soon as members with a majority are open. If their tabs are gone for good, start a new cluster under Invite.${linkDoubt(view)}`,
     action: null,
   };
 }
@@ -375,7 +375,7 @@ function signalingLost(view: PageView): Banner {
     title: 'Signaling server lost',
     text: `${view.signaling.detail === null ? '' : `${sentence(view.signaling.detail)} `}${
       isMember ? 'The cluster works without it. ' : ''
-    }Tabs of this browser find each other, new ones too, and connected devices stay connected. To add another device, press “Without a server” under Join. This tab keeps trying to reach the server.${
+    }Tabs of this browser find each other, new ones too, and connected devices stay connected. To add another device, press “Without a server” under Invite. This tab keeps trying to reach the server.${
       isDoubtful ? CERTIFICATE : ''
     }`,
     action: isDoubtful ? { label: openTab, action: { kind: 'open-tab' } } : null,
