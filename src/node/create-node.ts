@@ -49,6 +49,8 @@ export interface NodeParts {
   readonly lockRules?: LockRules;
   /** Has the state of the stored snapshot already, if that is in pieces. Absent: a new state. */
   readonly state?: NodeState;
+  /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its level. */
+  readonly ahead?: { readonly appliedIndex: number; readonly snapshotLevel: number };
   /** Called once the core exists, before anything runs. */
   readonly observe?: (raft: Raft) => NodeObserver;
 }
@@ -115,7 +117,8 @@ export function createNode(parts: NodeParts): AssembledNode {
     storage.staging === undefined || pieceBytes === undefined ? others : { ...others, pieceBytes };
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
-  const raft: Raft = createRaft(options, { ...parts.stored, snapshotLevel: machine.level }, rules);
+  const { appliedIndex, snapshotLevel } = parts.ahead ?? { appliedIndex: 0, snapshotLevel: machine.level };
+  const raft: Raft = createRaft(options, { ...parts.stored, snapshotLevel }, rules);
   const observer = parts.observe?.(raft) ?? {};
   const onEvent = (event: DriverEvent): void => {
     observer.onEvent?.(event);
@@ -123,7 +126,12 @@ export function createNode(parts: NodeParts): AssembledNode {
   };
   const driver = new Driver(
     raft,
-    { tickMs: options.tickMs, firstRequest: nextInteger(random, 1, 2 ** 40), maxPausedMessages },
+    {
+      tickMs: options.tickMs,
+      firstRequest: nextInteger(random, 1, 2 ** 40),
+      maxPausedMessages,
+      appliedIndex,
+    },
     {
       clock,
       storage: observer.storage?.(storage) ?? storage,

@@ -2,12 +2,11 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import type { LockWish } from '../core/kv/locks.ts';
-import { LEVEL } from '../core/level.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { joinRefusal } from '../core/raft/membership.ts';
-import { levelInForce, storedLevel } from '../core/raft/levels.ts';
+import { levelInForce } from '../core/raft/levels.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
@@ -15,22 +14,18 @@ import { systemClock } from '../runtime/clock.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import { Pinger } from '../runtime/pinger.ts';
 import type { SessionResult } from '../runtime/results.ts';
-import { readState } from '../runtime/snapshot-receiver.ts';
-import { newerVersion } from '../storage/errors.ts';
-import { PIECE_BYTES } from '../storage/pieces.ts';
 import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
 import type { LocksResult, NodeStatus, Role, WatchScope } from './contract.ts';
 import {
   createNode,
-  createState,
   type AssembledNode,
   type CreateMachine,
   type NodeObserver,
   type NodeParts,
-  type NodeState,
 } from './create-node.ts';
 import { LinkTable } from './links.ts';
+import { loadState, type Loaded } from './load-state.ts';
 import { NodeOperations, type Follow } from './node-operations.ts';
 import { raftOptions } from './options.ts';
 import { takeSeed, type ClusterSeed } from './seed.ts';
@@ -45,8 +40,6 @@ const WATCH_READ_MS = 1000;
 /** How long a node that ends waits until others know that its locks are free. */
 const GOODBYE_MS = 500;
 const WATCH_RETRY_MS = 100;
-/** A node that starts owes nobody an answer yet, and a database takes longer to begin a read than to read a piece. */
-const START_READ_BYTES = 32 * PIECE_BYTES;
 
 export interface RunningParts {
   readonly clusterId: string;
@@ -97,25 +90,12 @@ export class Node<S = never> {
     parts: RunningParts,
     extension: NodeExtension<S> | null = null,
   ): Promise<Node<S>> {
-    const stored = await parts.storage.load();
-    if (storedLevel(stored) > LEVEL) throw newerVersion();
-    const state = createState(extension?.createMachine);
-    const { snapshot } = stored;
-    if (snapshot?.data === null) {
-      const restoring = state.machine.restoring();
-      await readState(parts.storage.staging, snapshot.metadata, START_READ_BYTES, restoring, (level) => {
-        if (level > LEVEL) throw newerVersion();
-        return true;
-      });
-      restoring.finish();
-    }
-    return new Node(parts, stored, state, extension);
+    return new Node(parts, await loadState(parts.storage, extension?.createMachine), extension);
   }
 
   private constructor(
     private readonly parts: RunningParts,
-    stored: NodeParts['stored'],
-    state: NodeState,
+    loaded: Loaded,
     private readonly extension: NodeExtension<S> | null,
   ) {
     const { memberId, clusterId, config, storage } = parts;
@@ -137,7 +117,7 @@ export class Node<S = never> {
       else extension.send(message);
     };
     this.core = createNode({
-      ...{ stored, state, storage, send, clock: systemClock, maxPausedMessages: MAX_PAUSED_MESSAGES },
+      ...{ ...loaded, storage, send, clock: systemClock, maxPausedMessages: MAX_PAUSED_MESSAGES },
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
       random: createRandom(crypto.getRandomValues(new Uint32Array(1))[0] ?? 0),
       ...(extension?.registers && { registers: extension.registers }),

@@ -23,6 +23,8 @@ export interface DriverOptions {
   readonly firstRequest: RequestId;
   /** Messages kept while the node is paused. More are dropped, as a full socket buffer would drop them. */
   readonly maxPausedMessages: number;
+  /** The state machine has applied the entries up to this one before the node started. */
+  readonly appliedIndex?: number;
 }
 
 export interface DriverPorts {
@@ -329,9 +331,11 @@ export class Driver {
 
   #apply({ entries, wanted }: Extract<Effect, { type: 'apply' }>): void {
     const answers: Answer[] = [];
+    const { appliedIndex = 0 } = this.options;
     let nextWanted = 0;
     for (const entry of entries) {
       const { index, term } = entry;
+      if (index <= appliedIndex) continue;
       const value = applyEntry(this.ports.machine, entry);
       if (value === null || wanted[nextWanted] !== index) continue;
       answers.push({ index, term, value });

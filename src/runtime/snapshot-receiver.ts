@@ -80,7 +80,8 @@ export class SnapshotReceiver {
     const restoring = machine.restoring();
     // The core stops a node that cannot read the level.
     const isWanted = (found: number): boolean => found <= maxLevel && isComing(metadata);
-    const level = await readState(staging, metadata, pieceBytes, restoring, isWanted);
+    const add = (parts: readonly Uint8Array[]): void => parts.forEach((part) => restoring.add(part));
+    const level = await readState(staging, metadata, pieceBytes, add, isWanted);
     if (!isComing(metadata)) return;
     this.#loaded = restoring;
     feed({ type: 'stateLoaded', metadata, level });
@@ -88,14 +89,14 @@ export class SnapshotReceiver {
 }
 
 /**
- * Reads the state of a snapshot in the storage, about `bytesAtOnce` in each task. Returns the snapshot's level. It ends
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's level. It ends
  * early when the state is no longer wanted.
  */
 export async function readState(
   staging: StagingStorage | null | undefined,
   { index, bytes }: SnapshotMetadata,
   bytesAtOnce: number,
-  restoring: Restoring,
+  add: (parts: readonly Uint8Array[]) => Promise<void> | void,
   isWanted: (level: number) => boolean,
 ): Promise<number> {
   const read = async (from: number): Promise<Uint8Array[]> => {
@@ -114,7 +115,8 @@ export async function readState(
     for (const { length } of parts) at += length;
     // The storage reads while this decodes.
     if (at < bytes) next = read(at);
-    for (const part of parts) restoring.add(part);
+    next.catch(() => undefined); // it may fail before the next round waits for it
+    await add(parts);
   }
   return level;
 }

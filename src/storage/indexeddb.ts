@@ -4,7 +4,7 @@ import { NO_REGISTERS, type StoredRegisters } from '../core/abd/register.ts';
 import { encodeEntries, encodeSnapshotMetadata } from '../core/raft/entry-codec.ts';
 import { FIRST_LEVEL } from '../core/level.ts';
 import { storedLevel } from '../core/raft/levels.ts';
-import type { HardState, HeldSnapshot } from '../core/raft/log-entry.ts';
+import type { Entry, HardState, HeldSnapshot } from '../core/raft/log-entry.ts';
 import { corrupt, databaseError } from './errors.ts';
 import { checkBatch, type LogExtent } from './extent.ts';
 import { writeInRoom } from './full-disk.ts';
@@ -30,6 +30,7 @@ import {
   type WriteBatch,
 } from './storage.ts';
 import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from './stored.ts';
+import { inShortTasks } from './tasks.ts';
 
 type LogStore = IDBPObjectStore<NodeSchema, StoreName[], 'log', 'readwrite'>;
 type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
@@ -146,7 +147,10 @@ class IndexedDbStorage implements Storage {
       transaction.done,
     ]);
     const snapshot = await this.#loadSnapshot();
-    const entries = runs.flatMap((run) => decodeRun(run));
+    const entries: Entry[] = [];
+    await inShortTasks(runs, (run) => {
+      for (const entry of decodeRun(run)) entries.push(entry);
+    });
     this.#extent = extentOf(snapshot, entries);
     this.#runs = runs.map(({ first, last }) => ({ first, last }));
     this.#hardState = hardStateOf(state, runs);

@@ -27,3 +27,16 @@ export async function nextTask(): Promise<void> {
   await tasks.next();
   tasks.close();
 }
+
+const SHORT_TASK_MS = 8;
+
+/** Calls `work` for each item in turn, and lets other tasks run every few milliseconds. */
+export async function inShortTasks<T>(items: Iterable<T>, work: (item: T) => void): Promise<void> {
+  let begun = performance.now();
+  for (const item of items) {
+    work(item);
+    if (performance.now() - begun < SHORT_TASK_MS) continue;
+    await nextTask();
+    begun = performance.now();
+  }
+}

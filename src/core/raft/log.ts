@@ -55,8 +55,8 @@ export class RaftLog {
     this.#packed = new PackedEntries((entry) => entryBytes(entry, uncompressedLength));
     this.#packedTo = base.index;
     this.#entries = [...entries];
-    for (const [offset, entry] of this.#entries.entries()) {
-      const expected = base.index + offset + 1;
+    for (const entry of entries) {
+      const expected = base.index + this.#ends.length + 1;
       if (entry.index !== expected)
         broken(`the entry at index ${expected} of the log has index ${expected}, not ${entry.index}`);
       this.#ends.push(this.#endAfter(entry));
