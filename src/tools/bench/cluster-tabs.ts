@@ -66,9 +66,15 @@ export class ClusterTabs {
   }
 
   async openTab(timeoutMs = READY_TIMEOUT_MS): Promise<Page> {
+    const page = await this.addTab();
+    await untilReady(page, timeoutMs);
+    return page;
+  }
+
+  /** Opens a tab, and does not wait until it has joined. */
+  async addTab(): Promise<Page> {
     const page = await this.tools.browser.openTab(this.url);
     this.pages.push(page);
-    await untilReady(page, timeoutMs);
     return page;
   }
 

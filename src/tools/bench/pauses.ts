@@ -1,4 +1,4 @@
-import type { Page } from 'playwright';
+import type { Page, Worker } from 'playwright';
 
 /** How often a watched thread wakes. A pause is what it wakes late. */
 const PERIOD_MS = 5;
@@ -11,7 +11,15 @@ interface Watched {
 /** Watches how long the worker of a page does nothing else, because one piece of work or the system holds it up. */
 export async function watchPauses(page: Page): Promise<() => Promise<number>> {
   // The driver may hear of a worker later than its page.
-  const worker = page.workers()[0] ?? (await page.waitForEvent('worker'));
+  return watchWorker(page.workers()[0] ?? (await page.waitForEvent('worker')));
+}
+
+/** The same for the worker that the page starts next. */
+export async function watchNextPauses(page: Page): Promise<() => Promise<number>> {
+  return watchWorker(await page.waitForEvent('worker'));
+}
+
+async function watchWorker(worker: Worker): Promise<() => Promise<number>> {
   await worker.evaluate(watch, PERIOD_MS);
   return async () => worker.evaluate(() => (globalThis as unknown as Watched).takeLongestPause());
 }
@@ -38,7 +46,7 @@ function watch(periodMs: number): void {
   const watched: Watched = {
     takeLongestPause() {
       clearInterval(timer);
-      return longest;
+      return Math.max(longest, performance.now() - last - periodMs);
     },
   };
   Object.assign(globalThis, watched);

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
-import { statusOf, watchReady, type ClusterTabs } from './cluster-tabs.ts';
+import { statusOf, untilReady, watchReady, type ClusterTabs } from './cluster-tabs.ts';
 import type { FloorTabs } from './floor-tabs.ts';
 import { collectGarbage } from './garbage.ts';
 import { load } from './loads.ts';
-import { addIdleWorker, watchPauses } from './pauses.ts';
+import { addIdleWorker, watchNextPauses, watchPauses } from './pauses.ts';
 import { renderersUnder, reportedUnder } from './processes.ts';
 import { reloadUntilCaughtUp } from './reload.ts';
 import { short } from './report.ts';
@@ -124,7 +124,12 @@ async function reload({ context, cluster, floor, bytes }: Scene): Promise<Measur
     values.push(await reloadUntilCaughtUp(page));
     await untilIdle(context);
   }
+  // The watch takes time, so it has a reload of its own.
+  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  await page.bringToFront();
+  const [end] = await Promise.all([watchNextPauses(page), reloadUntilCaughtUp(page)]);
   return [
+    pauseOf('that starts', 50, await end(), await endIdle()),
     {
       ...{ figure: 'a reload until it has caught up', unit: 'ms', values },
       floor: { what: 'reading the same bytes', values: floors },
@@ -154,14 +159,22 @@ async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured
   await untilIdle(context);
   const sent = await floor.run({ kind: 'transfer', bytes });
   const { commitIndex, term } = await statusOf(await cluster.leader());
+  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  const endSender = await watchPauses(await cluster.leader());
   const begun = performance.now();
-  const page = await cluster.openTab(LONGEST_WAIT_MS);
+  const page = await cluster.addTab();
+  const endReceiver = await watchPauses(page);
+  await untilReady(page, LONGEST_WAIT_MS);
   while ((await statusOf(page)).appliedIndex < commitIndex) await pause(POLL_MS);
+  const ms = performance.now() - begun;
+  const idle = await endIdle();
   return [
     {
-      ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [performance.now() - begun] },
+      ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [ms] },
       floor: { what: 'the same bytes through a channel', values: [sent.p50] },
     },
+    pauseOf('that sends the state', 50, await endSender(), idle),
+    pauseOf('that gets the state', 50, await endReceiver(), idle),
     termsOf('while it joins', (await statusOf(page)).term - term),
   ];
 }
@@ -182,9 +195,13 @@ async function pausesDuring(
   const ends = await Promise.all(cluster.pages.map(watchPauses));
   await work();
   const longest = Math.max(...(await Promise.all(ends.map((end) => end()))));
+  return pauseOf(when, limit, longest, await endIdle());
+}
+
+function pauseOf(when: string, limit: number, longest: number, idle: number): Measured {
   return {
     ...{ figure: `longest pause of a worker ${when}`, unit: 'ms', values: [longest] },
-    floor: { what: 'a worker that does nothing', values: [await endIdle()] },
+    floor: { what: 'a worker that does nothing', values: [idle] },
     aim: { bound: 'at most', limit, of: 'value' },
   };
 }
