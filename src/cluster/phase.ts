@@ -30,7 +30,7 @@ export function phaseOf(
     const waiting = isLinked
       ? 'Waiting for the leader to add this tab'
       : 'Looking for another tab of this cluster; at least one must be open';
-    return { phase: 'joining', detail: status.joinRefusal ?? describeArrival(status) ?? waiting };
+    return { phase: 'joining', detail: describeArrival(status) ?? status.joinRefusal ?? waiting };
   }
   if (!status.hasQuorum) {
     const { length } = status.members.filter(({ kind, reachable }) => kind === 'voter' && !reachable);

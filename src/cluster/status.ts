@@ -68,8 +68,8 @@ function messageFor(
     case 'starting':
       return stoppedReason ?? 'This tab opens its storage.';
     case 'joining':
-      if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
       if (arrival !== null) return `${arrival}.`;
+      if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
       if (isLinked) return 'This tab waits until the others add it. Most of them must be open for that.';
       return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
     case 'no-quorum':

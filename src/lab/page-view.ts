@@ -27,7 +27,7 @@ export function buildPageView(
     ...phaseAndDetail(member),
     paused: member?.snapshot?.paused ?? false,
     isSupplied: member?.snapshot?.arriving !== undefined,
-    isRefused: typeof member?.snapshot?.joinRefusal === 'string',
+    isRefused: typeof member?.snapshot?.joinRefusal === 'string' && member.snapshot.parent === null,
     isReplaced: member?.isReplaced ?? false,
     status,
     signaling: signalingView(member, signalingUrl),

@@ -84,6 +84,8 @@ export class Node<S = never> {
   /** When a leader was last heard from (`Date.now`). */
   #ledAt = Date.now();
   #wasAway = false;
+  /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
+  #joinedAt: number | null = null;
   #room: Room | null = null;
 
   static async start<S = never>(
@@ -286,6 +288,7 @@ export class Node<S = never> {
     }
     this.pinger.heard(message.from);
     this.#noteAbsence(message);
+    if (message.type === 'appendRequest' && message.route) this.#joinedAt ??= message.commitIndex;
     this.core.receive(message);
   }
 
@@ -353,7 +356,8 @@ export class Node<S = never> {
     if (raft.role === 'leader') return 'leader';
     if (raft.role !== 'follower') return 'candidate';
     const kind = findMember(configurationInForce(raft).configuration, raft.id)?.kind;
-    if (raft.parent !== null) return 'observer';
+    if (raft.parent !== null)
+      return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';
     if (kind === undefined) return 'joining';
     return kind === 'voter' ? 'follower' : 'learner';
   }

@@ -61,6 +61,25 @@ describe('a tab for which the cluster has no room', () => {
   const worker = (): Worker =>
     new Worker(new URL('./small-cluster-worker.ts', import.meta.url), { type: 'module' });
 
+  test('is joining until it has the data', async () => {
+    const app = appOf();
+    const first = kept(await openCluster({ app, worker }));
+    const { invitation } = first;
+    kept(await openCluster({ app, worker, invitation }));
+    await expect.poll(() => first.status.members.length, { timeout: 60_000 }).toBe(2);
+    // The log is compacted after these, so the tab gets a snapshot and then entries.
+    for (let at = 0; at < 12; at += 1)
+      await Promise.all(
+        Array.from({ length: 1000 }, (_, key) =>
+          first.put(`${at}/${key}`, 'v'.repeat(300), { timeoutMs: 60_000 }),
+        ),
+      );
+    const late = kept(await openCluster({ app, worker, invitation }));
+    while (late.status.role !== 'observer')
+      await new Promise((resolve) => late.addEventListener('change', resolve, { once: true }));
+    expect(await late.get('11/999', { consistency: 'local' })).toMatchObject({ key: '11/999' });
+  });
+
   test('reads, writes, watches and locks as an observer, and goes on when its parent is gone', async () => {
     const app = appOf();
     const first = kept(await openCluster({ app, worker }));
