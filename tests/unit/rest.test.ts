@@ -134,9 +134,7 @@ describe('ticks that change nothing', () => {
             Array.from({ length: count }, () => ({ type: 'tick' as const })),
           );
           const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
-          // Entries never change, and a copy of a log has the same ones.
-          const hasSameLog =
-            after.length === entries.length && after.every((entry, at) => entry === entries[at]);
+          const hasSameLog = isDeepStrictEqual(after, entries);
           const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
           const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };
           // Tens of thousands of states: `expect` takes long, and is only needed to show a difference.
