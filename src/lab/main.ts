@@ -55,7 +55,7 @@ async function start(): Promise<void> {
     await LabController.open(config, signalingUrl(config), copy, (controller) => {
       window.tabraft = controller.api;
       app.controller = controller;
-      onServerBack(controller, () => copy.check());
+      onConnected(controller, () => copy.check());
     });
     copy.start(config);
   } catch (error) {
@@ -63,18 +63,13 @@ async function start(): Promise<void> {
   }
 }
 
-function onServerBack(controller: LabController, act: () => void): void {
-  let hasConnected = false;
-  let isAway = false;
+/** The first connection counts, too: the server may have been replaced since the page came from it. */
+function onConnected(controller: LabController, act: () => void): void {
+  let wasConnected = false;
   controller.subscribe(() => {
-    const { state } = controller.view.signaling;
-    if (state === 'connected') {
-      if (isAway) act();
-      hasConnected = true;
-      isAway = false;
-    } else if (state === 'lost' || hasConnected) {
-      isAway = true;
-    }
+    const isConnected = controller.view.signaling.state === 'connected';
+    if (isConnected && !wasConnected) act();
+    wasConnected = isConnected;
   });
 }
 

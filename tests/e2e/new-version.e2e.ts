@@ -10,6 +10,31 @@ test.use({ serviceWorkers: 'allow' });
 const versionOf = ({ page }: Tab): Locator => page.locator('tabraft-footer .version');
 const offerTo = ({ page }: Tab): Locator => page.getByText('A new version is ready');
 
+test('a tab hears of a version that came before its first connection to the server', async ({
+  context,
+  profile,
+}) => {
+  const distDir = join(profile, 'dist');
+  await buildVersion('1.0.1', distDir);
+  const server = new TestServer(undefined, distDir);
+  await server.start();
+  let letThrough = (): void => undefined;
+  const replaced = new Promise<void>((resolve) => (letThrough = resolve));
+  await context.routeWebSocket(/signaling/, async (socket) => {
+    await replaced;
+    socket.connectToServer();
+  });
+  try {
+    const tab = await Tab.open(context, server.url);
+    await kept(tab);
+    await buildVersion('1.0.2', distDir);
+    letThrough();
+    await expect(offerTo(tab)).toBeVisible();
+  } finally {
+    await server.stop();
+  }
+});
+
 test('a tab that reloads gets the new version, and another goes on with all of the old one', async ({
   context,
   profile,
