@@ -10,14 +10,19 @@ test.use({ serviceWorkers: 'allow' });
 const versionOf = ({ page }: Tab): Locator => page.locator('tabraft-footer .version');
 const offerTo = ({ page }: Tab): Locator => page.getByText('A new version is ready');
 
-test('a tab hears of a version that came before its first connection to the server', async ({
-  context,
-  profile,
-}) => {
+async function serveFirstVersion(profile: string): Promise<{ server: TestServer; distDir: string }> {
   const distDir = join(profile, 'dist');
   await buildVersion('1.0.1', distDir);
   const server = new TestServer(undefined, distDir);
   await server.start();
+  return { server, distDir };
+}
+
+test('a tab hears of a version that came before its first connection to the server', async ({
+  context,
+  profile,
+}) => {
+  const { server, distDir } = await serveFirstVersion(profile);
   let letThrough = (): void => undefined;
   const replaced = new Promise<void>((resolve) => (letThrough = resolve));
   await context.routeWebSocket(/signaling/, async (socket) => {
@@ -39,10 +44,7 @@ test('a tab that reloads gets the new version, and another goes on with all of t
   context,
   profile,
 }) => {
-  const distDir = join(profile, 'dist');
-  await buildVersion('1.0.1', distDir);
-  const server = new TestServer(undefined, distDir);
-  await server.start();
+  const { server, distDir } = await serveFirstVersion(profile);
   try {
     const [old, reloaded] = await openCluster(context, server.url, 2);
     if (old === undefined || reloaded === undefined) throw new Error('two tabs');

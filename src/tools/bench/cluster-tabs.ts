@@ -65,9 +65,9 @@ export class ClusterTabs {
     return new ClusterTabs(server, tools, `http://localhost:${server.port}/${query}`);
   }
 
-  async openTab(timeoutMs = READY_TIMEOUT_MS): Promise<Page> {
+  async openTab(): Promise<Page> {
     const page = await this.addTab();
-    await untilReady(page, timeoutMs);
+    await untilReady(page);
     return page;
   }
 

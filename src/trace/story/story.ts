@@ -1,6 +1,7 @@
 import type { MemberId } from '../../core/ids.ts';
 import { NOOP_DIGEST } from '../digest.ts';
 import type { TraceEvent } from '../event.ts';
+import type { Span } from '../export.ts';
 import { entryIn, fateOf, type Stored } from './entry-fate.ts';
 import { SLACK_MS, type EventOf, type Story, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
@@ -84,8 +85,6 @@ export function isResultOf(
   if (event.kind !== 'result' || event.outcome !== 'unknown' || event.time > to + SLACK_MS) return false;
   return key === null || event.keys.includes(key) || event.operations > event.keys.length;
 }
-
-type Span = Pick<Unanswered, 'from' | 'to'>;
 
 /** While the node had the operation. Its client may have been busy for longer, as one that sets and clears a fault is. */
 function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {

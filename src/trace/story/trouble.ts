@@ -1,12 +1,13 @@
 import type { MemberId } from '../../core/ids.ts';
 import type { TraceEvent } from '../event.ts';
+import type { Span } from '../export.ts';
 import { SLACK_MS, type Telling } from './telling.ts';
 
 /** What kept the node from doing its work. */
 export function troubleOf(
   events: readonly TraceEvent[],
   node: MemberId,
-  { from, to }: { readonly from: number; readonly to: number },
+  { from, to }: Span,
   { nameOf, clock }: Telling,
 ): string[] {
   const name = nameOf(node);
