@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { ROOT } from './setup.mjs';
 
-/** The path of the worker in src/cluster/find-worker.ts, and its path in the package. */
-const WORKER = { source: '../node/worker.ts', built: './worker.js' };
+/** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
+const WORKER = { source: '../../node/worker.ts', built: './worker.js' };
 
 const FILES = [
   { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
@@ -40,7 +40,7 @@ function builtWorker() {
   return {
     name: 'built-worker',
     transform: {
-      filter: { id: /\/src\/cluster\/find-worker\.ts$/ },
+      filter: { id: /\/src\/cluster\/browser\/find-worker\.ts$/ },
       handler(code) {
         if (!code.includes(`'${WORKER.source}'`))
           throw new Error(`find-worker.ts does not name ${WORKER.source}`);

@@ -34,7 +34,7 @@ const QUICK = [
   '--project=node',
   '--exclude=tests/**/*command.test.ts',
   '--exclude=tests/sim/recordings.test.ts',
-  '--exclude=tests/unit/rest.test.ts',
+  '--exclude=tests/unit/core/raft/idle.test.ts',
 ];
 
 const SUITES = {

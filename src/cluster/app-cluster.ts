@@ -3,13 +3,13 @@ import { messageOf } from '../core/error-text.ts';
 import type { NodeStatus } from '../node/contract.ts';
 import type { Failure } from '../runtime/results.ts';
 import { ClusterError } from './cluster-error.ts';
-import type { Codec } from './codec.ts';
-import type { LocalMember } from './member.ts';
-import type { LockManager } from './locks.ts';
+import type { Codec } from './data/codec.ts';
+import type { LocalMember } from './supervisor/node-handle.ts';
+import type { LockManager } from './data/locks.ts';
 import { fragmentOf } from './mesh/fragment.ts';
-import type { Membership } from './membership.ts';
-import { whyNotStartAnew } from './phase.ts';
-import { SharedData } from './shared-data.ts';
+import type { Membership } from './supervisor/supervisor.ts';
+import { whyNotStartAnew } from './supervisor/phase.ts';
+import { SharedData } from './data/shared-data.ts';
 import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
 import type {
   CallOptions,

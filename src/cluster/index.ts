@@ -1,6 +1,6 @@
 /** The library's public face: docs/library.md. */
 
-import type { Codec, Json } from './codec.ts';
+import type { Codec, Json } from './data/codec.ts';
 import { open } from './open-cluster.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Cluster } from './types.ts';
@@ -34,7 +34,7 @@ export type {
   WatchOptions,
   Written,
 } from './types.ts';
-export type { Lock, LockInfo, LockManager, LockOptions } from './locks.ts';
-export type { Codec, Json } from './codec.ts';
+export type { Lock, LockInfo, LockManager, LockOptions } from './data/locks.ts';
+export type { Codec, Json } from './data/codec.ts';
 export type { ClusterOptions } from './options.ts';
 export type { ClusterStatus } from './status.ts';

@@ -1,17 +1,17 @@
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS, type NodeConfig } from '../config/node-config.ts';
 import { messageOf } from '../core/error-text.ts';
 import type { NodeNotice, NodeStatus } from '../node/contract.ts';
-import { findMissingNeed } from './browser-needs.ts';
-import { ClusterCatalog } from './catalog.ts';
+import { findMissingNeed } from './browser/needs.ts';
+import { ClusterCatalog } from './browser/catalog.ts';
 import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppMember } from './app-cluster.ts';
-import { startWorker } from './find-worker.ts';
-import { checkIceServers, IceServers, type AskForIceServers } from './ice-servers.ts';
-import { LocalMember } from './member.ts';
-import { Membership } from './membership.ts';
+import { startWorker } from './browser/find-worker.ts';
+import { checkIceServers, IceServers, type AskForIceServers } from './mesh/ice-servers.ts';
+import { LocalMember } from './supervisor/node-handle.ts';
+import { Membership } from './supervisor/supervisor.ts';
 import { deriveKeys } from './mesh/secret.ts';
 import { parseOptions, type ClusterOptions, type ParsedOptions } from './options.ts';
-import { freeSlot, tabMemory } from './tab-memory.ts';
+import { freeSlot, tabMemory } from './supervisor/tab-memory.ts';
 import type { Cluster } from './types.ts';
 
 /** Each call opens one more cluster: a page may have several, of one app or of many. */

@@ -1,7 +1,7 @@
 import { ClusterError } from './cluster-error.ts';
-import { JSON_CODEC, TEXT, type Codec } from './codec.ts';
-import type { WorkerSource } from './find-worker.ts';
-import { readIceServers, type AskForIceServers } from './ice-servers.ts';
+import { JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
+import type { WorkerSource } from './browser/find-worker.ts';
+import { readIceServers, type AskForIceServers } from './mesh/ice-servers.ts';
 import { DAMAGED_LINK, parseFragment } from './mesh/fragment.ts';
 
 export interface ClusterOptions<V = string> {

@@ -1,7 +1,7 @@
 import type { MemberView, NodeStatus, Role } from '../node/contract.ts';
 import type { Room } from '../node/space.ts';
 import type { SignalingState } from './mesh/signaling-client.ts';
-import { describeArrival, phaseOf, type MemberPhase } from './phase.ts';
+import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
 export interface ClusterStatus {
   /**

@@ -1,5 +1,5 @@
 import type { Consistency } from '../runtime/results.ts';
-import type { LockManager } from './locks.ts';
+import type { LockManager } from './data/locks.ts';
 import type { ClusterStatus } from './status.ts';
 
 export interface Entry<V> {

@@ -1,5 +1,5 @@
-import { ClusterCatalog } from '../cluster/catalog.ts';
-import { Membership } from '../cluster/membership.ts';
+import { ClusterCatalog } from '../cluster/browser/catalog.ts';
+import { Membership } from '../cluster/supervisor/supervisor.ts';
 import type { Pairing } from '../cluster/mesh/pairing.ts';
 import { DAMAGED_LINK, fragmentOf, offerIn, parseFragment } from '../cluster/mesh/fragment.ts';
 import { deriveKeys, type ClusterKeys } from '../cluster/mesh/secret.ts';
@@ -13,7 +13,7 @@ import type { Classroom } from './class/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
 import { Tests } from './consistency/page-tests.ts';
 import { Keeping } from './keeping.ts';
-import { LabMember, NO_NODE } from './lab-member.ts';
+import { LabMember, NO_NODE } from './lab-handle.ts';
 import { Lessons } from './lessons/player.ts';
 import type { StatesExcerpt } from './node/contract.ts';
 import { NoticeLog } from './notice-log.ts';

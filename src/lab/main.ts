@@ -1,5 +1,5 @@
 import type { PageConfig } from '../config/schema.ts';
-import { findMissingNeed, type MissingNeed } from '../cluster/browser-needs.ts';
+import { findMissingNeed, type MissingNeed } from '../cluster/browser/needs.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol.ts';
 import type { Fragment } from '../cluster/mesh/fragment.ts';
 import { classLinkIn } from './class/link.ts';

@@ -1,4 +1,4 @@
-import { watchWorker, type NodeWorker } from '../cluster/node-worker.ts';
+import { watchWorker, type NodeWorker } from '../cluster/browser/node-worker.ts';
 
 function startWorker(): NodeWorker {
   // Bundlers recognise the worker only in exactly this form.

@@ -1,7 +1,7 @@
-import { hasWebRtc } from '../cluster/browser-needs.ts';
-import { phaseOf } from '../cluster/phase.ts';
+import { hasWebRtc } from '../cluster/browser/needs.ts';
+import { phaseOf } from '../cluster/supervisor/phase.ts';
 import type { PeerStatus, Status } from './api.ts';
-import type { LabMember } from './lab-member.ts';
+import type { LabMember } from './lab-handle.ts';
 import type { NodeSnapshot } from './node/contract.ts';
 import type { LiveView, PageView } from './view.ts';
 

@@ -1,5 +1,5 @@
 import type { FaultRule, LinkCounters, Status, Tabraft, TestReport } from './api.ts';
-import { whyNotStartAnew } from '../cluster/phase.ts';
+import { whyNotStartAnew } from '../cluster/supervisor/phase.ts';
 import type { Pairing } from '../cluster/mesh/pairing.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { OpenWrite } from './consistency/open-write.ts';

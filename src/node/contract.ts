@@ -5,7 +5,7 @@ import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
 import type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
-import type { ClusterSeed } from './seed.ts';
+import type { ClusterSeed } from './bootstrap-state.ts';
 import type { Room } from './space.ts';
 
 /**

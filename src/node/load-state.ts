@@ -6,7 +6,7 @@ import { newerVersion } from '../storage/errors.ts';
 import { PIECE_BYTES } from '../storage/pieces.ts';
 import type { Storage } from '../storage/storage.ts';
 import { inShortTasks } from '../storage/tasks.ts';
-import { createState, type CreateMachine, type NodeParts, type NodeState } from './create-node.ts';
+import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';
 
 /** A database takes longer to begin a read than to read a piece. */
 const READ_BYTES = 32 * PIECE_BYTES;

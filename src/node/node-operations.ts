@@ -7,7 +7,7 @@ import type { Raft } from '../core/raft/state.ts';
 import type { ClientSessions } from '../runtime/client-sessions.ts';
 import type { RegisterRouter } from '../runtime/register-router.ts';
 import type { Failure, WriteResult } from '../runtime/results.ts';
-import { refuseTooNew } from '../runtime/not-yet.ts';
+import { refuseTooNew } from '../runtime/version-gate.ts';
 import type { CommandResult, NodeSession, Request } from '../runtime/session.ts';
 import type { CallOf, ItemsResult, KeyReadResult, OperationHandlers, ResultOf } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';

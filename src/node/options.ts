@@ -8,7 +8,7 @@ import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
 import { mixSeed } from '../core/random.ts';
 import { PIECE_BYTES } from '../storage/pieces.ts';
 import type { Storage } from '../storage/storage.ts';
-import { firstWrite, type ClusterSeed } from './seed.ts';
+import { firstWrite, type ClusterSeed } from './bootstrap-state.ts';
 
 /** How often a member without a cluster asks to join. */
 const JOIN_PERIOD_MS = 500;

@@ -6,7 +6,7 @@ import type { MemberId } from '../core/ids.ts';
 import { settledVoters } from '../core/raft/membership.ts';
 import { nextInteger } from '../core/random.ts';
 import { RegisterRouter } from '../runtime/register-router.ts';
-import type { RegisterPart } from './create-node.ts';
+import type { RegisterPart } from './replica.ts';
 
 export interface RegisterParts {
   readonly options: RegisterOptions;

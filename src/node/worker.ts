@@ -1,8 +1,8 @@
 import { expose } from 'comlink';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeStatus } from './contract.ts';
-import { gistOf, NodeHost } from './host.ts';
-import { Node } from './node.ts';
+import { gistOf, NodeHost } from './worker-main.ts';
+import { Node } from './networked-replica.ts';
 
 // An app's worker. Its node has no faults, traces or registers. Only its page can stop or read it.
 

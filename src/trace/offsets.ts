@@ -1,6 +1,6 @@
 import type { MemberId } from '../core/ids.ts';
 import { RUN_LENGTH, runOf, type TraceEvent } from './event.ts';
-import { Lead } from './lead.ts';
+import { Lead } from './clock-offset.ts';
 
 /** For each sender and receiver, only the fastest message of each such period is kept. */
 const CELL_MS = 1000;

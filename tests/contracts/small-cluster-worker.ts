@@ -1,8 +1,8 @@
 import { expose } from 'comlink';
 import type { NodeConfig } from '../../src/config/node-config.ts';
 import type { NodeStatus } from '../../src/node/contract.ts';
-import { gistOf, NodeHost } from '../../src/node/host.ts';
-import { Node } from '../../src/node/node.ts';
+import { gistOf, NodeHost } from '../../src/node/worker-main.ts';
+import { Node } from '../../src/node/networked-replica.ts';
 
 // An app's worker whose cluster is full with two members. It is an option of tests alone.
 

@@ -9,7 +9,7 @@ import { MemoryStorage } from '../../src/storage/memory.ts';
 import { deleted } from '../../src/storage/errors.ts';
 import type { StorageError } from '../../src/storage/storage.ts';
 import { openLogStorage } from '../../src/storage/wal/storage.ts';
-import { fakeFiles } from '../../src/tools/sim/fake-files.ts';
+import { fakeFiles } from '../../src/sim/fake-files.ts';
 import { readHead } from '../../src/storage/wal/format.ts';
 import { FileReader } from '../../src/storage/wal/file.ts';
 import { FIRST_RELEASE, stateOf, WRITTEN } from '../support/first-release.ts';

@@ -6,7 +6,7 @@ import { after } from '../../src/runtime/clock.ts';
 import { BroadcastNetwork } from '../../src/transport/broadcast.ts';
 import { DataChannelCarrier, MAX_BUFFERED_BYTES } from '../../src/transport/data-channel.ts';
 import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
-import { createMemoryLink } from '../../src/transport/memory.ts';
+import { createMemoryLink } from '../support/memory-carrier.ts';
 import { PortCarrier, relay } from '../../src/transport/port.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';

@@ -1,4 +1,4 @@
-import { createMemoryLink } from '../../src/transport/memory.ts';
+import { createMemoryLink } from '../support/memory-carrier.ts';
 import { carrierContract } from './transport-suite.ts';
 
 carrierContract('memory', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../src/check/history.ts';
-import { judgeHistory } from '../../src/tools/sim/judge.ts';
-import { findMutant } from '../../src/tools/sim/mutants.ts';
-import { drawFaults, drawMix, SAFETY_MS } from '../../src/tools/sim/schedule.ts';
-import { World } from '../../src/tools/sim/world.ts';
+import { judgeHistory } from '../../src/sim/judge.ts';
+import { findMutant } from '../../src/sim/mutants.ts';
+import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/schedule.ts';
+import { World } from '../../src/sim/world.ts';
 
 const LIMIT = { timeout: 600_000 };
 

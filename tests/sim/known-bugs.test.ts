@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { algorithmOfMutant, MUTANTS } from '../../src/tools/sim/mutants.ts';
-import { sweep } from '../../src/tools/sim/sweep.ts';
+import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants.ts';
+import { sweep } from '../../src/sim/sweep.ts';
 
 const SEEDS = 1500;
 

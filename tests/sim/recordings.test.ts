@@ -4,10 +4,10 @@ import type { MemberId } from '../../src/core/ids.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { parseTrace } from '../../src/trace/lines.ts';
 import { mergeByCausality } from '../../src/trace/merge.ts';
-import { findMutant } from '../../src/tools/sim/mutants.ts';
-import { run, type RunOptions, type RunResult } from '../../src/tools/sim/run.ts';
-import { SimTraces } from '../../src/tools/sim/traces.ts';
-import { nameOf } from '../../src/tools/sim/world.ts';
+import { findMutant } from '../../src/sim/mutants.ts';
+import { run, type RunOptions, type RunResult } from '../../src/sim/run.ts';
+import { SimTraces } from '../../src/sim/traces.ts';
+import { nameOf } from '../../src/sim/world.ts';
 import { parseRecording, Replay } from '../../src/trace/replay.ts';
 
 const LIMIT = { timeout: 600_000 };

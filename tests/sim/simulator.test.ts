@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { findMutant } from '../../src/tools/sim/mutants.ts';
-import { run } from '../../src/tools/sim/run.ts';
-import { drawFaults } from '../../src/tools/sim/schedule.ts';
-import { algorithmOf, shrink, sweep } from '../../src/tools/sim/sweep.ts';
+import { findMutant } from '../../src/sim/mutants.ts';
+import { run } from '../../src/sim/run.ts';
+import { drawFaults } from '../../src/sim/schedule.ts';
+import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
 
 const LIMIT = { timeout: 600_000 };
 const goOn = (): boolean => true;

@@ -4,7 +4,7 @@ import type { Operation } from '../history.ts';
 import { LongestOrders, orderOf, type Placed } from '../orders.ts';
 import type { SearchLimits, SearchResult } from '../search.ts';
 import { Timeline } from '../timeline.ts';
-import { Followers, type Follower } from './followers.ts';
+import { Followers, type Follower } from './successors.ts';
 import { Names } from './names.ts';
 import { States, type Known } from './states.ts';
 import { Turns } from './turns.ts';

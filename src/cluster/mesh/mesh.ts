@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/error-text.ts';
 import { createId } from '../../runtime/base64url.ts';
-import { hasWebRtc } from '../browser-needs.ts';
-import type { IceServers } from '../ice-servers.ts';
+import { hasWebRtc } from '../browser/needs.ts';
+import type { IceServers } from './ice-servers.ts';
 import { Connection } from './connection.ts';
 import { LocalNetwork } from './local-network.ts';
 import {

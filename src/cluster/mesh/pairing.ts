@@ -1,4 +1,4 @@
-import { hasWebRtc } from '../browser-needs.ts';
+import { hasWebRtc } from '../browser/needs.ts';
 import { CONNECT_TIMEOUT_MS, type Connection } from './connection.ts';
 import { parseDescription, toSdp, type Description } from './description.ts';
 import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';

@@ -1,6 +1,6 @@
 import { createId } from '../../runtime/base64url.ts';
 import type { Reads } from '../../node/contract.ts';
-import { hasWebRtc } from '../browser-needs.ts';
+import { hasWebRtc } from '../browser/needs.ts';
 import { Connection, type AddChannel } from './connection.ts';
 import { ControlSender } from './control-sender.ts';
 import type { LocalNetwork } from './local-network.ts';

@@ -17,7 +17,7 @@ import type {
 } from './message.ts';
 import { Operations, type OperationsImage } from './operations.ts';
 import type { Register, ReplicaState, StoredRegisters } from './register.ts';
-import { RegisterRoom } from './room.ts';
+import { RegisterRoom } from './size-limit.ts';
 import { REGISTER_RULES, type RegisterRules } from './rules.ts';
 import { Transfer, type Progress } from './transfer.ts';
 

@@ -4,7 +4,7 @@ import { dismissStranger, repeatJoinRequest } from './membership.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './message.ts';
 import { becomeLeader, broadcastHeartbeat, hearsQuorum, tellCommitIndexToAll } from './replication.ts';
 import { patienceTicks } from './pace.ts';
-import { heartbeatTicks } from './rest.ts';
+import { heartbeatTicks } from './idle.ts';
 import {
   becomeFollower,
   configurationInForce,

@@ -1,5 +1,5 @@
 import type { MemberId } from '../ids.ts';
-import { placeInCrowd } from './crowd.ts';
+import { placeInCrowd } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
 import type { Progress } from './progress.ts';

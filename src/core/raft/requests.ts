@@ -16,7 +16,7 @@ import type {
 } from './message.ts';
 import { appendAsLeader, noteUse } from './replication.ts';
 import { transitTicks } from './retry.ts';
-import { whyNoRoom } from './room.ts';
+import { whyNoRoom } from './size-limit.ts';
 import {
   ACCEPTED,
   answer,

@@ -1,9 +1,9 @@
-import { whyNotStartAnew } from '../../cluster/phase.ts';
+import { whyNotStartAnew } from '../../cluster/supervisor/phase.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Tests } from '../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft } from '../api.ts';
-import { NO_NODE, type LabMember } from '../lab-member.ts';
+import { NO_NODE, type LabMember } from '../lab-handle.ts';
 import type { CallOutcome } from '../tabs/remote-nodes.ts';
 import { createClusterPort } from './cluster-port.ts';
 import { createNodeActions, running } from './node-actions.ts';

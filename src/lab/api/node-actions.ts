@@ -1,6 +1,6 @@
 import { strangerAmong } from '../../faults/rules.ts';
 import type { NodeAction, Tabraft } from '../api.ts';
-import { NO_NODE, type LabMember } from '../lab-member.ts';
+import { NO_NODE, type LabMember } from '../lab-handle.ts';
 
 export interface NodeActionPorts {
   /** Null: no member was started yet. */

@@ -1,9 +1,9 @@
 import { ClusterError } from '../../cluster/cluster-error.ts';
-import { TEXT } from '../../cluster/codec.ts';
-import { SharedData } from '../../cluster/shared-data.ts';
+import { TEXT } from '../../cluster/data/codec.ts';
+import { SharedData } from '../../cluster/data/shared-data.ts';
 import type { Shared } from '../../cluster/types.ts';
 import type { PageConfig } from '../../config/schema.ts';
-import { NO_NODE, type LabMember } from '../lab-member.ts';
+import { NO_NODE, type LabMember } from '../lab-handle.ts';
 
 export interface SharedPorts {
   readonly config: PageConfig;

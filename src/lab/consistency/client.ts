@@ -5,7 +5,7 @@ import { ClientSession } from '../../core/session/client.ts';
 import type { Cluster } from './cluster.ts';
 import type { Algorithm, Endpoint } from './endpoint.ts';
 import { digestOf, type OpenWrite, type Try } from './open-write.ts';
-import { Recorder, type Asked } from './recorder.ts';
+import { Recorder, type Asked } from '../../check/recorder.ts';
 import { sleep } from './time.ts';
 
 /** How long a client waits, and how often it tries. */

@@ -2,7 +2,7 @@ import { expose } from 'comlink';
 import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import { gistOf, NodeHost, type HostedParts, type NodeKind } from '../../node/host.ts';
+import { gistOf, NodeHost, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
 import type { Identity } from '../../node/stores.ts';
 import { after, wallClock } from '../../runtime/clock.ts';
 import { whyNoPrivateFiles } from '../../storage/private-files.ts';

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/ids.ts';
 import { CommonTime } from '../../trace/common-time.ts';
 import { countOf, runOf, type TraceEvent } from '../../trace/event.ts';
-import { Lead } from '../../trace/lead.ts';
+import { Lead } from '../../trace/clock-offset.ts';
 import type { Offset } from '../../trace/offsets.ts';
 
 /** Pages of earlier releases do not tell their node's time. But a node with others records something this often. */

@@ -1,5 +1,5 @@
-import { run } from '../sim/run.ts';
-import { algorithmOf } from '../sim/sweep.ts';
+import { run } from '../../sim/run.ts';
+import { algorithmOf } from '../../sim/sweep.ts';
 import { rowOf, type Benchmark } from './benchmark.ts';
 
 const SEEDS = 16;

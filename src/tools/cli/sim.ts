@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../sim/mutants.ts';
-import { run, type RunResult } from '../sim/run.ts';
-import { ALGORITHMS, type Algorithm, type Fault } from '../sim/schedule.ts';
+import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants.ts';
+import { run, type RunResult } from '../../sim/run.ts';
+import { ALGORITHMS, type Algorithm, type Fault } from '../../sim/schedule.ts';
 import {
   algorithmOf,
   shrink,
@@ -11,9 +11,9 @@ import {
   sweepMutants,
   type MutantResult,
   type SweepResult,
-} from '../sim/sweep.ts';
-import { SimTraces } from '../sim/traces.ts';
-import { nameOf } from '../sim/world.ts';
+} from '../../sim/sweep.ts';
+import { SimTraces } from '../../sim/traces.ts';
+import { nameOf } from '../../sim/world.ts';
 import { exitStatusOf, integerOf, UsageError } from './usage.ts';
 
 const HELP = `Usage: npm run sim -- [--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]

@@ -2,8 +2,8 @@ import { REGISTER_RULES, type RegisterRules } from '../../../src/core/abd/rules.
 import type { Rules } from '../../../src/core/raft/rules.ts';
 import type { Raft } from '../../../src/core/raft/state.ts';
 import { SessionMachine, type InnerMachine } from '../../../src/core/session/machine.ts';
-import { findMutant, type Mutant } from '../../../src/tools/sim/mutants.ts';
-import type { Algorithm } from '../../../src/tools/sim/schedule.ts';
+import { findMutant, type Mutant } from '../../../src/sim/mutants.ts';
+import type { Algorithm } from '../../../src/sim/schedule.ts';
 
 /** The names of known bugs, at most one for each algorithm. The build defines them. */
 declare const MUTANTS: Readonly<Partial<Record<Algorithm, string>>>;

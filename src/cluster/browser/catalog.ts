@@ -1,0 +1,78 @@
+import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
+import { createSecret } from '../mesh/secret.ts';
+
+interface CatalogSchema extends DBSchema {
+  clusters: { key: string; value: { readonly secret: string; readonly openedAt: number } };
+}
+
+const VERSION = 1;
+
+/**
+ * The clusters of one app that this browser knows. Their members have databases of their own. The lab has the catalogue
+ * without a name, as it had before there were apps.
+ */
+export class ClusterCatalog {
+  readonly #database: string;
+  readonly #lock: string;
+
+  constructor(app: string | null) {
+    this.#database = app === null ? 'tabraft' : `tabraft-app/${app}`;
+    this.#lock = app === null ? 'tabraft/catalog' : `tabraft/catalog/${app}`;
+  }
+
+  /**
+   * Remembers the cluster as the most recent one. It is durable when this resolves: a browser that is killed then still
+   * knows its cluster.
+   */
+  async remember(secret: string): Promise<void> {
+    await this.#with((db) => put(db, secret));
+  }
+
+  /**
+   * Remembers the cluster only if this browser has been in it before. On a full disk the cluster stays known, but does not
+   * become the most recent one.
+   */
+  async rememberKnown(secret: string): Promise<void> {
+    await this.#with(async (db) => {
+      if ((await db.get('clusters', secret)) === undefined) return;
+      await put(db, secret).catch((error: unknown) => {
+        if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
+      });
+    });
+  }
+
+  /**
+   * Runs `open` with the cluster of a page without an invitation: the most recent one, or a new one that `open` must
+   * found and have remembered. One page at a time decides, so that tabs which are opened together end up in one cluster.
+   * A founder keeps the others waiting until it has founded.
+   */
+  async withOwnCluster<T>(open: (secret: string, found: boolean) => Promise<T>): Promise<T> {
+    return navigator.locks.request(this.#lock, async () => {
+      const known = await this.#mostRecent();
+      return open(known ?? createSecret(), known === null);
+    });
+  }
+
+  async #mostRecent(): Promise<string | null> {
+    const clusters = await this.#with((db) => db.getAll('clusters'));
+    clusters.sort((a, b) => b.openedAt - a.openedAt);
+    return clusters[0]?.secret ?? null;
+  }
+
+  async #with<T>(use: (db: IDBPDatabase<CatalogSchema>) => Promise<T>): Promise<T> {
+    const db = await openDB<CatalogSchema>(this.#database, VERSION, {
+      upgrade: (created) => void created.createObjectStore('clusters', { keyPath: 'secret' }),
+    });
+    try {
+      return await use(db);
+    } finally {
+      db.close();
+    }
+  }
+}
+
+async function put(db: IDBPDatabase<CatalogSchema>, secret: string): Promise<void> {
+  const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
+  await transaction.store.put({ secret, openedAt: Date.now() });
+  await transaction.done;
+}

@@ -1,0 +1,53 @@
+import { messageOf } from '../../core/error-text.ts';
+
+/** What a node needs, and this page is not given by its browser. */
+export interface MissingNeed {
+  readonly kind: 'page' | 'secure-address' | 'feature' | 'storage';
+  readonly reason: string;
+}
+
+/** In the order in which a node uses them. */
+const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
+  ['Worker', () => typeof Worker !== 'undefined'],
+  ['BroadcastChannel', () => typeof BroadcastChannel !== 'undefined'],
+  ['crypto.subtle', () => 'subtle' in crypto],
+  ['navigator.locks', () => 'locks' in navigator],
+  ['indexedDB', () => typeof indexedDB !== 'undefined'],
+];
+
+/** Asked once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
+export async function findMissingNeed(): Promise<MissingNeed | null> {
+  if (typeof document === 'undefined')
+    return { kind: 'page', reason: 'A cluster can be opened in the page of a browser only.' };
+  const { origin } = location;
+  if (!isSecureContext)
+    return {
+      kind: 'secure-address',
+      reason: `${origin} is not secure: browsers offer what a cluster needs to pages over https: or at localhost only.`,
+    };
+  const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
+  if (absent.length > 0)
+    return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
+  const refusal = await storageRefusal();
+  if (refusal === null) return null;
+  return {
+    kind: 'storage',
+    reason: `This browser lets ${origin} store nothing: cookies and site data are blocked (${refusal}).`,
+  };
+}
+
+/** Without it, a page reaches the other tabs of its browser, but no other device. */
+export function hasWebRtc(): boolean {
+  return typeof RTCPeerConnection !== 'undefined';
+}
+
+/** Where site data are blocked, browsers refuse all of it, but each with another error. */
+async function storageRefusal(): Promise<string | null> {
+  try {
+    await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);
+    await indexedDB.databases();
+    return null;
+  } catch (error) {
+    return messageOf(error).replace(/\.$/, '');
+  }
+}

@@ -1,0 +1,119 @@
+import { NODE_DEFAULTS } from '../../config/node-config.ts';
+import { messageOf } from '../../core/error-text.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
+import { invalid } from '../cluster-error.ts';
+import type { Codec } from './codec.ts';
+import { checkKey, checkValue } from './text-checks.ts';
+import type { Change, Condition, Transaction } from '../types.ts';
+
+const { limits } = NODE_DEFAULTS;
+
+/** Stands for the session of this tab until the node has opened it. */
+const OWNER_TO_COME = 0;
+
+/** Checks a transaction, and says it in the words of the state machine. Throws a `ClusterError` for what makes no sense. */
+export function instructionsOf<V>(transaction: Transaction<V>, codec: Codec<V>): Instruction[] {
+  const { if: conditions = [], then: changes = [], else: others } = transaction;
+  if (!Array.isArray(conditions) || !Array.isArray(changes) || !Array.isArray(others ?? []))
+    throw invalid('transact: expected lists in `if`, `then` and `else`');
+  const length = conditions.length + changes.length + (others?.length ?? 0);
+  if (length === 0) throw invalid('transact: expected at least one condition or change');
+  if (length > limits.transactionInstructions)
+    throw invalid(
+      `transact: expected at most ${limits.transactionInstructions} conditions and changes, received ${length}`,
+    );
+  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec);
+  return [
+    ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec)),
+    ...changes.map(toInstruction),
+    ...(others === undefined ? [] : [{ op: 'ELSE', key: '' } as const, ...others.map(toInstruction)]),
+  ];
+}
+
+/** Whether the transaction sets keys that go with this tab. */
+export const needsOwner = (instructions: readonly Instruction[]): boolean =>
+  instructions.some(({ op }) => op === 'OWN');
+
+export const ownedBy = (instructions: readonly Instruction[], owner: number): Instruction[] =>
+  instructions.map((instruction) => (instruction.op === 'OWN' ? { ...instruction, owner } : instruction));
+
+const CONDITIONS = ['value', 'revision', 'version', 'token'] as const;
+
+function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
+  const given = condition as Partial<Record<'key' | 'lock' | (typeof CONDITIONS)[number], unknown>>;
+  const compared = CONDITIONS.filter((name) => name in given);
+  const isLock = 'lock' in given;
+  const [name] = compared;
+  if (
+    compared.length !== 1 ||
+    name === undefined ||
+    isLock !== (name === 'token') ||
+    isLock === 'key' in given
+  )
+    throw invalid(
+      'transact: expected each condition to be { key, value }, { key, revision }, { key, version } or { lock, token }',
+    );
+  const key = isLock ? given.lock : given.key;
+  check(checkKey(key, limits.keyBytes));
+  if (name === 'value')
+    return { op: 'ASSERT', key: String(key), val: textOf(String(key), given.value as V | null, codec) };
+  const number = given[name];
+  if (!Number.isSafeInteger(number) || Number(number) < 0)
+    throw invalid(`${name}: expected an integer from 0, received ${String(number)}`);
+  const [text, compare] = [String(key), Number(number)];
+  if (name === 'revision') return { op: 'ASSERT_REVISION', key: text, revision: compare };
+  if (name === 'version') return { op: 'ASSERT_VERSION', key: text, version: compare };
+  return { op: 'ASSERT_LOCK', key: text, token: compare };
+}
+
+function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
+  const {
+    put,
+    delete: deleted,
+    value,
+    ephemeral,
+  } = change as {
+    put?: string;
+    delete?: string;
+    value?: V | null;
+    ephemeral?: unknown;
+  };
+  if ((put === undefined) === (deleted === undefined))
+    throw invalid('transact: expected each change to be { put, value } or { delete }');
+  const key = put ?? deleted ?? '';
+  check(checkKey(key, limits.keyBytes));
+  if (put === undefined) return { op: 'SET', key, val: null };
+  if (value === null)
+    throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
+  if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
+    throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
+  const val = textOf(key, value as V, codec) ?? '';
+  return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
+}
+
+function textOf<V>(key: string, value: V | null, codec: Codec<V>): string | null {
+  // What a program has lost by accident must neither delete anything nor pass for a key that does not exist.
+  if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
+  const text = value === null ? null : encode(key, value, codec);
+  check(checkValue(text, limits.valueBytes));
+  return text;
+}
+
+function encode<V>(key: string, value: V, codec: Codec<V>): string {
+  let text: unknown;
+  try {
+    text = codec.encode(value);
+  } catch (error) {
+    throw invalid(`The codec cannot encode the value for the key "${key}": ${messageOf(error)}`, {
+      cause: error,
+    });
+  }
+  if (typeof text === 'string') return text;
+  throw invalid(
+    `value: expected a text for the key "${key}", received ${typeof text}; for other values, set the option codec`,
+  );
+}
+
+function check(problem: string | null): void {
+  if (problem !== null) throw invalid(problem);
+}

@@ -1,0 +1,20 @@
+import { boundsOfPrefix, type KeyRange } from '../../core/kv/range.ts';
+import { invalid } from '../cluster-error.ts';
+import type { Range } from '../types.ts';
+
+const NAMES = ['prefix', 'from', 'to', 'limit', 'reverse'];
+
+/** Throws a `ClusterError` for a range that makes no sense. */
+export function keyRangeOf(range: Range): KeyRange {
+  const stranger = Object.keys(range).find((name) => !NAMES.includes(name));
+  if (stranger !== undefined) throw invalid(`there is no "${stranger}", only ${NAMES.join(', ')}`);
+  const { prefix, from, to, limit = Number.MAX_SAFE_INTEGER, reverse = false } = range;
+  for (const [name, text] of Object.entries({ prefix, from, to }))
+    if (text !== undefined && typeof text !== 'string') throw invalid(`${name}: expected a text`);
+  if (!Number.isSafeInteger(limit) || limit < 1) throw invalid(`limit: expected an integer from 1`);
+  if (typeof reverse !== 'boolean') throw invalid('reverse: expected true or false');
+  const within = boundsOfPrefix(prefix ?? '');
+  const start = from !== undefined && from > within.from ? from : within.from;
+  const end = to !== undefined && (within.to === null || to < within.to) ? to : within.to;
+  return { from: start, to: end, limit, isReversed: reverse };
+}

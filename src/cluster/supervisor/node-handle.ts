@@ -1,0 +1,413 @@
+import { transfer, proxy, wrap, type Remote } from 'comlink';
+import type { NodeConfig } from '../../config/node-config.ts';
+import { messageOf } from '../../core/error-text.ts';
+import type { LinkCommand, LinkEvent, NodeApi, NodeNotice, NodeStatus } from '../../node/contract.ts';
+import type { ClusterSeed } from '../../node/bootstrap-state.ts';
+import { relay } from '../../transport/port.ts';
+import type { IceServers } from '../mesh/ice-servers.ts';
+import { lastLeader, rememberLeader } from './last-leader.ts';
+import { Mesh, type PeerView } from '../mesh/mesh.ts';
+import type { LinkHost } from '../mesh/remote.ts';
+import type { ClusterKeys } from '../mesh/secret.ts';
+import type { Acquaintance } from '../mesh/switchboard.ts';
+import type { SignalingState } from '../mesh/signaling-client.ts';
+import { NodeCalls, NodeGone, nullIfGone } from './node-calls.ts';
+import { RELOAD, type NodeWorker } from '../browser/node-worker.ts';
+import { OperationCalls } from './operation-calls.ts';
+
+/** How the page reaches other pages. */
+export interface NetworkOptions {
+  /** Null: only tabs of this browser find each other. */
+  readonly signalingUrl: string | null;
+  readonly reconnectMs: readonly [number, number];
+  readonly iceServers: IceServers;
+  /** `relay`: consensus traffic crosses the page even where its channel could be transferred to the worker. */
+  readonly channel: 'auto' | 'relay';
+}
+
+export interface MemberOptions<C extends NodeConfig> {
+  readonly keys: ClusterKeys;
+  readonly config: C;
+  readonly network: NetworkOptions;
+  /** The member that this tab ran before. */
+  readonly preferredMember: string | null;
+  /** Run no other member than the preferred one. */
+  readonly isSameMember: boolean;
+  /** Found the cluster: this member is its first voter. */
+  readonly found: boolean;
+  /** What a new cluster starts with. Null: nothing. */
+  readonly seed: ClusterSeed | null;
+  readonly nodeWorker: NodeWorker;
+  /** Absent: pages say no more to each other than their connections need. */
+  readonly talk?: PageTalk;
+}
+
+export interface MemberHandlers {
+  onChange(): void;
+  onNotice(notice: NodeNotice): void;
+  /** A leader is known for the first time in this run: the cluster is there. */
+  onJoined(): void;
+  /** The cluster removed the member before this run, or while its tab slept. */
+  onObsolete(): void;
+  /** The node has stopped. Returns what becomes of it. */
+  onStopped(stop: NodeStop): StopView;
+}
+
+/** Why a node has stopped. */
+export interface NodeStop {
+  readonly reason: string;
+  /** The reason may pass: starting the node again loses nothing, and may help. */
+  readonly canRestart: boolean;
+  /** What a person can do if the node does not start again by itself. Empty: `reason` says it. */
+  readonly advice: string;
+}
+
+/** What the page says of a node that has stopped. */
+export interface StopView {
+  readonly reason: string;
+  /** Another run of the member begins by itself. */
+  readonly isRestarting: boolean;
+}
+
+/** What a page may have its pages say to each other beside what connections need: the lab does. */
+export interface PageTalk {
+  onOpen(mesh: Mesh): void;
+  onPeers(): void;
+  /** A connection to the page has opened: say what it should know. */
+  onConnected(page: string): void;
+  onGreeted(page: string, memberId: string): void;
+  /** `use` lets messages between the nodes cross the connection by which this one came. */
+  /** False: this page does not know such messages. */
+  onMessage(page: string, message: object, use: () => void): boolean;
+  onClose(): void;
+}
+
+/** A worker that is busy for longer leaves the page with its last report. */
+const REFRESH_TIMEOUT_MS = 1000;
+const END_TIMEOUT_MS = 5000;
+/** A large state takes a while to copy. */
+const SEED_TIMEOUT_MS = 30_000;
+/** How long a node may take to give up its keys and locks. */
+const LEAVE_TIMEOUT_MS = 1000;
+
+/**
+ * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
+ * connections to other tabs. A restart ends one run and begins another.
+ */
+export class LocalMember<S extends NodeStatus, C extends NodeConfig> {
+  /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
+  status: S | null = null;
+  signaling: SignalingState = { state: 'connecting', detail: null };
+  #lastSignaling: Exclude<SignalingState['state'], 'connecting'> = 'none';
+  stoppedReason: string | null = null;
+  /** The node has stopped, and another run begins by itself. */
+  isRestarting = false;
+  /** Things that this page refused, by kind. */
+  readonly counters = new Map<string, number>();
+  readonly operations: OperationCalls;
+  /** As the worker has claimed it. */
+  memberId: string | null = null;
+  readonly #calls: NodeCalls<NodeApi<S, C>>;
+  readonly #links: MessagePort;
+  readonly #timers = new Set<ReturnType<typeof setTimeout>>();
+  #reported: S | null = null;
+  /** The pages that were known when `status` was made. */
+  #acquaintances: readonly Acquaintance[] = [];
+  #hasFollowed = false;
+  #hasLed = false;
+  /** The mesh must not be opened any more. */
+  #isClosed = false;
+  #mesh: Mesh | null = null;
+
+  constructor(
+    private readonly options: MemberOptions<C>,
+    private readonly handlers: MemberHandlers,
+  ) {
+    const { worker, failure } = options.nodeWorker;
+    void failure.then(({ reason, advice }) => {
+      this.terminate(); // otherwise it might keep lock and database
+      this.stop({ reason: `The node’s worker has failed: ${reason}`, canRestart: true, advice });
+    });
+    this.#calls = new NodeCalls(wrap<NodeApi<S, C>>(worker));
+    const links = new MessageChannel();
+    this.#links = links.port1;
+    links.port1.onmessage = ({ data }: MessageEvent<LinkEvent>) => this.#mesh?.onLink(data);
+    const operations = new MessageChannel();
+    this.operations = new OperationCalls(operations.port1);
+    this.node
+      .connect(transfer(links.port2, [links.port2]), transfer(operations.port2, [operations.port2]))
+      .catch(nullIfGone);
+  }
+
+  /** Calls reject with `NodeGone` once this run is over. */
+  get node(): Remote<NodeApi<S, C>> {
+    return this.#calls.node;
+  }
+
+  /** False: the worker is gone, or has failed. */
+  get hasNode(): boolean {
+    return !this.#calls.hasEnded;
+  }
+
+  /** Resolves with the member's id once the node runs. Null: it cannot run, or its run ended before. */
+  async start(): Promise<string | null> {
+    const onChange = (status: S, notices: readonly NodeNotice[]): void => this.#onStatus(status, notices);
+    try {
+      // Neither waits for the other: the page is drawn for the first time now, and an answer would wait for that.
+      const subscribed = this.node.subscribe(proxy(onChange));
+      const [memberId] = await Promise.all([this.#startNode(), subscribed]);
+      return memberId;
+    } catch (error) {
+      if (error instanceof NodeGone) return null;
+      // Expected failures come as values. This is a bug, and the person must hear of it.
+      this.stop({ reason: `The node could not start: ${messageOf(error)}`, canRestart: false, advice: '' });
+      return null;
+    }
+  }
+
+  /**
+   * Connections are set up while the storage is read. They wait at the worker's port until its node runs. If that takes
+   * longer than a `Remote` waits, they are dialled anew.
+   */
+  async #startNode(): Promise<string | null> {
+    const { keys, config, preferredMember, isSameMember, found, seed } = this.options;
+    const claiming = this.node
+      .claim({
+        ...{ clusterId: keys.clusterId, preferredMember, isSameMember, storage: config.storage.kind },
+        lastLeader: lastLeader(keys.clusterId),
+      })
+      .then((memberId) => {
+        this.memberId = memberId;
+        if (memberId !== null && !this.#isClosed) this.#openMesh(memberId);
+        return memberId;
+      });
+    const [memberId, started] = await Promise.all([claiming, this.node.start({ found, seed, config })]);
+    if (started.outcome === 'started') return memberId;
+    this.#onNodeStopped(started.reason, started.canRestart);
+    return null;
+  }
+
+  /** What this member holds, for a new cluster. Null: nothing, or its node does not answer. */
+  async seed(): Promise<ClusterSeed | null> {
+    return this.within(SEED_TIMEOUT_MS, this.node.seed().catch(nullIfGone));
+  }
+
+  peers(): PeerView[] {
+    return this.#mesh?.peers() ?? [];
+  }
+
+  /** Null: this run has no connections now. */
+  get mesh(): Mesh | null {
+    return this.#mesh;
+  }
+
+  /** Asks the node how it stands, without waiting for its next report. */
+  async refresh(): Promise<void> {
+    if (this.stoppedReason !== null) return;
+    const status = await this.within(REFRESH_TIMEOUT_MS, this.node.status().catch(nullIfGone));
+    if (status !== null) this.#onStatus(status as S, []);
+  }
+
+  /** The node's answer; null where none comes in time. */
+  async within<T>(timeoutMs: number, answer: Promise<T>): Promise<T | null> {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const silence = new Promise<null>((resolve) => {
+      timer = setTimeout(() => resolve(null), timeoutMs);
+      this.#timers.add(timer);
+    });
+    try {
+      return await Promise.race([answer, silence]);
+    } finally {
+      clearTimeout(timer);
+      if (timer !== undefined) this.#timers.delete(timer);
+    }
+  }
+
+  /**
+   * Ends the member's run; with `wipe`, its storage is deleted for good. Null: done. Otherwise, why its worker did not
+   * do it. A worker that hangs releases lock and database all the same, but wipes nothing.
+   */
+  async end(wipe: boolean): Promise<string | null> {
+    // Whatever comes of it: without it, the others only wait longer.
+    if (this.hasNode) await this.within(LEAVE_TIMEOUT_MS, this.node.leave()).catch(() => null);
+    this.closeMesh();
+    if (!this.hasNode && !wipe) return null;
+    const ending = (wipe ? this.node.wipe() : this.node.stop()).then(() => true);
+    try {
+      const answer = await this.within(END_TIMEOUT_MS, ending);
+      return answer === null ? 'the node did not answer.' : null;
+    } catch (error) {
+      return messageOf(error);
+    } finally {
+      this.terminate();
+    }
+  }
+
+  /** The node's process dies in the middle of what it does. Its lock and its database become free. */
+  terminate(): void {
+    this.options.nodeWorker.worker.terminate();
+    this.operations.close();
+    this.#calls.end();
+    this.#links.close();
+  }
+
+  /** The node cannot go on: says why, and leaves the other tabs. */
+  stop(stop: NodeStop): void {
+    if (this.stoppedReason !== null) return;
+    const { reason, isRestarting } = this.handlers.onStopped(stop);
+    this.stoppedReason = reason;
+    this.isRestarting = isRestarting;
+    this.closeMesh();
+    this.handlers.onChange();
+  }
+
+  /** A node that was paused on purpose would run again, so it stays stopped. */
+  #onNodeStopped(reason: string, canRestart: boolean, isPaused = false): void {
+    this.stop({ reason, canRestart: canRestart && !isPaused, advice: canRestart ? RELOAD : '' });
+  }
+
+  /** A node that stopped on a full disk begins again once there is room. */
+  #startInRoom(): void {
+    this.stoppedReason = null;
+    this.stop({ reason: 'The browser has space again.', canRestart: true, advice: RELOAD });
+  }
+
+  closeMesh(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.options.talk?.onClose();
+    this.#mesh?.close();
+    this.#mesh = null;
+  }
+
+  /** Counts what was refused, and tells the person of the first of each kind. */
+  onRefused(what: string, reason: string): void {
+    const counter = `refused-${what}`;
+    const count = (this.counters.get(counter) ?? 0) + 1;
+    this.counters.set(counter, count);
+    if (count === 1) this.handlers.onNotice({ level: 'warning', text: `Refused (${what}): ${reason}.` });
+    this.handlers.onChange();
+  }
+
+  /** A member without a link to this one is there if a member that this one hears says so. */
+  #noteReach(): void {
+    const [status, mesh] = [this.#reported, this.#mesh];
+    if (status === null) return;
+    this.#acquaintances = mesh?.acquaintances() ?? [];
+    const members = status.members.map((member) => {
+      const reachable = member.reachable || mesh?.isHeardByOthers(member.id) === true;
+      return reachable === member.reachable ? member : { ...member, reachable };
+    });
+    this.status = { ...status, members };
+  }
+
+  #onStatus(status: S, notices: readonly NodeNotice[]): void {
+    const hadNoRoom = this.status?.room === 'short';
+    this.#reported = status;
+    const { members, isFull, parent, joinRefusal } = status;
+    this.#mesh?.setMembers(members, { isFull, parent, isRefused: joinRefusal !== null });
+    this.#noteReach();
+    if (!this.#hasFollowed && status.leader !== null) {
+      this.#hasFollowed = true;
+      this.handlers.onJoined();
+    }
+    if (status.role === 'leader' && !this.#hasLed) {
+      this.#hasLed = true;
+      rememberLeader(this.options.keys.clusterId, status.memberId);
+    }
+    if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.handlers.onObsolete();
+    if (status.stoppedReason !== null) {
+      if (hadNoRoom && status.room !== 'short') this.#startInRoom();
+      else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
+    }
+    for (const notice of notices) this.handlers.onNotice(notice);
+    this.handlers.onChange();
+  }
+
+  // ── Connections ───────────────────────────────────────────────────────────────────────────────
+
+  #openMesh(memberId: string): void {
+    const { keys, network, talk } = this.options;
+    const { signalingUrl, reconnectMs, iceServers } = network;
+    const servers = { iceServers: iceServers.list, renewer: iceServers };
+    const mesh = new Mesh({ keys, memberId, ...servers, signalingUrl, reconnectMs }, this.#linkHost(), {
+      onChange: () => {
+        if (mesh.acquaintances() !== this.#acquaintances) this.#noteReach();
+        talk?.onPeers();
+        this.handlers.onChange();
+      },
+      onSignaling: (state) => this.#onSignaling(state),
+      onConnected: (page) => talk?.onConnected(page),
+      onGreeted: (page, member) => talk?.onGreeted(page, member),
+      onMessage: (page, message, link) =>
+        talk?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
+      onRefused: (what, reason) => this.onRefused(what, reason),
+    });
+    if (signalingUrl === null) this.signaling = { state: 'none' };
+    this.#mesh = mesh;
+    talk?.onOpen(mesh);
+  }
+
+  #linkHost(): LinkHost {
+    return {
+      addChannel: (link, channel) => this.#addChannel(link, channel),
+      addLocal: (link, self, page) => {
+        this.#command({ type: 'add-local', link, self, page });
+        if (this.options.talk === undefined) this.#use(link);
+      },
+      removeLink: (link) => this.#command({ type: 'remove', link }),
+      setReads: (link, reads) => this.#command({ type: 'reads', link, reads }),
+      probeLink: (link) => this.#command({ type: 'probe', link }),
+    };
+  }
+
+  /** The worker owns the channel where the browser can transfer it. Elsewhere the page relays its frames. */
+  #addChannel(link: string, channel: RTCDataChannel): 'worker' | 'relay' | null {
+    if (!this.hasNode) {
+      // Browsers may collect a channel without listeners as garbage. That closes it, and the connection with it.
+      channel.onclose = () => undefined;
+      return null;
+    }
+    const way = this.#hand(link, channel);
+    if (this.options.talk === undefined) this.#use(link);
+    return way;
+  }
+
+  #hand(link: string, channel: RTCDataChannel): 'worker' | 'relay' {
+    if (this.options.network.channel === 'auto') {
+      try {
+        this.#command({ type: 'add', link, carrier: channel }, [channel]);
+        return 'worker';
+      } catch (error) {
+        if (!(error instanceof DOMException && error.name === 'DataCloneError')) throw error;
+      }
+    }
+    const { port1, port2 } = new MessageChannel();
+    relay(channel, port1);
+    this.#command({ type: 'add', link, carrier: port2 }, [port2]);
+    return 'relay';
+  }
+
+  /** Without a talk there is nothing to wait for: a link is used as soon as it is there. */
+  #use(link: string): void {
+    this.#command({ type: 'use', link });
+  }
+
+  #command(command: LinkCommand, transferred: Transferable[] = []): void {
+    this.#links.postMessage(command, transferred);
+  }
+
+  #onSignaling(state: SignalingState): void {
+    const before = this.#lastSignaling;
+    this.signaling = state;
+    // Between two servers, a page is connecting.
+    if (state.state !== 'connecting') this.#lastSignaling = state.state;
+    if (state.state === 'lost' && before === 'connected') {
+      this.handlers.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });
+    }
+    if (state.state === 'connected' && before === 'lost') {
+      this.handlers.onNotice({ level: 'info', text: 'The signaling server is back.' });
+    }
+    this.handlers.onChange();
+  }
+}

@@ -1,0 +1,64 @@
+import type { NodeStatus } from '../../node/contract.ts';
+
+/**
+ * How a tab's membership stands, worst first. `removed`: the cluster goes on without this member. `stopped`: the node
+ * cannot go on. `starting`: its storage is being opened. `joining`: it looks for the cluster, or waits to be added.
+ * `no-quorum`: it is a member, but no leader can commit. `alone`: it is a cluster of one. `ready`: a leader is known.
+ */
+export type MemberPhase = 'removed' | 'stopped' | 'starting' | 'joining' | 'no-quorum' | 'alone' | 'ready';
+
+export interface PhaseView {
+  readonly phase: MemberPhase;
+  /** Why, in words for the person at the page. Null: the phase says it all. */
+  readonly detail: string | null;
+}
+
+/**
+ * `status` null: the node has not reported yet. `isLinked`: there is a connection to another tab. `isRestarting`: the
+ * node has stopped and starts again by itself.
+ */
+export function phaseOf(
+  status: NodeStatus | null,
+  stoppedReason: string | null,
+  isLinked: boolean,
+  isRestarting = false,
+): PhaseView {
+  if (status?.removed === true) return { phase: 'removed', detail: stoppedReason };
+  if (stoppedReason !== null) return { phase: isRestarting ? 'starting' : 'stopped', detail: stoppedReason };
+  if (status === null) return { phase: 'starting', detail: 'Opening this tab’s storage' };
+  if (status.role === 'joining') {
+    const waiting = isLinked
+      ? 'Waiting for the leader to add this tab'
+      : 'Looking for another tab of this cluster; at least one must be open';
+    return { phase: 'joining', detail: describeArrival(status) ?? status.joinRefusal ?? waiting };
+  }
+  if (!status.hasQuorum) {
+    const { length } = status.members.filter(({ kind, reachable }) => kind === 'voter' && !reachable);
+    const detail = length === 0 ? 'No leader is known' : `${length} of the voters cannot be reached`;
+    return { phase: 'no-quorum', detail };
+  }
+  return { phase: status.members.length === 1 ? 'alone' : 'ready', detail: null };
+}
+
+/** What a joining tab gets from its leader. That may take minutes. Null: it hears no leader. */
+export function describeArrival({ arriving }: NodeStatus): string | null {
+  if (arriving === undefined) return null;
+  const part =
+    arriving === 'entries' ? '' : `: ${arriving.percent} % of ${Math.ceil(arriving.bytes / 1e6)} MB`;
+  return `This tab is getting the cluster’s data${part}`;
+}
+
+/**
+ * Why this tab must not start anew from its data (docs/decisions/0030). Null: it may, because it reaches no majority of
+ * the voters. `status` null: the node has not reported yet.
+ */
+export function whyNotStartAnew(
+  status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed'> | null,
+): string | null {
+  if (status === null) return 'This tab’s node is still starting.';
+  if (status.removed) return 'The cluster has removed this tab, and goes on without it.';
+  const voters = status.members.filter(({ kind }) => kind === 'voter');
+  const { length: reached } = voters.filter(({ reachable }) => reachable);
+  if (!status.hasQuorum && 2 * reached <= voters.length) return null;
+  return 'This tab reaches a majority of the voters, so its cluster goes on.';
+}

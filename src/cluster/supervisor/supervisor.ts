@@ -1,0 +1,279 @@
+import { messageOf } from '../../core/error-text.ts';
+import type { NodeNotice } from '../../node/contract.ts';
+import type { ClusterSeed } from '../../node/bootstrap-state.ts';
+import type { ClusterCatalog } from '../browser/catalog.ts';
+import type { NodeStop, StopView } from './node-handle.ts';
+import { createSecret, deriveKeys, type ClusterKeys } from '../mesh/secret.ts';
+import { ATTEMPTS, Recovery } from './recovery.ts';
+
+/** One run of this tab's member: `LocalMember`, or what the lab makes of it. */
+export interface MemberRun {
+  readonly memberId: string | null;
+  readonly hasNode: boolean;
+  readonly stoppedReason: string | null;
+  /** Resolves with the member's id once its node runs. Null: it cannot run. */
+  start(): Promise<string | null>;
+  /** What the member holds, for a new cluster. Null: nothing. */
+  seed(): Promise<ClusterSeed | null>;
+  /** Null: done. Otherwise, why the storage was not wiped. */
+  end(wipe: boolean): Promise<string | null>;
+}
+
+export interface RunOptions {
+  readonly keys: ClusterKeys;
+  readonly preferredMember: string | null;
+  readonly isSameMember: boolean;
+  readonly found: boolean;
+  readonly seed: ClusterSeed | null;
+  /** The run must call these. */
+  readonly onJoined: () => void;
+  readonly onObsolete: () => void;
+  readonly onStopped: (stop: NodeStop) => StopView;
+}
+
+/** Where a tab notes which member it runs, so that it finds it again after a reload: `sessionStorage` fits. */
+export type MemberMemory = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+
+export interface MembershipPorts<R extends MemberRun> {
+  readonly app: string | null;
+  readonly catalog: ClusterCatalog;
+  readonly memory: MemberMemory;
+  readonly memoryKey: string;
+  createRun(options: RunOptions): R;
+  /** `run` has its new value. */
+  onStarted?(): void;
+  /** The cluster exists: others may be told its secret. */
+  onNamed(secret: string): void;
+  onChange(): void;
+  onNotice(notice: NodeNotice): void;
+}
+
+/**
+ * Keeps this tab a member of one cluster, run after run: it restarts the member, wipes it, replaces a removed one, and
+ * moves to another cluster. One such change follows the other. A node that has stopped for a reason that may pass starts
+ * again by itself.
+ */
+export class Membership<R extends MemberRun> {
+  run: R | null = null;
+  /** When the newest run began (`performance.now`). */
+  startedAt = 0;
+  #remembering: Promise<void> | null = null;
+  /** What the cluster that this tab founds starts with. */
+  #seed: ClusterSeed | null = null;
+  #obsolete: R | null = null;
+  readonly #recovery = new Recovery();
+  /** The tab's member has run. Until then, whoever starts it learns why it cannot run. */
+  #hasRun = false;
+  /** It has stopped, and all attempts to start it again were in vain. */
+  #givenUp: R | null = null;
+  #changing: Promise<void> = Promise.resolve();
+  /** How many changes are under way or wait. */
+  #changes = 0;
+  isClosed = false;
+
+  /** `isToFound`: nobody has founded this cluster yet, and this tab's node is to. */
+  constructor(
+    private readonly ports: MembershipPorts<R>,
+    public keys: ClusterKeys,
+    private isToFound: boolean,
+  ) {}
+
+  /**
+   * Resolves once the node runs, or cannot run. A cluster is named and remembered once it has been founded: a tab that
+   * comes back to it earlier would look for others in vain.
+   */
+  async start(): Promise<void> {
+    await this.#start(false);
+  }
+
+  /** False: the node cannot run. */
+  async #start(isSameMember: boolean): Promise<boolean> {
+    const { keys, ports } = this;
+    const found = this.isToFound;
+    const seed = this.#seed;
+    if (!found) ports.onNamed(keys.secret);
+    this.startedAt = performance.now();
+    const run: R = ports.createRun({
+      ...{ keys, found, seed, isSameMember, preferredMember: ports.memory.getItem(ports.memoryKey) },
+      onJoined: () => {
+        if (run === this.run) this.#onJoined();
+      },
+      onObsolete: () => this.#replaceObsolete(run),
+      onStopped: (stop) => this.#onStopped(run, stop),
+    });
+    this.run = run;
+    ports.onStarted?.();
+    ports.onChange();
+    const memberId = await run.start();
+    ports.onChange();
+    if (memberId === null) return false;
+    this.#hasRun = true;
+    ports.memory.setItem(ports.memoryKey, memberId);
+    if (!found) return true;
+    this.isToFound = false;
+    this.#seed = null;
+    ports.onNamed(keys.secret);
+    await this.#remember();
+    return true;
+  }
+
+  /** One run ends and another one begins. */
+  get isChanging(): boolean {
+    return this.#changes > 0;
+  }
+
+  /** Ends the run and begins another one: as the same member, or with `wipe` as a new one. */
+  async restart(wipe: boolean): Promise<void> {
+    this.#recovery.cancel();
+    await this.#change(async () => {
+      if (wipe) await this.#bringBackToWipe();
+      const problem = (await this.run?.end(wipe)) ?? null;
+      if (wipe && problem === null) this.#forgetMember();
+      await this.start();
+      if (wipe && problem !== null) throw new Error(`The storage was not wiped: ${problem} Try again.`);
+    });
+  }
+
+  /** Leaves this cluster, and founds another one. */
+  async foundAnother(): Promise<void> {
+    this.#recovery.cancel();
+    await this.#change(async () => {
+      await this.run?.end(false);
+      await this.#found(null);
+    });
+  }
+
+  /**
+   * Leaves this cluster, and founds another one with what this tab's member holds. The member stays stored. If the new
+   * one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
+   */
+  async startAnew(): Promise<void> {
+    this.#recovery.cancel();
+    const { keys } = this;
+    await this.#change(async () => {
+      if (keys !== this.keys) return;
+      const former = this.run;
+      const seed = (await former?.seed()) ?? null;
+      if (former === null || seed === null)
+        throw new Error('This tab holds no data to start from, or its node does not answer.');
+      await former.end(false);
+      if (await this.#found(seed)) return;
+      const reason = this.run?.stoppedReason ?? 'its node did not start.';
+      await this.run?.end(true);
+      this.keys = keys;
+      this.isToFound = false;
+      this.#seed = null;
+      if (former.memberId !== null) this.ports.memory.setItem(this.ports.memoryKey, former.memberId);
+      await this.#start(false);
+      throw new Error(`The new cluster could not be founded: ${reason}`);
+    });
+  }
+
+  /** False: the new cluster's first member cannot run. */
+  async #found(seed: ClusterSeed | null): Promise<boolean> {
+    this.keys = await deriveKeys(createSecret(), this.ports.app);
+    this.isToFound = true;
+    this.#seed = seed;
+    this.#remembering = null;
+    this.#forgetMember();
+    return this.#start(false);
+  }
+
+  /** Ends for good. The member stays stored, for the next tab that opens the cluster. */
+  async close(): Promise<void> {
+    this.#recovery.cancel();
+    const ending = this.#change(async () => {
+      await this.run?.end(false);
+    });
+    this.isClosed = true;
+    await ending;
+  }
+
+  async #change(change: () => Promise<void>): Promise<void> {
+    if (this.isClosed) return this.#changing; // a second `close` waits for the first one
+    this.#givenUp = null;
+    this.#changes += 1;
+    const result = this.#changing.then(change).finally(() => {
+      this.#changes -= 1;
+      this.ports.onChange();
+    });
+    this.#changing = result.catch(() => undefined); // the caller is told through `result`
+    await result;
+  }
+
+  /**
+   * Only a worker can wipe, and only the member that it has claimed. If the member's node is gone, it is started once
+   * more for that; another tab may run the member by then.
+   */
+  async #bringBackToWipe(): Promise<void> {
+    const former = this.run;
+    if (former === null || former.hasNode) return;
+    await former.end(false);
+    await this.start();
+    if (former.memberId === null || this.run?.memberId !== former.memberId)
+      throw new Error('The storage was not wiped: this tab does not run that member any more.');
+  }
+
+  #forgetMember(): void {
+    this.ports.memory.removeItem(this.ports.memoryKey);
+    this.#hasRun = false;
+  }
+
+  // ── Nodes that have stopped ───────────────────────────────────────────────────────────────────
+
+  /** The person has come back to this tab. A node that was given up gets new attempts. */
+  onSeen(): void {
+    if (this.#givenUp === null) return;
+    this.#recovery.cancel();
+    this.#recover(this.#givenUp);
+  }
+
+  #onStopped(run: R, { reason, canRestart, advice }: NodeStop): StopView {
+    if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
+      return { reason: [reason, advice].join(' ').trim(), isRestarting: false };
+    const ranForMs = performance.now() - this.startedAt;
+    const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
+    if (!isRestarting) this.#givenUp = run;
+    const outlook = isRestarting
+      ? 'This tab’s node starts again by itself.'
+      : `This tab’s node was started again ${ATTEMPTS} times, and stopped each time. ${advice}`;
+    const text = `${reason} ${outlook}`;
+    this.ports.onNotice({ level: isRestarting ? 'warning' : 'error', text });
+    return { reason: text, isRestarting };
+  }
+
+  /** Starts the same member again, and no other: it holds what this tab has stored. */
+  #recover(run: R): void {
+    this.#change(async () => {
+      if (run !== this.run) return; // somebody else has restarted it
+      await run.end(false);
+      if (await this.#start(true))
+        this.ports.onNotice({ level: 'info', text: 'This tab’s node runs again.' });
+    }).catch((error: unknown) => this.ports.onNotice({ level: 'error', text: messageOf(error) }));
+  }
+
+  /** The cluster has removed the stored member: this tab joins as a new one. */
+  #replaceObsolete(run: R): void {
+    if (run !== this.run || run === this.#obsolete) return;
+    this.#obsolete = run;
+    this.ports.onNotice({
+      level: 'info',
+      text: 'The member stored here was removed earlier; this tab joins as a new one.',
+    });
+    this.restart(true).catch((error: unknown) =>
+      this.ports.onNotice({ level: 'error', text: messageOf(error) }),
+    );
+  }
+
+  /** Once for each cluster. */
+  async #remember(): Promise<void> {
+    await (this.#remembering ??= this.ports.catalog.remember(this.keys.secret));
+  }
+
+  #onJoined(): void {
+    this.#remember().catch((error: unknown) => {
+      const text = `This browser does not remember the cluster for tabs to come: ${messageOf(error)}`;
+      this.ports.onNotice({ level: 'warning', text });
+    });
+  }
+}

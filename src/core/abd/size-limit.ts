@@ -1,0 +1,41 @@
+import { utf8Bytes } from '../bytes.ts';
+import { inWords } from '../raft/size-limit.ts';
+import type { RegisterOperation } from './interface.ts';
+import type { Register } from './register.ts';
+
+/** What a register counts besides its texts. It limits the number of registers, too. */
+const REGISTER_OVERHEAD_BYTES = 64;
+
+type Texts = Pick<Register, 'key' | 'value'>;
+
+function bytesOf({ key, value }: Texts): number {
+  return REGISTER_OVERHEAD_BYTES + utf8Bytes(key) + (value === null ? 0 : utf8Bytes(value));
+}
+
+/**
+ * Counts what a replica holds, and refuses writes of this member for which there is no room. There is no leader that
+ * could refuse them, and a replica must store what others write.
+ */
+export class RegisterRoom {
+  #bytes = 0;
+  /** The disk has hardly any room left. */
+  isDiskShort = false;
+
+  constructor(private readonly maxBytes = Number.POSITIVE_INFINITY) {}
+
+  replace(former: Texts | undefined, next: Texts): void {
+    this.#bytes += bytesOf(next) - (former === undefined ? 0 : bytesOf(former));
+  }
+
+  /** Why there is no room for the operation. Null: there is. */
+  whyNone(operation: RegisterOperation, held: Texts | undefined): string | null {
+    // A deleted register stays as a mark, so deleting one that does not exist would add something.
+    if (operation.kind === 'read' || (operation.value === null && held !== undefined)) return null;
+    const growth = bytesOf(operation) - (held === undefined ? 0 : bytesOf(held));
+    if (growth <= 0) return null;
+    if (this.isDiskShort)
+      return 'This browser has hardly any space left for this site. Until it has, no register can grow.';
+    if (this.#bytes + growth <= this.maxBytes) return null;
+    return `The registers have reached their limit of ${inWords(this.maxBytes)}. Write shorter values to make room.`;
+  }
+}

@@ -1,0 +1,449 @@
+import type { Remote } from 'comlink';
+import { LocalMember, type MemberHandlers, type PageTalk } from '../cluster/supervisor/node-handle.ts';
+import type { MemberRun, RunOptions } from '../cluster/supervisor/supervisor.ts';
+import type { Mesh, PeerView } from '../cluster/mesh/mesh.ts';
+import type { Acquaintance } from '../cluster/mesh/switchboard.ts';
+import type { Pairing } from '../cluster/mesh/pairing.ts';
+import { nullIfGone } from '../cluster/supervisor/node-calls.ts';
+import type { PageConfig } from '../config/schema.ts';
+import type { FaultRule } from '../faults/rule.ts';
+import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
+import type { LabNodeApi, NodeSnapshot, StatesExcerpt } from './node/contract.ts';
+import type { ClusterSeed } from '../node/bootstrap-state.ts';
+import { createIceServers } from './ice-servers.ts';
+import { takeWorker } from './node-worker.ts';
+import { describeDevice } from './tabs/device.ts';
+import type { Sight } from './tabs/sight.ts';
+import { FaultGossip } from './tabs/fault-gossip.ts';
+import { LiveFeed } from './tabs/live.ts';
+import {
+  isLabMessage,
+  parseLabMessage,
+  type CallAnswer,
+  type CallMethod,
+  type Device,
+  type LabMessage,
+} from './tabs/messages.ts';
+import {
+  linkCounters,
+  RemoteNodes,
+  type CallOutcome,
+  type NodeReport,
+  type RemoteMember,
+} from './tabs/remote-nodes.ts';
+
+export interface LabMemberHandlers extends Pick<MemberHandlers, 'onChange' | 'onNotice'> {
+  /** Another tab calls this page's `window.tabraft`. */
+  onCall(method: CallMethod, args: readonly unknown[]): Promise<CallAnswer>;
+  /** The consistency test or the lesson that this page runs. Null: none. */
+  testUnderWay(): string | null;
+  /** What this page knows of its tab. */
+  sight(): Sight;
+  /** A tab that ran a consistency test or a lesson closed before the end. */
+  onTestAbandoned(): void;
+}
+
+/** If the worker is busy for longer, the page keeps the last report. */
+const WATCH_TIMEOUT_MS = 1000;
+const EXCERPT_TIMEOUT_MS = 5000;
+
+export const NO_NODE = 'This tab runs no node at the moment.';
+
+/**
+ * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
+ * calls for each other.
+ */
+export class LabMember implements MemberRun {
+  /** What all nodes do, while this page watches them. */
+  readonly live: LiveFeed;
+  /** The node was crashed on purpose. */
+  hasCrashed = false;
+  readonly #member: LocalMember<NodeSnapshot, PageConfig>;
+  #hasVoted = false;
+  #isWatching = false;
+  #gossip: FaultGossip | null = null;
+  #remotes: RemoteNodes | null = null;
+  #onMesh: (mesh: Mesh | null) => void = () => undefined;
+  /** Resolves once this page looks for others. Null: it does not get so far. */
+  readonly #opened = new Promise<Mesh | null>((resolve) => (this.#onMesh = resolve));
+  #pairing: Pairing | null = null;
+
+  constructor(
+    private readonly config: PageConfig,
+    signalingUrl: string,
+    private readonly options: RunOptions,
+    private readonly handlers: LabMemberHandlers,
+  ) {
+    const { onJoined, onObsolete, onStopped, ...rest } = options;
+    const { signaling, channel } = config;
+    this.#member = new LocalMember<NodeSnapshot, PageConfig>(
+      {
+        ...rest,
+        config,
+        network: {
+          ...{ signalingUrl, channel, reconnectMs: signaling.reconnectMs },
+          iceServers: createIceServers(this.config, (reason) => {
+            const text = `config.json gives no new STUN and TURN servers: ${reason}`;
+            this.handlers.onNotice({ level: 'warning', text });
+          }),
+        },
+        nodeWorker: takeWorker(),
+        talk: this.#createTalk(),
+      },
+      {
+        onChange: () => this.#onChange(),
+        onNotice: (notice) => handlers.onNotice(notice),
+        onJoined,
+        onObsolete,
+        onStopped,
+      },
+    );
+    this.live = this.#createLive();
+  }
+
+  async start(): Promise<string | null> {
+    return this.#member.start();
+  }
+
+  async seed(): Promise<ClusterSeed | null> {
+    return this.#member.seed();
+  }
+
+  async end(wipe: boolean): Promise<string | null> {
+    return this.#member.end(wipe);
+  }
+
+  get memberId(): string | null {
+    return this.#member.memberId;
+  }
+
+  get hasNode(): boolean {
+    return this.#member.hasNode;
+  }
+
+  /** Calls reject with `NodeGone` once this run is over. The lab's worker offers more calls than an app's. */
+  get node(): Remote<LabNodeApi> {
+    return this.#member.node as unknown as Remote<LabNodeApi>;
+  }
+
+  get operations(): LocalMember<NodeSnapshot, PageConfig>['operations'] {
+    return this.#member.operations;
+  }
+
+  get snapshot(): NodeSnapshot | null {
+    return this.#member.status;
+  }
+
+  get signaling(): LocalMember<NodeSnapshot, PageConfig>['signaling'] {
+    return this.#member.signaling;
+  }
+
+  get stoppedReason(): string | null {
+    return this.#member.stoppedReason;
+  }
+
+  /** The node has stopped, and another run begins by itself. */
+  get isRestarting(): boolean {
+    return this.#member.isRestarting;
+  }
+
+  get counters(): ReadonlyMap<string, number> {
+    return this.#member.counters;
+  }
+
+  peers(): PeerView[] {
+    return this.#member.peers();
+  }
+
+  async refresh(): Promise<void> {
+    await this.#member.refresh();
+  }
+
+  /** This page has seen the member as a voter, and it is a learner now. */
+  get isReplaced(): boolean {
+    return this.#hasVoted && this.snapshot?.role === 'learner';
+  }
+
+  // ── Faults ────────────────────────────────────────────────────────────────────────────────────
+
+  rules(): FaultRule[] {
+    return this.#gossip?.rules() ?? [];
+  }
+
+  async setRules(rules: readonly FaultRule[]): Promise<void> {
+    await this.#spreading().set(rules);
+    this.handlers.onChange();
+  }
+
+  async clearRules(ids?: readonly string[]): Promise<string[]> {
+    const cleared = await this.#spreading().clear(ids);
+    this.handlers.onChange();
+    return cleared;
+  }
+
+  /** Throws without a mesh: rules apply in every tab or in none. */
+  #spreading(): FaultGossip {
+    if (this.#gossip === null || this.#member.mesh === null) throw new Error(NO_NODE);
+    return this.#gossip;
+  }
+
+  /** Kills the worker as if the process had died. The page stays, and can restart the node. */
+  crash(): void {
+    this.hasCrashed = true;
+    this.#member.terminate();
+    this.#member.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
+    this.#remotes?.tell();
+    this.handlers.onChange();
+  }
+
+  // ── Other tabs ────────────────────────────────────────────────────────────────────────────────
+
+  /** The state of a member's node, as its page last reported it. Null: there is no report. */
+  stateOf(memberId: string): NodeReport['state'] | null {
+    if (memberId === this.snapshot?.memberId) return this.#state;
+    return this.#remotes?.reportOf(memberId)?.state ?? null;
+  }
+
+  /** The member's tab sleeps, as far as this page can know. */
+  isAsleep(memberId: string): boolean {
+    return this.#remotes?.isAsleep(memberId) ?? false;
+  }
+
+  /** The device of a member's page, as that page last reported it. */
+  deviceOf(memberId: string): Device | null {
+    if (memberId === this.snapshot?.memberId) return describeDevice(navigator);
+    return this.#remotes?.reportOf(memberId)?.device ?? null;
+  }
+
+  links(): LinkCounters[] {
+    const { snapshot } = this;
+    if (snapshot === null) return [];
+    const traffic = (memberId: string): readonly LinkTraffic[] =>
+      memberId === snapshot.memberId ? snapshot.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
+    return linkCounters(snapshot.members, traffic);
+  }
+
+  async act(member: RemoteMember, action: NodeAction): Promise<void> {
+    if (this.#remotes === null) throw new Error(NO_NODE);
+    await this.#remotes.act(member, action);
+  }
+
+  async call(
+    member: RemoteMember,
+    method: CallMethod,
+    args: readonly unknown[],
+    timeoutMs: number,
+  ): Promise<CallOutcome> {
+    return this.#remotes?.call(member, method, args, timeoutMs) ?? { kind: 'unsent', reason: NO_NODE };
+  }
+
+  /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
+  between(name: string): RemoteMember | null {
+    const { members = [], links = [] } = this.snapshot ?? {};
+    const id = members.find((member) => member.name === name)?.id;
+    const isPeer = this.peers().some(({ memberId }) => memberId === id);
+    if (isPeer || !this.#others().some(({ memberId }) => memberId === id)) return null;
+    const voters = members.filter(({ kind, reachable }) => kind === 'voter' && reachable);
+    return voters.find((voter) => links.some(({ memberId }) => memberId === voter.id)) ?? null;
+  }
+
+  /** The members whose tabs run a consistency test or a lesson. */
+  testers(): string[] {
+    return this.#remotes?.testers() ?? [];
+  }
+
+  /** Sends this node's report to the other tabs at once. */
+  tell(): void {
+    this.#remotes?.tell();
+  }
+
+  /** This page watches all nodes only while somebody looks at it or a lesson runs. */
+  setWatching(isWatching: boolean): void {
+    this.#isWatching = isWatching;
+    this.live.setWatching(isWatching);
+    this.#remotes?.setWatching(isWatching);
+    this.node.setSeen(isWatching).catch(nullIfGone);
+  }
+
+  /** Connects devices without a signaling server. */
+  async pairing(): Promise<Pairing> {
+    const [mesh, { Pairing }] = await Promise.all([this.#opened, import('../cluster/mesh/pairing.ts')]);
+    if (mesh === null || this.stoppedReason !== null) throw new Error(NO_NODE);
+    return (this.#pairing ??= new Pairing(this.options.keys, mesh));
+  }
+
+  /** Resolves once all other tabs have reported how their nodes are, or have taken too long. */
+  async refreshOthers(): Promise<void> {
+    await this.#remotes?.askNow();
+  }
+
+  /** A part of the state that this tab's node has applied. Throws if the node does not answer. */
+  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+    if (this.stoppedReason !== null) throw new Error(NO_NODE);
+    const asked = this.node.excerpt(filter, limit, valueLength);
+    const excerpt = await this.#member.within(EXCERPT_TIMEOUT_MS, asked);
+    if (excerpt === null) throw new Error('The node does not answer; its worker is busy, or hangs.');
+    return excerpt;
+  }
+
+  #onChange(): void {
+    const { snapshot } = this;
+    this.#hasVoted ||=
+      snapshot?.members.some(({ id, kind }) => id === snapshot.memberId && kind === 'voter') ?? false;
+    if (snapshot !== null) this.#remotes?.tellNews(this.#state);
+    this.handlers.onChange();
+  }
+
+  #createTalk(): PageTalk {
+    return {
+      onOpen: (mesh) => this.#open(mesh),
+      onPeers: () => {
+        this.#remotes?.onPages();
+        this.live.keep(this.#others().map((other) => other.memberId));
+      },
+      onConnected: (page) => {
+        this.#gossip?.greet(page);
+        this.#remotes?.greet(page);
+      },
+      onGreeted: (_page, memberId) => {
+        if (this.hasCrashed && memberId === this.memberId) this.#giveMemberUp();
+      },
+      onMessage: (page, value, use) => {
+        if (!isLabMessage(value)) return false;
+        const message = parseLabMessage(value);
+        if (message === null)
+          this.#member.onRefused('control', `a control message of ${page} does not parse`);
+        else this.#onMessage(page, message, use);
+        return true;
+      },
+      onClose: () => {
+        this.#onMesh(null);
+        this.live.close();
+        this.#remotes?.tellNews(this.#state);
+        this.#remotes?.close();
+      },
+    };
+  }
+
+  #open(mesh: Mesh): void {
+    this.#onMesh(mesh);
+    this.#remotes = new RemoteNodes({
+      connectedPages: () => mesh.acquaintances().map(({ page }) => page),
+      pageOf: (id) => mesh.acquaintances().find(({ memberId }) => memberId === id)?.page ?? null,
+      send: (page, message) => mesh.send(page, message),
+      refresh: () => this.refresh(),
+      report: () => this.#report(),
+      invoke: (method, args) => this.handlers.onCall(method, args),
+      onTestAbandoned: () => this.handlers.onTestAbandoned(),
+    });
+    this.#remotes.setWatching(this.#isWatching);
+    const say = (page: string, message: LabMessage): boolean => mesh.send(page, message);
+    this.#gossip = new FaultGossip(this.config.proxy.rules, {
+      self: mesh.self,
+      connectedPages: () => mesh.connectedPages(),
+      allPages: () => mesh.acquaintances().map(({ page }) => page),
+      send: (page, entries, token) => say(page, { type: 'rules', token, entries: [...entries] }),
+      confirm: (page, token) => say(page, { type: 'rules-ack', token }),
+      apply: async (rules) => {
+        await this.node.setRules(rules).catch(nullIfGone); // the next run gets the rules
+        this.handlers.onChange();
+      },
+      onUnconfirmed: (pages) => {
+        const text = `${pages.length} of the tabs did not confirm the fault rules: they may be frozen.`;
+        this.handlers.onNotice({ level: 'warning', text });
+      },
+    });
+    this.node.setRules(this.#gossip.rules()).catch(nullIfGone);
+  }
+
+  #onMessage(page: string, message: LabMessage, use: () => void): void {
+    const memberId = this.#acquaintances.find((other) => other.page === page)?.memberId ?? null;
+    switch (message.type) {
+      case 'rules':
+        // Use the link only once the rules are in force here: nobody may hear a tab across a partition.
+        void this.#gossip?.receive(page, message.entries, message.token).then(use);
+        return;
+      case 'rules-ack':
+        this.#gossip?.onConfirmed(page, message.token);
+        return;
+      case 'ask':
+        void this.#remotes?.onAsk(page);
+        return;
+      case 'report':
+        if (memberId !== null) this.#remotes?.onReport(page, memberId, message);
+        return;
+      case 'call':
+        void this.#remotes?.onCall(page, message);
+        return;
+      case 'answer':
+        this.#remotes?.onAnswer(message);
+        return;
+      case 'watch':
+        void this.live.onWatch(page, message);
+        return;
+      case 'live':
+        if (memberId !== null) this.live.onLive(memberId, message);
+    }
+  }
+
+  /**
+   * A crashed node leaves its member to the tab that opens next. If both pages spoke for it, others would get
+   * contradictory reports.
+   */
+  #giveMemberUp(): void {
+    this.#member.stoppedReason =
+      'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.';
+    this.#member.closeMesh();
+    this.handlers.onChange();
+  }
+
+  #createLive(): LiveFeed {
+    return new LiveFeed({
+      snapshot: () => (this.stoppedReason === null ? this.snapshot : null),
+      watch: (after, limit) =>
+        this.#member.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit).catch(nullIfGone)),
+      others: () => this.#drawn(),
+      send: (page, message) => this.#member.mesh?.send(page, message) ?? false,
+      onChange: () => this.handlers.onChange(),
+      onRefused: (reason) => this.#member.onRefused('trace', reason),
+    });
+  }
+
+  /** The members whose tabs are other tabs of this browser. */
+  neighbours(): string[] {
+    const local = this.#acquaintances.filter(({ isLocal }) => isLocal);
+    return local.flatMap(({ memberId }) => memberId ?? []);
+  }
+
+  get #acquaintances(): readonly Acquaintance[] {
+    return this.#member.mesh?.acquaintances() ?? [];
+  }
+
+  /** The members whose pages are connected, directly or through others. */
+  #others(): { page: string; memberId: string }[] {
+    return this.#acquaintances.flatMap(({ page, memberId }) =>
+      memberId === null ? [] : [{ page, memberId }],
+    );
+  }
+
+  /** The picture shows no observers, of which there may be hundreds. */
+  #drawn(): { page: string; memberId: string }[] {
+    const { isFull = false, members = [] } = this.snapshot ?? {};
+    const others = this.#others();
+    if (!isFull) return others;
+    const ids = new Set(members.map(({ id }) => id));
+    return others.filter(({ memberId }) => ids.has(memberId));
+  }
+
+  #report(): NodeReport {
+    const traffic = [...(this.snapshot?.traffic ?? [])];
+    const device = describeDevice(navigator);
+    const [test, sight] = [this.handlers.testUnderWay(), this.handlers.sight()];
+    return { type: 'report', state: this.#state, traffic, test, device, sight };
+  }
+
+  get #state(): NodeReport['state'] {
+    if (this.stoppedReason !== null) return 'stopped';
+    return this.snapshot?.paused === true ? 'paused' : 'running';
+  }
+}

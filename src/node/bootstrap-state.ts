@@ -1,0 +1,66 @@
+import type { Register } from '../core/abd/register.ts';
+import type { MemberId } from '../core/ids.ts';
+import { KeyValueMachine } from '../core/kv/machine.ts';
+import { crc32 } from '../core/raft/checksum.ts';
+import { firstConfiguration } from '../core/raft/configuration.ts';
+import { SessionMachine } from '../core/session/machine.ts';
+import { applyEntry } from '../runtime/state-machine.ts';
+import type { WriteBatch } from '../storage/storage.ts';
+import type { AssembledNode } from './replica.ts';
+
+/** What one node holds, as the start of a new cluster (docs/decisions/0030). Plain data. */
+export interface ClusterSeed {
+  /** The node's last log entry, and the log time of its last command. */
+  readonly index: number;
+  readonly term: number;
+  readonly timeMs: number;
+  /** A snapshot of the state machine after that entry. */
+  readonly data: Uint8Array;
+  /** The quorum registers that the node holds as a replica. */
+  readonly registers: readonly Register[];
+}
+
+/**
+ * Takes the whole log, also what this node does not know to be committed: after a restart without a majority, that may
+ * be acknowledged writes. Null: the node holds nothing yet.
+ */
+export function takeSeed({
+  raft,
+  machine: current,
+  registers,
+}: Pick<AssembledNode, 'raft' | 'machine' | 'registers'>): ClusterSeed | null {
+  const { log, deliveredIndex } = raft;
+  if (log.lastIndex === 0) return null;
+  const machine = new SessionMachine(new KeyValueMachine());
+  machine.restore(current.snapshot());
+  let timeMs = raft.deliveredTimeMs;
+  for (const entry of log.range(deliveredIndex + 1, log.lastIndex)) {
+    applyEntry(machine, entry);
+    if (entry.payload.kind === 'command') ({ timeMs } = entry.payload);
+  }
+  const held = registers?.registers.image().held ?? [];
+  return {
+    ...{ index: log.lastIndex, term: log.lastTerm, timeMs, data: machine.snapshot() },
+    registers: held.map(({ key, tag, value }) => ({ key, tag, value })),
+  };
+}
+
+/** The first write of a cluster that starts with `seed`: one batch, so that a crash leaves all of it or nothing. */
+export function firstWrite(seed: ClusterSeed, memberId: MemberId, names: readonly string[]): WriteBatch {
+  const { index, term, timeMs, registers } = seed;
+  const machine = new SessionMachine(new KeyValueMachine());
+  machine.restore(seed.data);
+  machine.epochs.startAnew(memberId);
+  const data = machine.snapshot();
+  const metadata = {
+    ...{ index, term, timeMs, configuration: firstConfiguration(memberId, names), configurationIndex: index },
+    ...{ bytes: data.length, checksum: crc32(data) },
+  };
+  const { number } = machine.epochs.epoch;
+  return {
+    hardState: { term, votedFor: null, commitIndex: index },
+    snapshot: { metadata, data },
+    ...{ compactTo: null, truncateFrom: null, entries: [] },
+    ...(number > 0 && { registers, replica: { ready: number, sealed: number - 1 } }),
+  };
+}

@@ -1,0 +1,367 @@
+import type { NodeConfig } from '../config/node-config.ts';
+import type { MemberId } from '../core/ids.ts';
+import { encodeTransaction } from '../core/kv/instruction.ts';
+import type { LockWish } from '../core/kv/locks.ts';
+import type { Message } from '../core/message.ts';
+import { allMembers, findMember } from '../core/raft/configuration.ts';
+import type { RaftOptions } from '../core/raft/interface.ts';
+import { joinRefusal } from '../core/raft/membership.ts';
+import { levelInForce } from '../core/raft/levels.ts';
+import { hearsQuorum } from '../core/raft/replication.ts';
+import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
+import { createRandom } from '../core/random.ts';
+import { systemClock } from '../runtime/clock.ts';
+import type { DriverEvent } from '../runtime/driver.ts';
+import { Pinger } from '../runtime/pinger.ts';
+import type { SessionResult } from '../runtime/results.ts';
+import type { Storage, StorageError } from '../storage/storage.ts';
+import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
+import type { LocksResult, NodeStatus, Role, WatchScope } from './contract.ts';
+import {
+  createNode,
+  type AssembledNode,
+  type CreateMachine,
+  type NodeObserver,
+  type NodeParts,
+} from './replica.ts';
+import { LinkTable } from './links.ts';
+import { loadState, type Loaded } from './load-state.ts';
+import { NodeOperations, type Follow } from './node-operations.ts';
+import { raftOptions } from './options.ts';
+import { takeSeed, type ClusterSeed } from './bootstrap-state.ts';
+import type { Room } from './space.ts';
+import { Watches } from './watches.ts';
+
+const PING_PERIOD_MS = 1000;
+const SILENCE_MS = 3000;
+const MAX_PAUSED_MESSAGES = 10_000;
+/** How long the first state of a watch may wait for a majority to confirm it. */
+const WATCH_READ_MS = 1000;
+/** How long a node that ends waits until others know that its locks are free. */
+const GOODBYE_MS = 500;
+const WATCH_RETRY_MS = 100;
+
+export interface RunningParts {
+  readonly clusterId: string;
+  readonly memberId: MemberId;
+  readonly config: NodeConfig;
+  readonly storage: Storage;
+  readonly links: MessagePort;
+  /** Lower limits, for tests. */
+  readonly limits?: Pick<RaftOptions, 'maxMembers' | 'maxChildren'>;
+  /** Something in `status` may have changed. */
+  onChange(): void;
+}
+
+/**
+ * Extends the lab's nodes with faults, traces and registers. An app's node has no extension, so nothing outside it
+ * can disturb or read it. `S` is the type of the stamp on each message.
+ */
+export interface NodeExtension<S> extends Pick<NodeParts, 'registers' | 'rules'> {
+  readonly createMachine?: CreateMachine;
+  /** The seed of the core's randomness. Each member mixes its own id into it. */
+  readonly seed: number;
+  readonly createStamps: () => LinkStamps<S>;
+  /** Called once the core exists. `deliver` puts a message on its link. It returns false if it cannot. */
+  observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeObserver;
+  readonly follow: Follow | null;
+  /** Receives every message that the node sends, and is responsible for its delivery. */
+  send(message: Message): void;
+  onReceived(message: Message, stamp: S | null): void;
+  onLinks(linked: readonly MemberId[]): void;
+  /** A frame or message from another tab was dropped. `isFirst`: it is the first of its kind. */
+  onRefused(what: 'frames' | 'messages', reason: string, isFirst: boolean): void;
+}
+
+/** A node with real links, and its status. */
+export class Node<S = never> {
+  readonly core: AssembledNode;
+  readonly operations: NodeOperations;
+  readonly pinger: Pinger;
+  readonly #links: LinkTable<S>;
+  readonly #watches: Watches;
+  readonly #counters = new Map<string, number>();
+  /** When a leader was last heard from (`Date.now`). */
+  #ledAt = Date.now();
+  #wasAway = false;
+  /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
+  #joinedAt: number | null = null;
+  #room: Room | null = null;
+
+  static async start<S = never>(
+    parts: RunningParts,
+    extension: NodeExtension<S> | null = null,
+  ): Promise<Node<S>> {
+    return new Node(parts, await loadState(parts.storage, extension?.createMachine), extension);
+  }
+
+  private constructor(
+    private readonly parts: RunningParts,
+    loaded: Loaded,
+    private readonly extension: NodeExtension<S> | null,
+  ) {
+    const { memberId, clusterId, config, storage } = parts;
+    // A stamp of type `never` cannot exist, so a node without an extension never writes or reads one.
+    const createStamps = extension?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
+    this.#links = new LinkTable<S>(clusterId, memberId, parts.links, createStamps, {
+      onMessage: (message, stamp) => this.#onMessage(message, stamp),
+      onLinks: (linked) => {
+        this.pinger.setLinks(linked);
+        this.core.driver.setLinks(linked);
+        extension?.onLinks(linked);
+      },
+      onReads: (member, { level, observers = false }) => this.core.driver.setLevel(member, level, observers),
+      onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
+      onRefused: (reason) => this.#refused('frames', reason),
+    });
+    const send = (message: Message): void => {
+      if (extension === null) this.#links.send(message, null);
+      else extension.send(message);
+    };
+    this.core = createNode({
+      ...{ ...loaded, storage, send, clock: systemClock, maxPausedMessages: MAX_PAUSED_MESSAGES },
+      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
+      random: createRandom(crypto.getRandomValues(new Uint32Array(1))[0] ?? 0),
+      ...(extension?.registers && { registers: extension.registers }),
+      ...(extension?.rules && { rules: extension.rules }),
+      observe: (raft) =>
+        this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
+    });
+    const { raft, values, session, clients, registers, driver } = this.core;
+    this.pinger = new Pinger(
+      { id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS },
+      systemClock,
+      send,
+    );
+    this.operations = new NodeOperations({
+      ...{ raft, values, session, clients, registers },
+      request: (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
+      follow: extension?.follow ?? null,
+    });
+    this.#watches = new Watches(values, (callback) => systemClock.soon(callback));
+    values.listener = this.#watches;
+  }
+
+  /**
+   * The watch starts with the newest state if a majority confirms it soon. Otherwise it starts with this node's own
+   * state. If `isResumed`, the watch retries instead: the page has already seen a state, and an older one would undo
+   * changes.
+   */
+  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void {
+    this.core.driver.request({ kind: 'read' }, WATCH_READ_MS, ({ outcome }) => {
+      if (outcome === 'ok' || (!isResumed && this.#role() !== 'joining')) this.#watches.add(scope, port);
+      else if (this.core.driver.stoppedReason === null)
+        systemClock.after(WATCH_RETRY_MS, () => this.watch(scope, port, isResumed));
+    });
+  }
+
+  lease(timeoutMs: number): Promise<SessionResult> {
+    return new Promise((done) => this.core.lease.open(timeoutMs, done));
+  }
+
+  lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void {
+    const release = this.core.locks.request(name, wish, timeoutMs, (message) => port.postMessage(message));
+    // The page says only one thing: that it gives the lock back.
+    port.onmessage = () => {
+      release();
+      port.close();
+    };
+  }
+
+  locks(): Promise<LocksResult> {
+    const queues = (): LocksResult => ({ outcome: 'ok', queues: [...this.core.values.locks.queues()] });
+    return new Promise((done) =>
+      this.core.driver.request({ kind: 'read' }, this.parts.config.timing.requestTimeoutMs, (result) =>
+        done(result.outcome === 'ok' ? queues() : result),
+      ),
+    );
+  }
+
+  /**
+   * Changes when the role, leader, members, links or state of the node change. The page hears of such a change at
+   * once.
+   */
+  get standing(): string {
+    const { raft, driver } = this.core;
+    const { role, leader, parent, removed } = raft;
+    const { index } = configurationInForce(raft);
+    const { isPaused, stoppedReason } = driver;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null}`;
+  }
+
+  status(): NodeStatus {
+    const { raft, driver } = this.core;
+    const { memberId } = this.parts;
+    const members = allMembers(configurationInForce(raft).configuration);
+    return {
+      memberId,
+      name: this.nameOf(memberId),
+      role: this.#role(),
+      term: raft.term,
+      leader: this.#leader(),
+      hasQuorum: raft.leadership === null ? raft.leader !== null : hearsQuorum(raft, raft.leadership),
+      commitIndex: raft.commitIndex,
+      appliedIndex: raft.appliedIndex,
+      lastIndex: raft.log.lastIndex,
+      snapshotIndex: snapshotIndex(raft),
+      members: members.map((member) => ({
+        ...member,
+        reachable: member.id === memberId || this.pinger.isReachable(member.id),
+      })),
+      links: this.#links.views((member) => this.pinger.roundTripMs(member)),
+      paused: driver.isPaused,
+      removed: raft.removed,
+      removedWhileAway: raft.removed && this.#wasAway,
+      joinRefusal: joinRefusal(raft),
+      ...this.#arrival(),
+      isFull: isFull(raft),
+      parent: raft.parent?.id ?? null,
+      stoppedReason: driver.stoppedReason ?? (raft.removed ? REMOVED : null),
+      canRestart: driver.canRestart && !raft.removed,
+      ...(this.#room !== null && { room: this.#room }),
+      level: levelInForce(raft),
+      counters: Object.fromEntries(this.#counters),
+    };
+  }
+
+  seed(): ClusterSeed | null {
+    return takeSeed(this.core);
+  }
+
+  nameOf(id: MemberId): string | null {
+    return findMember(configurationInForce(this.core.raft).configuration, id)?.name ?? null;
+  }
+
+  /** The size of the replicated state. */
+  get stateBytes(): number {
+    return this.core.machine.bytes;
+  }
+
+  /** Returns the new count. */
+  count(what: string): number {
+    const count = (this.#counters.get(what) ?? 0) + 1;
+    this.#counters.set(what, count);
+    return count;
+  }
+
+  /** Stops the node, because the browser has closed its storage. */
+  fail(error: StorageError): void {
+    this.core.driver.fail(error);
+  }
+
+  /** Called again and again while the room is short. A snapshot then frees what deleted keys have used. */
+  setRoom(room: Room): void {
+    this.#room = room;
+    const isShort = room === 'short';
+    this.core.driver.setDiskShort(isShort);
+    this.core.registers?.setDiskShort(isShort);
+    if (isShort) this.core.driver.compact();
+    this.parts.onChange();
+  }
+
+  /** Resolves once links and storage are released. */
+  async close(): Promise<void> {
+    this.pinger.close();
+    this.#links.close();
+    this.#watches.close();
+    this.core.lease.close();
+    await this.core.driver.close('The tab has ended this node.');
+  }
+
+  /** Gives up this tab's keys and locks. Call it while the node still has its links. */
+  async leave(): Promise<void> {
+    const { lease, session, raft } = this.core;
+    const owner = lease.id;
+    if (owner === null) return;
+    const command = encodeTransaction([{ op: 'DISOWN', key: '', owner }]);
+    await new Promise<void>((done) => session.command(command, GOODBYE_MS, () => done()));
+    // A leader tells the others with its next tick that the entry is committed.
+    const { tickMs } = raft.options;
+    if (raft.role === 'leader') await new Promise<void>((done) => systemClock.after(2 * tickMs, done));
+  }
+
+  #onMessage(message: Message, stamp: S | null): void {
+    this.extension?.onReceived(message, stamp);
+    if (message.type === 'ping' || message.type === 'pong') {
+      this.pinger.receive(message);
+      return;
+    }
+    this.pinger.heard(message.from);
+    this.#noteAbsence(message);
+    if (message.type === 'appendRequest' && message.route) this.#joinedAt ??= message.commitIndex;
+    this.core.receive(message);
+  }
+
+  /**
+   * The leader removes learners that stay away. A node that slept so long was not sent away by anybody, and returns as a
+   * new member. Sleep stops the ticks, so this compares times of the device.
+   */
+  #noteAbsence({ type }: Message): void {
+    const now = Date.now();
+    const { removeLearnerMs } = this.parts.config.timing;
+    if (type === 'removedNotice' && !this.core.raft.removed)
+      this.#wasAway = removeLearnerMs !== null && now - this.#ledAt >= removeLearnerMs;
+    else if (type === 'heartbeat' || type === 'appendRequest') this.#ledAt = now;
+  }
+
+  /** Adds this node's own handlers to the extension's observer. */
+  #observe(observer: NodeObserver): NodeObserver {
+    return {
+      storage: (storage) => observer.storage?.(storage) ?? storage,
+      ...(observer.onStep && { onStep: (inputs, effects) => observer.onStep?.(inputs, effects) }),
+      ...(observer.onRegisterStep && { onRegisterStep: observer.onRegisterStep }),
+      onEvent: (event) => {
+        observer.onEvent?.(event);
+        this.#onEvent(event);
+      },
+      onTurn: () => this.parts.onChange(),
+      onStop: (reason) => {
+        observer.onStop?.(reason);
+        this.parts.onChange();
+      },
+    };
+  }
+
+  #onEvent(event: DriverEvent): void {
+    if (event.kind === 'refused') this.#refused('messages', `${event.what}: ${event.reason}`);
+    if (event.kind === 'overflow') this.count('overflows');
+  }
+
+  /** Counts every refusal. The extension reports only the first, because a broken peer would flood the notices. */
+  #refused(what: 'frames' | 'messages', reason: string): void {
+    const isFirst = this.count(`refused-${what}`) === 1;
+    this.extension?.onRefused(what, reason, isFirst);
+    this.parts.onChange();
+  }
+
+  /** An observer hands its operations to its parent, which has told it who leads. */
+  #leader(): string | null {
+    const { leader, parent } = this.core.raft;
+    const id = parent === null ? leader : parent.route.leader;
+    return id === null ? null : this.nameOf(id);
+  }
+
+  #arrival(): Pick<NodeStatus, 'arriving'> {
+    const { leader, incoming } = this.core.raft;
+    if (this.#role() !== 'joining' || leader === null || !this.pinger.isReachable(leader)) return {};
+    if (incoming === null) return { arriving: 'entries' };
+    const { bytes } = incoming.metadata;
+    // Screen readers read each step aloud, so there are few.
+    return { arriving: { bytes, percent: 10 * Math.floor((10 * incoming.receivedBytes) / bytes) } };
+  }
+
+  #role(): Role {
+    const { raft, driver } = this.core;
+    if (driver.stoppedReason !== null || raft.removed) return 'stopped';
+    if (raft.role === 'leader') return 'leader';
+    if (raft.role !== 'follower') return 'candidate';
+    const kind = findMember(configurationInForce(raft).configuration, raft.id)?.kind;
+    if (raft.parent !== null)
+      return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';
+    if (kind === undefined) return 'joining';
+    return kind === 'voter' ? 'follower' : 'learner';
+  }
+}
+
+const REMOVED =
+  'This member was removed from the cluster. Wipe its storage to rejoin as a new member, or close the tab.';

@@ -1,0 +1,187 @@
+import { isRaftMessage, isRegisterMessage, type Message } from '../core/message.ts';
+import { KeyValueMachine } from '../core/kv/machine.ts';
+import type { Effect, Input, RaftOptions } from '../core/raft/interface.ts';
+import { RULES, type Rules } from '../core/raft/rules.ts';
+import { createRaft, type Raft } from '../core/raft/state.ts';
+import { nextInteger, type Random } from '../core/random.ts';
+import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
+import { uncompressedLength } from '../core/session/envelope.ts';
+import { proposalOf, whyUnreadable } from '../core/session/proposal.ts';
+import { ClientSessions } from '../runtime/client-sessions.ts';
+import type { Clock } from '../runtime/clock.ts';
+import { Driver, type DriverEvent } from '../runtime/driver.ts';
+import { Expiry } from '../runtime/expiry.ts';
+import { HeldLocks, LOCK_RULES, type LockRules } from '../runtime/held-locks.ts';
+import { Lease } from '../runtime/lease.ts';
+import { refuseTooNew } from '../runtime/version-gate.ts';
+import type { RegisterRouter } from '../runtime/register-router.ts';
+import { Relay } from '../runtime/relay.ts';
+import { NodeSession, type Request } from '../runtime/session.ts';
+import type { StateMachine } from '../runtime/state-machine.ts';
+import type { Storage, StoredState } from '../storage/storage.ts';
+
+/** How long to wait for a new leader to open this node's session. */
+const SESSION_TIMEOUT_MS = 10_000;
+
+export type CreateMachine = (inner: InnerMachine) => SessionMachine;
+
+/** The replicated state of a node. */
+export interface NodeState {
+  readonly values: KeyValueMachine;
+  readonly machine: SessionMachine;
+}
+
+export interface NodeParts {
+  readonly options: RaftOptions;
+  /** The content of `storage` when it was opened. */
+  readonly stored: StoredState;
+  readonly storage: Storage;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** How many messages a paused node keeps. Further messages are dropped, as by a full socket buffer. */
+  readonly maxPausedMessages: number;
+  /** Sends a message to another member. The message may be lost, delayed or duplicated. */
+  readonly send: (message: Message) => void;
+  /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
+  readonly registers?: RegisterPart;
+  /** Replaces safety rules. Tests use this to add known bugs and to see that the checks catch them. */
+  readonly rules?: (raft: () => Raft) => Partial<Rules>;
+  readonly lockRules?: LockRules;
+  /** Has the state of the stored snapshot already, if that is in pieces. Absent: a new state. */
+  readonly state?: NodeState;
+  /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its level. */
+  readonly ahead?: { readonly appliedIndex: number; readonly snapshotLevel: number };
+  /** Called once the core exists, before anything runs. */
+  readonly observe?: (raft: Raft) => NodeObserver;
+}
+
+/**
+ * Observes a node. The lab records traces with it, and the simulator checks invariants. An app's node has no
+ * observer.
+ */
+export interface NodeObserver {
+  /** Returns a wrapper that observes the storage. */
+  storage?(storage: Storage): Storage;
+  /** Returns a wrapper that observes the state machine. */
+  machine?(machine: StateMachine): StateMachine;
+  /** The core has taken a step. Its effects have not been carried out yet. */
+  readonly onStep?: (inputs: readonly Input[], effects: readonly Effect[]) => void;
+  /** The core of the registers has taken a step. Its effects have not been carried out yet. */
+  readonly onRegisterStep?: RegisterSurroundings['onStep'];
+  onEvent?(event: DriverEvent): void;
+  onTurn?(): void;
+  onStop?(reason: string): void;
+}
+
+/** The parts of the node that its registers use. */
+export interface RegisterSurroundings {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly driver: Driver;
+  readonly machine: SessionMachine;
+  readonly tickMs: number;
+  readonly maxPausedMessages: number;
+  readonly send: (message: Message) => void;
+  readonly onStep: ConstructorParameters<typeof RegisterRouter>[2]['onStep'];
+  readonly onEvent: (event: DriverEvent) => void;
+}
+
+export type RegisterPart = (node: RegisterSurroundings) => RegisterRouter;
+
+/** A complete node. Tabs, apps and the simulator all use this one. */
+export interface AssembledNode {
+  readonly raft: Raft;
+  readonly driver: Driver;
+  readonly values: KeyValueMachine;
+  readonly machine: SessionMachine;
+  readonly registers: RegisterRouter | null;
+  /** Runs this node's own commands, each at most once. */
+  readonly session: NodeSession;
+  /** The session with which keys and locks of this node go. */
+  readonly lease: Lease;
+  readonly locks: HeldLocks;
+  /** Runs the commands of clients that number their own commands. */
+  readonly clients: ClientSessions;
+  receive(message: Message): void;
+}
+
+export function createState(createMachine?: CreateMachine): NodeState {
+  const values = new KeyValueMachine();
+  return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
+}
+
+export function createNode(parts: NodeParts): AssembledNode {
+  const { clock, random, maxPausedMessages, storage } = parts;
+  const { pieceBytes, ...others } = parts.options;
+  const options =
+    storage.staging === undefined || pieceBytes === undefined ? others : { ...others, pieceBytes };
+  const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
+  const { values, machine } = parts.state ?? createState();
+  const { appliedIndex, snapshotLevel } = parts.ahead ?? { appliedIndex: 0, snapshotLevel: machine.level };
+  const raft: Raft = createRaft(options, { ...parts.stored, snapshotLevel }, rules);
+  const observer = parts.observe?.(raft) ?? {};
+  const onEvent = (event: DriverEvent): void => {
+    observer.onEvent?.(event);
+    if (event.kind === 'leader' && event.leader !== null) session.prepare(SESSION_TIMEOUT_MS);
+  };
+  const driver = new Driver(
+    raft,
+    {
+      tickMs: options.tickMs,
+      firstRequest: nextInteger(random, 1, 2 ** 40),
+      maxPausedMessages,
+      appliedIndex,
+    },
+    {
+      clock,
+      storage: observer.storage?.(storage) ?? storage,
+      machine: observer.machine?.(machine) ?? machine,
+      send: parts.send,
+      onEvent,
+      onStep: (inputs, effects) => observer.onStep?.(inputs, effects),
+      onTurn: () => {
+        registers?.onLog();
+        expiry.onTurn();
+        observer.onTurn?.();
+      },
+      onStop: (reason) => {
+        registers?.stop(reason);
+        observer.onStop?.(reason);
+      },
+    },
+  );
+  const registers =
+    parts.registers?.({
+      ...{ clock, random, driver, machine, maxPausedMessages, onEvent },
+      ...{ tickMs: options.tickMs, send: parts.send, onStep: observer.onRegisterStep },
+    }) ?? null;
+  const request: Request = (operation, timeoutMs, onResult) =>
+    driver.request(proposalOf(operation, machine.level), timeoutMs, onResult);
+  // An observer has compressed its commands by itself.
+  const relay = new Relay(
+    raft,
+    (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
+    (message) => driver.send(message),
+  );
+  const session = new NodeSession(clock, request);
+  const expiry = new Expiry(clock, raft, machine, request);
+  const { lockRules = LOCK_RULES } = parts;
+  const locks: HeldLocks = new HeldLocks({
+    ...{ clock, values, session, lease: () => lease, rules: lockRules },
+    refuse: (command) => refuseTooNew(raft, command),
+  });
+  const lease: Lease = new Lease(clock, request, {
+    isUsed: (id) => locks.isUsed || values.isOwner(id),
+    onEnd: () => locks.onLeaseEnd(),
+  });
+  // Nothing may be asked of the driver while it applies entries.
+  values.onLock = (name) => clock.soon(() => locks.onLock(name));
+  return {
+    ...{ raft, driver, values, machine, registers, session, lease, locks },
+    clients: new ClientSessions(request),
+    receive: (message) => {
+      if (isRegisterMessage(message)) registers?.receive(message);
+      else if (isRaftMessage(message) && !relay.receive(message)) driver.receive(message);
+    },
+  };
+}

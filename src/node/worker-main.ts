@@ -1,0 +1,253 @@
+import type { NodeConfig } from '../config/node-config.ts';
+import { StorageError, type Storage } from '../storage/storage.ts';
+import { claimMember, type Claim } from './claim.ts';
+import type { LockWish } from '../core/kv/locks.ts';
+import type { SessionResult } from '../runtime/results.ts';
+import type {
+  ClaimOptions,
+  LocksResult,
+  NodeApi,
+  NodeNotice,
+  NodeStatus,
+  OperationHandlers,
+  StartOptions,
+  StartResult,
+  WatchScope,
+} from './contract.ts';
+import { serveOperations } from './operation-port.ts';
+import { foundCluster } from './options.ts';
+import type { ClusterSeed } from './bootstrap-state.ts';
+import { SharedSpace } from './shared-space.ts';
+import type { Room } from './space.ts';
+import { deleteMember, listMembers, openMember, type Identity } from './stores.ts';
+
+/** A visible page renders ten times a second, so more frequent reports would be wasted. */
+const REPORT_PERIOD_MS = 100;
+/** How often the worker of a hidden page checks for changes that the page must know. */
+const UNSEEN_PERIOD_MS = 200;
+
+/** The interface of the node that a host runs. */
+export interface HostedNode<S extends NodeStatus> {
+  readonly operations: OperationHandlers;
+  /** The host reports at once when this changes. */
+  readonly standing: string;
+  readonly stateBytes: number;
+  status(): S;
+  seed(): ClusterSeed | null;
+  setRoom(room: Room): void;
+  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void;
+  lease(timeoutMs: number): Promise<SessionResult>;
+  lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void;
+  locks(): Promise<LocksResult>;
+  fail(error: StorageError): void;
+  leave(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface HostedParts<C extends NodeConfig> extends Identity {
+  readonly config: C;
+  readonly storage: Storage;
+  readonly links: MessagePort;
+  readonly onChange: () => void;
+  readonly onNotice: (notice: NodeNotice) => void;
+}
+
+/** The kind of node that a worker runs: an app's or the lab's. */
+export interface NodeKind<N extends HostedNode<S>, S extends NodeStatus, C extends NodeConfig> {
+  start(parts: HostedParts<C>): Promise<N>;
+  /** The parts of a status on which even a hidden page acts. Numbers that only grow are not among them. */
+  gist(status: S): unknown;
+  /** Deletes other data that this kind of node has stored for a member. */
+  wipe?(identity: Identity): Promise<void>;
+}
+
+/** The worker's composition root. It runs one member and its node for the life of the worker. */
+export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends NodeConfig> {
+  #node: N | null = null;
+  #links: MessagePort | null = null;
+  #claiming: Promise<Claim> | null = null;
+  #claim: Claim | null = null;
+  #identity: Identity | null = null;
+  #starting: Promise<StartResult> | null = null;
+  #space: SharedSpace | null = null;
+  #listener: (status: S, notices: readonly NodeNotice[]) => void = () => undefined;
+  #notices: NodeNotice[] = [];
+  /** The timer of the next report. */
+  #reporting: ReturnType<typeof setTimeout> | null = null;
+  #standing = '';
+  #gist = '';
+
+  /** `isSeen`: the page is visible and shows numbers as they grow. */
+  constructor(
+    private readonly kind: NodeKind<N, S, C>,
+    private isSeen: boolean,
+  ) {}
+
+  /** The calls that every page may make. The lab adds more. */
+  get api(): NodeApi<S, C> {
+    return {
+      connect: (links, operations) => {
+        this.#links = links;
+        serveOperations(operations, () => this.node.operations);
+      },
+      subscribe: (listener) => {
+        this.#listener = listener;
+      },
+      claim: (options) => this.#claimFor(options),
+      start: (options) => {
+        this.#starting = this.#tryToStart(options);
+        return this.#starting;
+      },
+      status: () => this.status(),
+      seed: () => this.node.seed(),
+      watch: (...asked) => this.node.watch(...asked),
+      lease: (timeoutMs) => this.node.lease(timeoutMs),
+      lock: (...asked) => this.node.lock(...asked),
+      locks: () => this.node.locks(),
+      leave: async () => this.#node?.leave(),
+      stop: () => this.#stop(),
+      wipe: () => this.#wipe(),
+    };
+  }
+
+  get node(): N {
+    if (this.#node === null) throw new Error('This node is still starting. Try again in a moment.');
+    return this.#node;
+  }
+
+  status(): S | null {
+    return this.#node?.status() ?? null;
+  }
+
+  setSeen(isSeen: boolean): void {
+    this.isSeen = isSeen;
+    this.#scheduleReport();
+  }
+
+  async #claimFor(options: ClaimOptions): Promise<string | null> {
+    this.#claiming = this.#claimMember(options);
+    try {
+      return (await this.#claiming).memberId;
+    } catch {
+      return null; // `start` fails for the same reason and reports it.
+    }
+  }
+
+  async #claimMember({ clusterId, storage, ...wanted }: ClaimOptions): Promise<Claim> {
+    const claim = await claimMember(clusterId, wanted, () => listMembers(clusterId, storage));
+    this.#claim = claim;
+    this.#identity = { clusterId, memberId: claim.memberId };
+    return claim;
+  }
+
+  async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
+    try {
+      await this.#start(options);
+      return { outcome: 'started' };
+    } catch (error) {
+      if (error instanceof StorageError)
+        return { outcome: 'stopped', reason: error.message, canRestart: error.isTransient };
+      throw error;
+    }
+  }
+
+  async #start({ found, seed, config }: StartOptions<C>): Promise<void> {
+    const claim = await this.#claiming;
+    const [links, identity] = [this.#links, this.#identity];
+    if (links === null || identity === null || claim === null || this.#node !== null)
+      throw new Error('Call connect, claim and start in this order, each once.');
+    const space = config.storage.kind === 'memory' ? null : this.#watchSpace();
+    const open = (): Promise<Storage> =>
+      openMember(identity, claim.isNew, config.storage.kind, {
+        onLost: (error) => this.#node?.fail(error),
+        onNotice: (level, text) => this.#notify({ level, text }),
+        makeRoom: async () => space?.makeRoom(),
+      });
+    const storage = await open().catch(async (error: unknown) => {
+      if (!(error instanceof StorageError && error.kind === 'quota')) throw error;
+      await space?.makeRoom();
+      return open();
+    });
+    if (found) await foundCluster(storage, identity.memberId, config, seed);
+    this.#node = await this.kind.start({
+      ...identity,
+      ...{ config, storage, links },
+      onChange: () => this.#scheduleReport(),
+      onNotice: (notice) => this.#notify(notice),
+    });
+    if (space !== null) this.#node.setRoom(space.room);
+    this.#scheduleReport();
+  }
+
+  #watchSpace(): SharedSpace {
+    const space = new SharedSpace({
+      stateBytes: () => this.#node?.stateBytes ?? 0,
+      onRoom: (room) => this.#node?.setRoom(room),
+    });
+    this.#space = space;
+    return space;
+  }
+
+  async #stop(): Promise<void> {
+    await this.#close();
+    this.#claim?.release();
+  }
+
+  async #wipe(): Promise<void> {
+    await this.#close();
+    if (this.#identity === null) throw new Error('no member could be claimed.');
+    await deleteMember(this.#identity);
+    await this.kind.wipe?.(this.#identity);
+    this.#claim?.release();
+  }
+
+  /** Waits for a pending start, because what it opens can be closed only afterwards. */
+  async #close(): Promise<void> {
+    await this.#starting?.catch(() => undefined); // The page that called `start` gets the error.
+    this.#space?.close();
+    await this.#node?.close();
+  }
+
+  // ── Reports to the page ───────────────────────────────────────────────────────────────────────
+
+  #notify(notice: NodeNotice): void {
+    this.#notices.push(notice);
+    this.#scheduleReport();
+  }
+
+  #scheduleReport(): void {
+    const standing = this.#node?.standing ?? '';
+    if (standing !== this.#standing) this.#reportIn(0);
+    else if (this.#reporting === null) this.#reportIn(this.isSeen ? REPORT_PERIOD_MS : UNSEEN_PERIOD_MS);
+    this.#standing = standing;
+  }
+
+  #reportIn(delayMs: number): void {
+    if (this.#reporting !== null) clearTimeout(this.#reporting);
+    this.#reporting = setTimeout(() => {
+      this.#reporting = null;
+      this.#report();
+    }, delayMs);
+  }
+
+  #report(): void {
+    const status = this.status();
+    if (status === null) return;
+    const gist = JSON.stringify(this.kind.gist(status));
+    const isNews = this.#notices.length > 0 || gist !== this.#gist;
+    if (!isNews && !this.isSeen) return;
+    this.#gist = gist;
+    const notices = this.#notices;
+    this.#notices = [];
+    this.#listener(status, notices);
+  }
+}
+
+/** The parts of a status that every page acts on. */
+export function gistOf(status: NodeStatus): unknown[] {
+  const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, arriving } = status;
+  const links = status.links.map(({ link, memberId }) => [link, memberId]);
+  const standing = [name, role, term, leader, hasQuorum, members, links, paused, removed, stoppedReason];
+  return [...standing, level, joinRefusal, isFull, parent, counters, room, arriving];
+}

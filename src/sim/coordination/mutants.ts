@@ -1,0 +1,151 @@
+import type { Reader } from '../../core/bytes.ts';
+import type { LockRequest } from '../../core/kv/locks.ts';
+import { decodeTransaction } from '../../core/kv/instruction.ts';
+import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
+import type { LockRules } from '../../runtime/held-locks.ts';
+import { resultOf } from '../../runtime/session.ts';
+import type { AssembledParts } from '../assembled-parts.ts';
+
+/** What a known bug can change of locks, sessions and watches. */
+export interface CoordinationMutant {
+  readonly name: string;
+  /** The bug, and where it was found. */
+  readonly bug: string;
+  readonly lockRules?: LockRules;
+  /** Changes what a node is made of, before it runs. */
+  readonly assembled?: (parts: AssembledParts) => void;
+}
+
+/** Sends requests for locks outside of the node's session, so that a copy of one counts again. */
+function askWithoutSession({ node: { session, driver } }: AssembledParts): void {
+  const command = session.command.bind(session);
+  session.command = (bytes, timeoutMs, onResult) => {
+    if (!decodeTransaction(bytes).some(({ op }) => op === 'LOCK')) {
+      command(bytes, timeoutMs, onResult);
+      return;
+    }
+    const plain = encodeEnvelope({ kind: 'plain', command: bytes });
+    driver.request({ kind: 'command', command: plain, repeatable: true }, timeoutMs, (result) => {
+      const reply = result.outcome === 'ok' ? decodeReply(result.value) : null;
+      onResult(result.outcome === 'ok' && reply?.kind === 'done' ? resultOf(result, reply) : result);
+    });
+  };
+}
+
+/** Frees all locks at the first command after an election, at the new leader alone. */
+function freeLocksWhenElected({ node: { values, raft } }: AssembledParts): void {
+  const apply = values.apply.bind(values);
+  let ledTerm = 0;
+  values.apply = (command, at) => {
+    if (raft.role === 'leader' && raft.term !== ledTerm) {
+      ledTerm = raft.term;
+      values.locks.releaseAllOf([...values.locks.owners.owners()], at.revision);
+    }
+    return apply(command, at);
+  };
+}
+
+function forgetHistoryWhenRestored({ node: { values } }: AssembledParts): void {
+  const restoring = values.restoring.bind(values);
+  const changesFrom = values.changesFrom.bind(values);
+  let restoredAt = 0;
+  values.restoring = (level) => {
+    const state = restoring(level);
+    const finish = (rest: Reader): void => {
+      state.finish(rest);
+      restoredAt = values.revision;
+    };
+    return { read: (reader) => state.read(reader), finish };
+  };
+  values.changesFrom = (revision) =>
+    changesFrom(revision)?.filter((change) => change.revision > restoredAt) ?? null;
+}
+
+export const COORDINATION_MUTANTS: readonly CoordinationMutant[] = [
+  {
+    name: 'expires-by-own-clock',
+    bug: 'each node ends sessions by its own clock, not by the time in the log',
+    assembled: ({ process, node: { machine } }) => {
+      const apply = machine.apply.bind(machine);
+      machine.apply = (command, index, timeMs) =>
+        apply(command, index, Math.max(timeMs, Math.floor(process.now())));
+    },
+  },
+  {
+    name: 'expires-by-writes',
+    bug: 'sessions end only when somebody writes',
+    assembled: ({ node: { machine } }) => {
+      Object.defineProperty(machine, 'nextEndMs', { get: () => null });
+    },
+  },
+  {
+    name: 'lock-outlives-session',
+    bug: 'a lock stays taken when the session of its holder ends',
+    assembled: ({ node: { values } }) => {
+      values.locks.releaseAllOf = () => [];
+    },
+  },
+  {
+    name: 'locks-not-in-snapshot',
+    bug: 'locks are missing in the snapshot, and are granted again',
+    assembled: ({ node: { values } }) => {
+      values.locks.snapshot = (writer) => writer.integer(0);
+    },
+  },
+  {
+    name: 'leader-frees-locks',
+    bug: 'a new leader knows of no holder, and grants locks a second time',
+    assembled: freeLocksWhenElected,
+  },
+  {
+    name: 'unlocks-any-holder',
+    bug: 'a lock is freed by name, so a late release takes it from the next holder',
+    assembled: ({ node: { values } }) => {
+      const { locks } = values;
+      const release = locks.release.bind(locks);
+      locks.release = (name, id, revision) => release(name, locks.queueOf(name)[0]?.id ?? id, revision);
+    },
+  },
+  {
+    name: 'lock-queues-twice',
+    bug: 'a retried request for a lock stands in the queue twice, and nobody gives the second one back',
+    lockRules: { isStray: () => false },
+    assembled: askWithoutSession,
+  },
+  {
+    name: 'given-up-lock-stays',
+    bug: 'a request for a lock that was given up on its way gets the lock, and keeps it',
+    lockRules: { isStray: () => false },
+  },
+  {
+    name: 'token-of-session',
+    bug: 'the token of a lock names its holder, and does not rise',
+    assembled: ({ node: { values } }) => {
+      const queueOf = values.locks.queueOf.bind(values.locks);
+      const withSession = (request: LockRequest): LockRequest =>
+        request.token === null ? request : { ...request, token: request.owner };
+      values.locks.queueOf = (name) => queueOf(name).map(withSession);
+    },
+  },
+  {
+    name: 'watch-skips-snapshot',
+    bug: 'a watch skips the changes that its node gets in a snapshot',
+    assembled: ({ watches }) => {
+      watches.onRestored = () => undefined;
+    },
+  },
+  {
+    name: 'watch-forgets-history',
+    bug: 'a watch that begins after a snapshot misses the changes before it',
+    assembled: forgetHistoryWhenRestored,
+  },
+  {
+    name: 'watch-tells-again',
+    bug: 'a watch that goes on at a node that is behind tells changes a second time',
+    assembled: ({ watches, node: { values } }) => {
+      const add = watches.add.bind(watches);
+      watches.add = ({ from, ...keys }, port) =>
+        add(from === undefined ? keys : { ...keys, from: Math.min(from, values.revision + 1) }, port);
+    },
+  },
+];

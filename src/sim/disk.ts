@@ -1,0 +1,257 @@
+import type { StoredRegisters } from '../core/abd/register.ts';
+import { createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
+import type { HeldSnapshot, Snapshot } from '../core/raft/log-entry.ts';
+import type { StateMachine } from '../runtime/state-machine.ts';
+import { StoredImage } from '../storage/memory.ts';
+import {
+  StorageError,
+  type StagingStorage,
+  type Storage,
+  type StoredState,
+  type WriteBatch,
+} from '../storage/storage.ts';
+import type { Pieces } from '../storage/pieces.ts';
+import { SimLog, type SimLogOptions, type StagedPiece } from './log.ts';
+import { SimPieces } from './pieces.ts';
+import type { Process, Scheduler } from './scheduler.ts';
+
+export interface DiskOptions {
+  readonly latencyMs: readonly [number, number];
+  /** Keeps everything in a log in private files, too. Null: the disk writes each batch whole or not at all. */
+  readonly log: SimLogOptions | null;
+  /** Decides how long pieces of snapshots take. */
+  readonly seed: number;
+  /** A known bug may change what a process knows of the pieces on its disk. */
+  readonly createPieces?: () => Pieces;
+  /** A batch broke the contract of a store, or the store broke it. */
+  onBreach(error: unknown): void;
+}
+
+/** The time for one piece. Simulated snapshots have few of them, and would be taken too quickly to be disturbed. */
+const PIECE_MS = [1, 600] as const;
+/** The same for what is read. A node reads a snapshot of locks in hundreds of parts, and has to be done before the end. */
+const READ_MS = [1, 40] as const;
+
+/** How much of a snapshot a node that starts reads at once. */
+const READ_BYTES = 70;
+
+/** What a crash did to the write in flight. */
+export type CrashOutcome = 'no-write' | 'lost-write' | 'torn-batch' | 'unacknowledged-write';
+
+/**
+ * The durable storage of one member, which outlives the processes that open it. A write is atomic, like an IndexedDB
+ * transaction. A crash in the middle leaves all of it or nothing. With a log in private files, the log must see to that.
+ */
+export class SimDisk {
+  readonly image = new StoredImage();
+  /** The next write fails as if the quota were exceeded. */
+  failNext = false;
+  /** Extra time that every write takes. */
+  slowMs = 0;
+  #underWay: WriteBatch | null = null;
+  /** The piece of a snapshot that is being written. */
+  #stagedNow: StagedPiece | null = null;
+  readonly #pieces: SimPieces;
+  readonly #pieceRandom: Random;
+  readonly #log: SimLog | null;
+
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly random: Random,
+    private readonly options: DiskOptions,
+  ) {
+    this.#log = options.log && new SimLog(this.image, options.log);
+    this.#pieces = new SimPieces(options.createPieces);
+    this.#pieceRandom = createRandom(options.seed);
+  }
+
+  get stored(): StoredState {
+    if (this.#log !== null) return this.#log.load();
+    const { hardState, snapshot: whole, entries } = this.image;
+    const snapshot = whole && this.#pieces.areNamed ? { metadata: whole.metadata, data: null } : whole;
+    return { hardState, snapshot, entries: [...entries] };
+  }
+
+  /** Gives a new state machine the state of the stored snapshot, piece by piece. */
+  restore({ metadata: { index, bytes } }: HeldSnapshot, machine: Pick<StateMachine, 'restoring'>): void {
+    const restoring = machine.restoring();
+    try {
+      for (let at = 0; at < bytes; at += READ_BYTES)
+        restoring.add(this.read(index, at, READ_BYTES) ?? new Uint8Array());
+      restoring.finish();
+    } catch (error) {
+      this.options.onBreach(error);
+    }
+  }
+
+  /** As `StagingStorage.read`, at once. */
+  read(...range: Parameters<StagingStorage['read']>): Uint8Array | null {
+    try {
+      return this.#log === null ? this.#pieces.read(...range) : this.#log.read(...range);
+    } catch (error) {
+      this.options.onBreach(error);
+      return null;
+    }
+  }
+
+  get storedRegisters(): StoredRegisters {
+    if (this.#log !== null) return this.#log.loadRegisters();
+    return { state: this.image.replica, registers: [...this.image.registers.values()] };
+  }
+
+  /** Whether the entry (`index`, `term`) is durable, in the log or in the snapshot. */
+  holds(index: number, term: number): boolean {
+    const { snapshot, entries } = this.image;
+    if (index <= (snapshot?.metadata.index ?? 0)) return true;
+    const [first] = entries;
+    return first !== undefined && entries[index - first.index]?.term === term;
+  }
+
+  get isWriting(): boolean {
+    return this.#underWay !== null;
+  }
+
+  /** Stores what a new member begins with. */
+  found(batch: WriteBatch): void {
+    this.#apply(batch);
+  }
+
+  open(process: Process, onDurable: () => void): Storage {
+    this.#pieces.open(this.image.snapshot?.metadata.index ?? 0);
+    const staging: StagingStorage = {
+      stage: (...piece) => this.#stage(process, piece, onDurable),
+      read: (...range) => this.#later(process, READ_MS, () => this.read(...range), onDurable),
+    };
+    return {
+      staging,
+      load: () => Promise.resolve(this.stored),
+      loadRegisters: () => Promise.resolve(this.storedRegisters),
+      write: (batch) => this.#write(process, batch, onDurable),
+      close: () => Promise.resolve(),
+    };
+  }
+
+  /** The process that had the disk open is dead. Decides what remains of its write. */
+  crash(): CrashOutcome {
+    const [batch, piece] = [this.#underWay, this.#stagedNow];
+    this.#underWay = null;
+    this.#stagedNow = null;
+    if (piece !== null && nextFraction(this.#pieceRandom) < 0.5) this.#pieces.leave(piece[2]);
+    const outcome = this.#crash(batch, piece);
+    this.#wholeSnapshot();
+    return outcome;
+  }
+
+  #wholeSnapshot(): Snapshot | null {
+    try {
+      this.#pieces.check(this.image.snapshot);
+    } catch (error) {
+      this.options.onBreach(error);
+    }
+    return this.image.snapshot;
+  }
+
+  #crash(batch: WriteBatch | null, piece: StagedPiece | null): CrashOutcome {
+    const fate = batch === null ? 0 : nextFraction(this.random);
+    const isBegun = fate >= 0.4;
+    if (this.#log !== null) {
+      const isDurable = this.#crashLog(this.#log, isBegun ? batch : null, piece);
+      if (isBegun) return isDurable ? 'unacknowledged-write' : 'torn-batch';
+    }
+    if (batch === null) return 'no-write';
+    if (!isBegun) return 'lost-write';
+    // Half of the batch had reached the disk. The transaction was incomplete and is rolled back.
+    if (fate < 0.7) return 'torn-batch';
+    this.#apply(batch);
+    return 'unacknowledged-write';
+  }
+
+  #crashLog(log: SimLog, batch: WriteBatch | null, piece: StagedPiece | null): boolean {
+    try {
+      const isDurable = log.crash(batch, batch && this.#pieces.whole(batch), piece);
+      if (isDurable && batch !== null) this.#pieces.apply(batch);
+      return isDurable;
+    } catch (error) {
+      this.options.onBreach(error);
+      return false;
+    }
+  }
+
+  /** Writes the batch at once. */
+  #apply(batch: WriteBatch): void {
+    try {
+      const whole = this.#pieces.apply(batch);
+      this.#log?.append(batch);
+      this.image.apply(whole);
+    } catch (error) {
+      this.options.onBreach(error);
+    }
+  }
+
+  /** Pieces are written between the batches of the log. */
+  async #stage(
+    process: Process,
+    [index, offset, piece, isNeeded = false]: Parameters<StagingStorage['stage']>,
+    onDone: () => void,
+  ): Promise<number | null> {
+    this.#stagedNow = [index, offset, piece];
+    return this.#later(
+      process,
+      PIECE_MS,
+      () => {
+        this.#stagedNow = null;
+        // Room can be made once, as with a reserve of space.
+        if (!this.failNext || isNeeded) {
+          this.#log?.stage(index, offset, piece);
+          return this.#pieces.stage(index, offset, piece);
+        }
+        this.failNext = false;
+        return null;
+      },
+      onDone,
+    );
+  }
+
+  #later<T>(
+    process: Process,
+    [min, max]: readonly [number, number],
+    act: () => T,
+    onDone: () => void,
+  ): Promise<T> {
+    return new Promise((resolve) => {
+      this.scheduler.at(this.scheduler.now + nextInteger(this.#pieceRandom, min, max) + this.slowMs, () => {
+        if (!process.isAlive) return;
+        const result = act();
+        process.run(() => {
+          resolve(result);
+          onDone();
+        });
+      });
+    });
+  }
+
+  #write(process: Process, batch: WriteBatch, onDurable: () => void): Promise<void> {
+    const [min, max] = this.options.latencyMs;
+    const delayMs = nextInteger(this.random, min, max) + this.slowMs;
+    this.#underWay = batch;
+    return new Promise((resolve, reject) => {
+      this.scheduler.at(this.scheduler.now + delayMs, () => {
+        if (!process.isAlive || this.#underWay !== batch) return;
+        this.#underWay = null;
+        if (this.failNext) {
+          this.failNext = false;
+          process.run(() => {
+            reject(new StorageError('quota', 'There is no space left.'));
+            onDurable();
+          });
+          return;
+        }
+        this.#apply(batch);
+        process.run(() => {
+          resolve();
+          onDurable();
+        });
+      });
+    });
+  }
+}

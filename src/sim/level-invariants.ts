@@ -1,0 +1,24 @@
+import type { MemberId } from '../core/ids.ts';
+import { allMembers } from '../core/raft/configuration.ts';
+import { configurationInForce } from '../core/raft/state.ts';
+import type { SimNode } from './node.ts';
+
+/**
+ * Why a leader must not raise the cluster to this level now. Null: it may. Every member must read the level, unless it
+ * has been silent for so long that a voter would lose its place.
+ */
+export function whyTooEarly(
+  leader: SimNode,
+  level: number,
+  nodeOf: (id: MemberId) => SimNode | undefined,
+): string | null {
+  const { raft } = leader;
+  const patienceTicks = raft.options.replaceVoterTicks ?? Number.POSITIVE_INFINITY;
+  for (const { id } of allMembers(configurationInForce(raft).configuration)) {
+    const { heardAtTick = raft.ticks } = raft.leadership?.progress.get(id) ?? {};
+    const isGone = id !== leader.id && raft.ticks - heardAtTick > patienceTicks;
+    const read = nodeOf(id)?.level ?? level;
+    if (!isGone && read < level) return `${leader.id} raises the level to ${level}, and ${id} reads ${read}`;
+  }
+  return null;
+}

@@ -1,0 +1,591 @@
+import { RULES, type Rules, type Vote } from '../core/raft/rules.ts';
+import { hearsQuorum } from '../core/raft/replication.ts';
+import type { Raft } from '../core/raft/state.ts';
+import type { Reader, Writer } from '../core/bytes.ts';
+import { FIRST_LEVEL } from '../core/level.ts';
+import { crc32 } from '../core/raft/checksum.ts';
+import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
+import type { Restoring } from '../core/session/restoring.ts';
+import type { Entry } from '../core/raft/log-entry.ts';
+import { majorityOf } from '../core/abd/epochs.ts';
+import type { StoredRegisters } from '../core/abd/register.ts';
+import { REGISTER_RULES, type RegisterRules } from '../core/abd/rules.ts';
+import type { Disk } from '../runtime/disk.ts';
+import { Pieces, type StoredPiece } from '../storage/pieces.ts';
+import type { Storage } from '../storage/storage.ts';
+import type { LogFile } from '../storage/wal/file.ts';
+import type { LogFiles } from '../storage/wal/log.ts';
+import { COORDINATION_MUTANTS, type CoordinationMutant } from './coordination/mutants.ts';
+import type { Algorithm } from './schedule.ts';
+
+/**
+ * A known bug of a real implementation, as the smallest change that reproduces it. Only the simulator and the tests
+ * use these. The product does not contain them.
+ */
+export interface Mutant extends CoordinationMutant {
+  readonly rules?: (raft: () => Raft) => Partial<Rules>;
+  readonly prepare?: (raft: Raft) => void;
+  readonly storage?: (storage: Storage) => Storage;
+  readonly disk?: (disk: Disk) => void;
+  /** Changes what the two files of a log do. Some runs have such logs. */
+  readonly files?: (files: LogFiles) => LogFiles;
+  readonly machine?: (inner: InnerMachine) => SessionMachine;
+  /** Changes what a node knows of the pieces of its snapshots. Some runs have such pieces. */
+  readonly pieces?: () => Pieces;
+  /** Rules of the registers. The simulator looks for such a bug in runs that use registers. */
+  readonly registerRules?: Partial<RegisterRules>;
+  /** Changes what a restarted replica finds in its storage. */
+  readonly storedRegisters?: (stored: StoredRegisters) => StoredRegisters;
+}
+
+const isGranted = ({ granted }: Vote): boolean => granted;
+
+/** Restores the entries after a conflict as soon as the conflicting entry is overwritten. */
+function keepTail(raft: Raft): void {
+  const { log } = raft;
+  const truncateFrom = log.truncateFrom.bind(log);
+  const append = log.append.bind(log);
+  let tail: Entry[] = [];
+  log.truncateFrom = (index) => {
+    tail = log.range(index + 1, log.lastIndex);
+    truncateFrom(index);
+  };
+  log.append = (entry) => {
+    append(entry);
+    for (const old of tail.splice(0))
+      if (old.index === log.lastIndex + 1) append({ ...old, term: entry.term });
+  };
+}
+
+/** Reports a write as durable once the term is, and writes the vote later. */
+function splitVote(storage: Storage): Storage {
+  return {
+    load: () => storage.load(),
+    loadRegisters: () => storage.loadRegisters(),
+    close: () => storage.close(),
+    write: async (batch) => {
+      const { hardState } = batch;
+      if (hardState === null) return storage.write(batch);
+      await storage.write({ ...batch, hardState: { ...hardState, votedFor: null } });
+      const nothing = { snapshot: null, compactTo: null, truncateFrom: null, entries: [] };
+      // The next batch waits for this write, like for any other. Nothing else does.
+      void storage.write({ ...nothing, hardState }).catch(() => undefined);
+    },
+  };
+}
+
+/** A broken group commit. When a write completes, it also reports the writes that arrived meanwhile as durable. */
+function reportWaiting(disk: Disk): void {
+  const write = disk.write.bind(disk);
+  let waiting: (() => void)[] = [];
+  disk.write = (batch, onDurable) => {
+    waiting.push(onDurable);
+    write(batch, () => {
+      const told = waiting;
+      waiting = [];
+      for (const tell of told) tell();
+    });
+  };
+}
+
+/** Gives snapshots the server's current term. */
+function stampWithOwnTerm(raft: Raft): void {
+  let underWay = raft.snapshotUnderWay;
+  Object.defineProperty(raft, 'snapshotUnderWay', {
+    get: () => underWay,
+    set: (value: Raft['snapshotUnderWay']) => {
+      underWay = value && { ...value, term: raft.term };
+    },
+  });
+}
+
+/** Confirms the reads of an observer by its own commit index, without a question to its parent. */
+function readAsObserver(raft: Raft): void {
+  const { reads } = raft;
+  let { underWay } = reads;
+  Object.defineProperty(reads, 'underWay', {
+    get: () => underWay,
+    set: (batch: typeof underWay) => {
+      const isOwn = batch !== null && raft.parent !== null;
+      underWay = isOwn ? null : batch;
+      if (isOwn) reads.confirmed.push({ readIndex: raft.commitIndex, requests: batch.requests });
+    },
+  });
+}
+
+/** Once the new log has its head, the old one is not emptied. */
+function keepReplacedLog(files: LogFiles): LogFiles {
+  let hasNewHead = false;
+  const kept = (file: LogFile): LogFile => ({
+    read: (buffer, options) => file.read(buffer, options),
+    write: (buffer, options) => {
+      hasNewHead = options?.at === 0;
+      return file.write(buffer, options);
+    },
+    truncate: (size) => {
+      if (!hasNewHead) file.truncate(size);
+    },
+    getSize: () => file.getSize(),
+    flush: () => file.flush(),
+    close: () => file.close(),
+  });
+  return [kept(files[0]), kept(files[1])];
+}
+
+class ForgetfulSessions extends SessionMachine {
+  protected override recall(): undefined {
+    return undefined;
+  }
+}
+
+class SessionsWithoutSnapshot extends SessionMachine {
+  protected override writeSessions(writer: Writer): void {
+    writer.integer(0);
+  }
+
+  protected override readSessions(reader: Reader): () => void {
+    reader.integer();
+    return () => undefined;
+  }
+}
+
+class PartlyRestored extends SessionMachine {
+  override restoring(): Restoring {
+    const restoring = super.restoring();
+    const finish = (): void => {
+      const { newest } = this;
+      restoring.finish();
+      this.newest = newest;
+    };
+    return { add: (piece) => restoring.add(piece), finish };
+  }
+}
+
+class ForgetfulOfLevel extends SessionMachine {
+  override restoring(): Restoring {
+    const restoring = super.restoring();
+    const finish = (): void => {
+      restoring.finish();
+      this.at.level = FIRST_LEVEL;
+    };
+    return { add: (piece) => restoring.add(piece), finish };
+  }
+}
+
+/** Encodes each piece from the state of that moment. */
+class ChangesUnderWay extends SessionMachine {
+  override *capture(pieceBytes: number): ReturnType<SessionMachine['capture']> {
+    for (let at = 0; ; at += 1) {
+      const piece = [...super.capture(pieceBytes)][at];
+      if (piece === undefined) return;
+      yield piece;
+    }
+  }
+}
+
+/** Gives the pieces of each snapshot the same keys. */
+class ReusedKeys extends Pieces {
+  #newest = 0;
+
+  override newId(): number {
+    this.#newest += 1;
+    return this.#newest;
+  }
+
+  override replaced(...snapshot: Parameters<Pieces['replaced']>): void {
+    super.replaced(...snapshot);
+    this.#newest = 0;
+  }
+}
+
+/** Removes all pieces of the former snapshot, also those that the new one has, too. */
+class RemovesShared extends Pieces {
+  readonly #shared = new Set<number>();
+
+  override withDigest(digest: string): StoredPiece | null {
+    const found = super.withDigest(digest);
+    if (found !== null) this.#shared.add(found.id);
+    return found;
+  }
+
+  override obsolete(...snapshot: Parameters<Pieces['obsolete']>): number[] {
+    const removed = [...super.obsolete(...snapshot), ...this.#shared];
+    this.#shared.clear();
+    return removed;
+  }
+}
+
+/** Says that a piece is durable before it is. */
+function stageLater(storage: Storage): Storage {
+  const { staging } = storage;
+  if (staging === undefined) return storage;
+  return {
+    load: () => storage.load(),
+    loadRegisters: () => storage.loadRegisters(),
+    close: () => storage.close(),
+    write: (batch) => storage.write(batch),
+    staging: {
+      read: (...range) => staging.read(...range),
+      stage: async (index, offset, piece, isNeeded) => {
+        void staging.stage(index, offset, piece, isNeeded);
+        return Promise.resolve(crc32(piece));
+      },
+    },
+  };
+}
+
+export const MUTANTS: readonly Mutant[] = [
+  {
+    name: 'commit-older-term',
+    bug: 'commits an entry of an older term by counting replicas (Figure 8; PySyncObj#169)',
+    rules: () => ({ mayCommit: (reached, _term, commitIndex) => reached > commitIndex }),
+  },
+  {
+    name: 'vote-before-durable',
+    bug: 'answers a vote before it is durable (raft.tla PR#5)',
+    rules: () => ({
+      durableBefore: (message) =>
+        message.type === 'voteResponse' ? 'nothing' : RULES.durableBefore(message),
+    }),
+  },
+  {
+    name: 'term-and-vote-apart',
+    bug: 'persists term and vote in two separate writes (hashicorp/raft#661)',
+    storage: splitVote,
+  },
+  {
+    name: 'forgets-vote',
+    bug: 'forgets an earlier vote of the same term (akka-raft#56)',
+    rules: (raft) => ({ hasVoteToGive: (votedFor) => votedFor !== raft().id }),
+  },
+  {
+    name: 'counts-stale-vote',
+    bug: 'counts a vote reply of a stale term (little-raft#44)',
+    rules: () => ({ countsVote: () => true }),
+  },
+  {
+    name: 'counts-vote-twice',
+    bug: 'counts a duplicated vote twice',
+    rules: (raft) => ({
+      recordVote: (votes, vote) => [...votes, vote],
+      isElected: (configuration, votes) =>
+        RULES.electorates(configuration).every(
+          (ids) =>
+            votes.filter((vote) => isGranted(vote) && ids.includes(vote.voter)).length > ids.length / 2,
+        ) && raft().role !== 'leader',
+    }),
+  },
+  {
+    name: 'leader-votes-again',
+    bug: 'a leader grants a vote in its own term (daos-stack/raft#70)',
+    rules: (raft) => ({
+      hasVoteToGive: (votedFor, candidate) =>
+        raft().role === 'leader' || RULES.hasVoteToGive(votedFor, candidate),
+      isUpToDate: (candidate, own) => raft().role === 'leader' || RULES.isUpToDate(candidate, own),
+    }),
+  },
+  {
+    name: 'length-before-term',
+    bug: 'compares log length before last term in the up-to-date check (openraft)',
+    rules: () => ({
+      isUpToDate: (candidate, own) =>
+        candidate.lastIndex > own.lastIndex ||
+        (candidate.lastIndex === own.lastIndex && candidate.lastTerm >= own.lastTerm),
+    }),
+  },
+  {
+    name: 'keeps-tail',
+    bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa#1151)',
+    prepare: keepTail,
+  },
+  {
+    name: 'commit-index-assigned',
+    bug: 'assigns the commit index instead of taking the maximum (PySyncObj#166)',
+    rules: () => ({ commitIndexAfterAppend: (_own, leader, matched) => Math.min(leader, matched) }),
+  },
+  {
+    name: 'next-below-match',
+    bug: 'lets next index fall to or below match index (PySyncObj#167)',
+    rules: () => ({
+      nextIndexAfterRejection: (_match, rejected, agreement) =>
+        Math.max(1, Math.min(rejected, agreement + 1)),
+    }),
+  },
+  {
+    name: 'ack-before-durable',
+    bug: 'a follower acknowledges entries before they are durable (yugabyte#32875)',
+    rules: () => ({ durableBefore: () => 'term' }),
+  },
+  {
+    name: 'own-write-not-awaited',
+    bug: 'a leader counts itself before its own write is durable (etcd#14370)',
+    rules: () => ({ ownMatchIndex: (_durable, last) => last }),
+  },
+  {
+    name: 'reports-waiting-writes',
+    bug: 'group commit: what waits for the write under way is reported as durable with it',
+    disk: reportWaiting,
+  },
+  {
+    name: 'early-read-index',
+    bug: 'serves ReadIndex before an entry of the current term is committed (etcd#7331)',
+    rules: () => ({ mayServeReads: () => true }),
+  },
+  {
+    name: 'read-without-quorum',
+    bug: 'serves a linearizable read without a quorum round (d-engine#381)',
+    rules: () => ({ isReadConfirmed: () => true }),
+  },
+  {
+    name: 'lease-read',
+    bug: 'serves a lease read after a pause (etcd#6005)',
+    rules: (raft) => ({
+      isReadConfirmed: () => {
+        const { leadership } = raft();
+        return leadership !== null && hearsQuorum(raft(), leadership);
+      },
+    }),
+  },
+  {
+    name: 'change-before-own-commit',
+    bug: 'starts a configuration change before an entry of its term is committed (erratum of 2015)',
+    rules: () => ({
+      mayChangeConfiguration: (_committed, _term, index, commitIndex) => index <= commitIndex,
+    }),
+  },
+  {
+    name: 'half-a-joint-quorum',
+    bug: 'counts only one half of a joint quorum (openraft)',
+    rules: () => ({ electorates: (configuration) => RULES.electorates(configuration).slice(0, 1) }),
+  },
+  {
+    name: 'pre-vote-deadlock',
+    bug: 'pre-vote and check-quorum deadlock: an older leader is never told of the newer term (etcd#8243)',
+    rules: () => ({ tellsOlderLeader: () => false }),
+  },
+  {
+    name: 'raises-terms',
+    bug: 'a removed or one-way-cut node raises terms for ever (hashicorp#524)',
+    rules: () => ({ asksBeforeCampaign: () => false, isLoyal: () => false }),
+  },
+  {
+    name: 'removed-leader-leads',
+    bug: 'a removed leader keeps sending heartbeats (etcd#11038)',
+    rules: () => ({ leavesWhenRemoved: () => false }),
+  },
+  {
+    name: 'applies-twice',
+    bug: 'a retried request is applied twice (dissertation §6.3)',
+    machine: (inner) => new ForgetfulSessions(inner),
+  },
+  {
+    name: 'sessions-not-in-snapshot',
+    bug: 'sessions are missing from the snapshot (dissertation §6.3)',
+    machine: (inner) => new SessionsWithoutSnapshot(inner),
+  },
+  {
+    name: 'keeps-old-field',
+    bug: 'a state machine that is restored from a snapshot keeps a part of its old state',
+    machine: (inner) => new PartlyRestored(inner),
+  },
+  {
+    name: 'snapshot-of-own-term',
+    bug: 'a snapshot has the term of the server, not of its last entry',
+    prepare: stampWithOwnTerm,
+  },
+  {
+    name: 'keeps-replaced-log',
+    bug: 'a log in private files leaves the old file as it was when it is rewritten',
+    files: keepReplacedLog,
+  },
+  {
+    name: 'changes-under-way',
+    bug: 'a snapshot shows changes that came while its pieces were taken',
+    machine: (inner) => new ChangesUnderWay(inner),
+  },
+  {
+    name: 'piece-of-another-snapshot',
+    bug: 'a new snapshot overwrites the pieces of the one that still counts',
+    pieces: () => new ReusedKeys(),
+  },
+  {
+    name: 'loses-piece',
+    bug: 'a piece that two snapshots have goes with the older one',
+    pieces: () => new RemovesShared(),
+  },
+  {
+    name: 'piece-not-awaited',
+    bug: 'a write names pieces of a snapshot that are not durable yet',
+    storage: stageLater,
+  },
+  {
+    name: 'timeout-is-failure',
+    bug: 'a timeout is reported as a definite failure (hashicorp#561)',
+    rules: () => ({ isCertainlyUndone: () => true }),
+  },
+  {
+    name: 'refused-is-failed',
+    bug: 'a command that a leader refuses is reported as failed, and a copy of it is done later',
+    rules: () => ({ staysPossible: () => false }),
+  },
+  {
+    name: 'own-log-time',
+    bug: 'a server that leads again goes on with its own log time, so sessions end too early',
+    rules: () => ({ logTimeOfLeader: (own, newestInLog) => Math.max(own, newestInLog) }),
+  },
+  {
+    name: 'two-changes-at-once',
+    bug: 'a configuration follows on one that is not committed yet (dissertation §4.1)',
+    rules: () => ({ mayChangeConfiguration: (termAtCommitIndex, term) => termAtCommitIndex === term }),
+  },
+  {
+    name: 'read-joins-round',
+    bug: 'a read is confirmed by answers from before it came (dissertation §6.4)',
+    rules: () => ({
+      readsThatWait: ({ confirmedRound, readRound, roundReads, waitingReads }) =>
+        confirmedRound < readRound ? roundReads : waitingReads,
+    }),
+  },
+  {
+    name: 'question-confirms-all',
+    bug: 'a server that asks for a read confirms reads of others, which came after it had asked',
+    rules: () => ({
+      readsConfirmedByQuestion: ({ waitingReads, roundReads }) => [
+        ...waitingReads.keys(),
+        ...roundReads.keys(),
+      ],
+    }),
+  },
+  {
+    name: 'read-counts-learners',
+    bug: 'learners confirm that a leader still leads',
+    rules: () => ({
+      isReadConfirmed: ({ members }, has) =>
+        members.filter(({ id }) => has(id)).length * 2 >
+        members.filter(({ kind }) => kind === 'voter').length,
+    }),
+  },
+  {
+    name: 'observer-gets-uncommitted',
+    bug: 'a parent sends its observers entries that are not committed',
+    rules: () => ({ lastForObserver: (lastIndex) => lastIndex }),
+  },
+  {
+    name: 'observer-reads-alone',
+    bug: 'an observer answers a linearizable read without a question to its parent',
+    prepare: readAsObserver,
+  },
+  {
+    name: 'level-too-early',
+    bug: 'a leader raises the level as soon as one member reads it',
+    rules: () => ({ commonLevel: (read) => Math.max(...read) }),
+  },
+  {
+    name: 'forgets-level',
+    bug: 'a node that starts from a snapshot has forgotten the cluster’s level',
+    machine: (inner) => new ForgetfulOfLevel(inner),
+  },
+  {
+    name: 'abd-no-write-back',
+    bug: 'a read does not write back what a minority holds',
+    registerRules: { writesBack: () => false },
+  },
+  {
+    name: 'abd-volatile-replica',
+    bug: 'a replica acknowledges before it is durable',
+    registerRules: { awaits: () => 0 },
+  },
+  {
+    name: 'abd-no-query-phase',
+    bug: 'a write picks its tag without asking (the Python system: a counter of its own)',
+    registerRules: {
+      nextTag: (_, writer, operation) => ({ counter: operation % 1000, writer, operation }),
+    },
+  },
+  {
+    name: 'abd-no-tie-break',
+    bug: 'two writers that pick the same counter are not told apart (the Python system)',
+    registerRules: { supersedes: (stored, held) => stored.counter > held.counter },
+  },
+  {
+    name: 'abd-one-reply',
+    bug: 'the first reply is enough',
+    registerRules: { quorum: () => 1 },
+  },
+  {
+    name: 'abd-counts-copies',
+    bug: 'a reply that comes twice counts as two',
+    registerRules: { nameOfAnswer: (from, answers) => `${from} ${answers}` },
+  },
+  {
+    name: 'abd-overwrites',
+    bug: 'a replica takes whatever it is sent, later or earlier',
+    registerRules: { supersedes: () => true },
+  },
+  {
+    name: 'abd-any-epoch',
+    bug: 'a replica answers in epochs that have ended, or for which it is not ready',
+    registerRules: { serves: () => true },
+  },
+  {
+    name: 'abd-unsealed-transfer',
+    bug: 'a replica goes on storing in an epoch that it has handed over',
+    registerRules: { sealedOnTransfer: (sealed) => sealed },
+  },
+  {
+    name: 'abd-early-handover',
+    bug: 'a replica hands over before its seal on the old epoch is durable',
+    registerRules: {
+      awaits: (sequence, type) => (type === 'registerTransferResponse' ? 0 : sequence),
+    },
+  },
+  {
+    name: 'abd-transfer-from-one',
+    bug: 'a new replica takes over from one of the old ones, not from a majority',
+    registerRules: { transferQuorum: () => 1 },
+  },
+  {
+    name: 'abd-majority-hands-over',
+    bug: 'a majority of the old replicas must hand over, so neither of two can go on without the other',
+    registerRules: { transferQuorum: majorityOf },
+  },
+  {
+    name: 'abd-no-transfer',
+    bug: 'a new replica takes over nothing',
+    registerRules: { transferQuorum: () => 0 },
+  },
+  {
+    name: 'abd-new-tag',
+    bug: 'a write that goes on in a new epoch gets another tag, and is seen twice',
+    registerRules: { carriedOver: () => null },
+  },
+  {
+    name: 'abd-timeout-is-failure',
+    bug: 'a write that may have been stored is reported as failed',
+    registerRules: { isUncertain: () => false },
+  },
+  {
+    name: 'abd-amnesia',
+    bug: 'a replica that restarts goes on as if it had never held anything',
+    storedRegisters: ({ state }) => ({ state, registers: [] }),
+  },
+  {
+    name: 'abd-reused-tags',
+    bug: 'a writer that restarts uses a tag again: neither operation nor incarnation is part of it',
+    registerRules: {
+      nextTag: (known, writer) => ({ ...REGISTER_RULES.nextTag(known, writer, 0), operation: 0 }),
+    },
+  },
+  ...COORDINATION_MUTANTS,
+];
+
+/** The algorithm whose runs can reveal the bug. */
+export function algorithmOfMutant(mutant: Mutant): Algorithm {
+  const { registerRules, storedRegisters, lockRules, assembled } = mutant;
+  if (lockRules !== undefined || assembled !== undefined) return 'coordination';
+  return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
+}
+
+export function findMutant(name: string): Mutant | null {
+  return MUTANTS.find((mutant) => mutant.name === name) ?? null;
+}

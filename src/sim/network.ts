@@ -1,0 +1,119 @@
+import type { MemberId } from '../core/ids.ts';
+import type { Message } from '../core/message.ts';
+import { nextFraction, nextInteger, type Random } from '../core/random.ts';
+import type { Stamp } from '../trace/tracer.ts';
+import { decodeMessage, encodeMessage } from '../core/message-codec.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** A message in flight. `stamp` belongs to the trace. Null: there is no trace. */
+export interface Parcel {
+  readonly message: Message;
+  readonly stamp: Stamp | null;
+}
+
+/** How the network disturbs messages. Probabilities are from 0 to 1. */
+export interface Weather {
+  lossProbability: number;
+  duplicateProbability: number;
+  /** The chance that a message takes up to `reorderMs` longer, so that later ones may overtake it. */
+  reorderProbability: number;
+  reorderMs: number;
+  /** The chance that a message is held until `releaseHeld` is called. */
+  holdProbability: number;
+}
+
+export const FAIR_WEATHER: Weather = {
+  lossProbability: 0,
+  duplicateProbability: 0,
+  reorderProbability: 0,
+  reorderMs: 0,
+  holdProbability: 0,
+};
+
+const MAX_HELD = 500;
+
+export type NetworkEvent = 'loss' | 'duplicate' | 'reorder' | 'hold' | 'late-delivery' | 'cut';
+
+/** Carries messages between members. It may delay, drop or duplicate them, as `weather` says. */
+export class SimNetwork {
+  weather: Weather = { ...FAIR_WEATHER };
+  /** Whether a directed link is cut. */
+  isCut: (from: MemberId, to: MemberId) => boolean = () => false;
+  /** Messages to hold in any weather. */
+  isHeld: (message: Message) => boolean = () => false;
+  #held: Parcel[] = [];
+  /** The arrival time of the last message on each link. Links keep their order unless the weather disturbs it. */
+  readonly #lastArrival = new Map<MemberId, Map<MemberId, number>>();
+
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly random: Random,
+    private readonly options: { readonly latencyMs: readonly [number, number]; readonly codec: boolean },
+    private readonly deliver: (parcel: Parcel) => void,
+    private readonly onEvent: (event: NetworkEvent) => void,
+  ) {}
+
+  send(parcel: Parcel): void {
+    const { random, weather } = this;
+    const { from, to } = parcel.message;
+    if (this.isCut(from, to)) {
+      this.onEvent('cut');
+      return;
+    }
+    if (this.isHeld(parcel.message)) {
+      this.#hold(parcel);
+      return;
+    }
+    if (weather.lossProbability > 0 && nextFraction(random) < weather.lossProbability) {
+      this.onEvent('loss');
+      return;
+    }
+    if (weather.holdProbability > 0 && nextFraction(random) < weather.holdProbability) {
+      this.#hold(parcel);
+      return;
+    }
+    this.#carry(parcel);
+    if (weather.duplicateProbability > 0 && nextFraction(random) < weather.duplicateProbability) {
+      this.onEvent('duplicate');
+      this.#carry(parcel);
+    }
+  }
+
+  /** Delivers the held messages, in any order. */
+  releaseHeld(): void {
+    const held = this.#held;
+    this.#held = [];
+    for (const parcel of held) {
+      this.onEvent('late-delivery');
+      this.#arriveIn(parcel, nextInteger(this.random, 0, 200));
+    }
+  }
+
+  #hold(parcel: Parcel): void {
+    if (this.#held.length >= MAX_HELD) return;
+    this.onEvent('hold');
+    this.#held.push(parcel);
+  }
+
+  #carry(parcel: Parcel): void {
+    const { random, weather } = this;
+    const { message } = parcel;
+    const [min, max] = this.options.latencyMs;
+    const delayMs = nextInteger(random, min, max);
+    if (weather.reorderProbability > 0 && nextFraction(random) < weather.reorderProbability) {
+      this.onEvent('reorder');
+      this.#arriveIn(parcel, delayMs + nextInteger(random, 0, weather.reorderMs));
+      return;
+    }
+    let links = this.#lastArrival.get(message.from);
+    if (links === undefined) this.#lastArrival.set(message.from, (links = new Map<MemberId, number>()));
+    const arrival = Math.max(this.scheduler.now + delayMs, links.get(message.to) ?? 0);
+    links.set(message.to, arrival);
+    this.#arriveIn(parcel, arrival - this.scheduler.now);
+  }
+
+  #arriveIn({ message, stamp }: Parcel, delayMs: number): void {
+    const received = this.options.codec ? decodeMessage(encodeMessage(message)) : message;
+    this.scheduler.at(this.scheduler.now + delayMs, () => this.deliver({ message: received, stamp }));
+  }
+}

@@ -1,0 +1,302 @@
+import type { RegisterOptions } from '../core/abd/interface.ts';
+import type { MemberId } from '../core/ids.ts';
+import type { KeyValueMachine } from '../core/kv/machine.ts';
+import type { Message } from '../core/message.ts';
+import type { RaftOptions } from '../core/raft/interface.ts';
+import type { Entry } from '../core/raft/log-entry.ts';
+import type { Raft } from '../core/raft/state.ts';
+import { LEVEL } from '../core/level.ts';
+import { nextInteger, type Random } from '../core/random.ts';
+import type { SessionMachine } from '../core/session/machine.ts';
+import { Instruments } from '../instruments/instruments.ts';
+import { createNode, createState, type RegisterPart } from '../node/replica.ts';
+import { withRegisters } from '../node/registers.ts';
+import { Watches } from '../node/watches.ts';
+import type { Driver, DriverEvent } from '../runtime/driver.ts';
+import type { RegisterRouter } from '../runtime/register-router.ts';
+import type { HeldLocks } from '../runtime/held-locks.ts';
+import type { Lease } from '../runtime/lease.ts';
+import type { NodeSession } from '../runtime/session.ts';
+import type { StateMachine } from '../runtime/state-machine.ts';
+import type { Storage } from '../storage/storage.ts';
+import type { Stamp } from '../trace/tracer.ts';
+import type { AssembledParts } from './assembled-parts.ts';
+import type { CrashOutcome, SimDisk } from './disk.ts';
+import { createLaterMachine } from './later-release.ts';
+import type { Mutant } from './mutants.ts';
+import type { Parcel } from './network.ts';
+import { Process, type Scheduler } from './scheduler.ts';
+import { dateOf, MAX_RECORDED_BYTES, type SimTraces } from './traces.ts';
+
+export interface SimNodeParts {
+  readonly scheduler: Scheduler;
+  readonly random: Random;
+  readonly options: RaftOptions;
+  readonly disk: SimDisk;
+  readonly mutant: Mutant | null;
+  /** Null: this cluster has no registers. */
+  readonly registers: RegisterOptions | null;
+  /** Chooses the members that hold the registers. */
+  readonly replicasFor: (voters: readonly MemberId[]) => readonly MemberId[];
+  nameOf(id: MemberId): string | null;
+  send(parcel: Parcel): void;
+  /** Null: nothing is recorded. */
+  readonly traces: SimTraces | null;
+  /** A storage promise has settled. Its handlers must run before the next event. */
+  onSettled(): void;
+  readonly observer: SimObserver;
+}
+
+const PROPOSE_MS = 2000;
+/** The state of all nodes is compared after each entry whose index is a multiple of this. */
+const COMPARED_EVERY = 4;
+
+/** A command that a node has applied. `timeMs` is log time. */
+export interface Applied {
+  readonly index: number;
+  readonly timeMs: number;
+  readonly command: Uint8Array;
+  readonly answer: Uint8Array;
+}
+
+/** Observes everything that a node does, without changing it. */
+export interface SimObserver {
+  onStart(node: SimNode): void;
+  onTurn(node: SimNode): void;
+  onEvent(node: SimNode, event: DriverEvent): void;
+  onApply(node: SimNode, applied: Applied): void;
+  /** The state machine's snapshot after entry `index`. Told at some indexes only. */
+  onState(node: SimNode, index: number, snapshot: Uint8Array): void;
+  onAppend(node: SimNode, entry: Entry, prevTerm: number): void;
+  onTruncated(node: SimNode, from: number): void;
+  onReset(node: SimNode, index: number): void;
+  onStop(node: SimNode, reason: string): void;
+  /** The node is complete, and has not run yet. */
+  onAssembled(node: SimNode, parts: AssembledParts): void;
+}
+
+/** One run of a member, from its start to its crash. */
+interface Run extends AssembledParts {
+  readonly instruments: Instruments;
+}
+
+/** A member of a simulated cluster. It runs the same node as a tab, with a simulated clock, disk and network. */
+export class SimNode {
+  #run: Run;
+  /** How often this member has restarted. */
+  incarnation = 0;
+  /** The level that this member reads. A change counts from its next start on. */
+  level: number;
+
+  constructor(private readonly parts: SimNodeParts) {
+    this.level = parts.options.level;
+    this.#run = this.#start();
+    parts.observer.onStart(this);
+  }
+
+  get id(): MemberId {
+    return this.parts.options.id;
+  }
+
+  get disk(): SimDisk {
+    return this.parts.disk;
+  }
+
+  get process(): Process {
+    return this.#run.process;
+  }
+
+  get raft(): Raft {
+    return this.#run.node.raft;
+  }
+
+  get driver(): Driver {
+    return this.#run.node.driver;
+  }
+
+  get values(): KeyValueMachine {
+    return this.#run.node.values;
+  }
+
+  get machine(): SessionMachine {
+    return this.#run.node.machine;
+  }
+
+  get registers(): RegisterRouter | null {
+    return this.#run.node.registers;
+  }
+
+  get session(): NodeSession {
+    return this.#run.node.session;
+  }
+
+  get lease(): Lease {
+    return this.#run.node.lease;
+  }
+
+  get locks(): HeldLocks {
+    return this.#run.node.locks;
+  }
+
+  get watches(): Watches {
+    return this.#run.watches;
+  }
+
+  get proxy(): Instruments['proxy'] {
+    return this.#run.instruments.proxy;
+  }
+
+  /** The node is running. It may be frozen. */
+  get isUp(): boolean {
+    return this.process.isAlive && this.driver.stoppedReason === null;
+  }
+
+  receive(message: Message, stamp: Stamp | null): void {
+    const { process, node, instruments } = this.#run;
+    process.run(() => {
+      instruments.received(message, stamp);
+      node.receive(message);
+    });
+  }
+
+  /** Kills the node at once, as when the tab or the machine dies. */
+  crash(): CrashOutcome {
+    if (!this.process.isAlive) return 'no-write';
+    this.process.kill();
+    return this.parts.disk.crash();
+  }
+
+  restart(): void {
+    if (this.process.isAlive) this.crash();
+    this.incarnation += 1;
+    this.#run = this.#start();
+    this.parts.observer.onStart(this);
+  }
+
+  #start(): Run {
+    const { scheduler, random, disk, mutant, traces, observer } = this.parts;
+    const process = new Process(scheduler);
+    const { level } = this;
+    const options = { ...this.parts.options, level, seed: nextInteger(random, 0, 0xffffffff) };
+    const createMachine = mutant?.machine ?? (level > LEVEL ? createLaterMachine : undefined);
+    const instrumented: { by: Instruments | null } = { by: null };
+    const registers = this.#registers();
+    const storage = this.#storage(process);
+    const state = createState(createMachine);
+    const { stored } = disk;
+    if (stored.snapshot?.data === null) disk.restore(stored.snapshot, state.machine);
+    const node = createNode({
+      ...{ options, random, clock: process, stored, state, storage, maxPausedMessages: 1000 },
+      send: (message) => instrumented.by?.send(message),
+      ...(registers === null ? {} : { registers }),
+      ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),
+      ...(mutant?.lockRules === undefined ? {} : { lockRules: mutant.lockRules }),
+      observe: (raft) => {
+        this.#observeLog(raft);
+        const instruments = this.#instrument(raft, process);
+        instrumented.by = instruments;
+        // The mutant comes last, so that the observers also see what it does wrong.
+        mutant?.prepare?.(raft);
+        return {
+          storage: (storage) => instruments.storage(storage),
+          machine: (machine) => this.#observed(machine),
+          onStep: (inputs, effects) => instruments.onStep(inputs, effects),
+          onRegisterStep: instruments.onRegisterStep,
+          onEvent: (event) => {
+            instruments.onEvent(event);
+            observer.onEvent(this, event);
+          },
+          onTurn: () => observer.onTurn(this),
+          onStop: (reason) => {
+            instruments.onStop(reason);
+            observer.onStop(this, reason);
+          },
+        };
+      },
+    });
+    mutant?.disk?.(node.driver.disk);
+    const instruments = instrumented.by;
+    if (instruments === null) throw new Error('createNode has not called observe');
+    if (traces !== null) {
+      instruments.record(node.registers?.registers ?? null, MAX_RECORDED_BYTES);
+      traces.add(this.id, instruments.recording);
+    }
+    const watches = new Watches(node.values, (callback) => process.soon(callback));
+    node.values.listener = watches;
+    const assembled = { process, node, watches };
+    mutant?.assembled?.(assembled);
+    observer.onAssembled(this, assembled);
+    return { ...assembled, instruments };
+  }
+
+  #instrument(raft: Raft, process: Process): Instruments {
+    const { options, traces, random } = this.parts;
+    return new Instruments(raft, {
+      clock: process,
+      proxy: { seed: nextInteger(random, 0, 0xffffffff), maxDelayed: 1000, maxHeld: 1000 },
+      tracer: traces?.start(process, options.id) ?? null,
+      now: () => dateOf(process),
+      nameOf: (id) => this.parts.nameOf(id),
+      deliver: (message, stamp) => {
+        this.parts.send({ message, stamp });
+        return true;
+      },
+    });
+  }
+
+  /** Null: this cluster has no registers. */
+  #registers(): RegisterPart | null {
+    const { registers: options, disk, mutant, replicasFor } = this.parts;
+    if (options === null) return null;
+    const stored = mutant?.storedRegisters?.(disk.storedRegisters) ?? disk.storedRegisters;
+    return withRegisters({
+      ...{ options, stored, proposeMs: PROPOSE_MS, replicasFor },
+      ...(mutant?.registerRules === undefined ? {} : { rules: mutant.registerRules }),
+    });
+  }
+
+  #observeLog({ log }: Raft): void {
+    const append = log.append.bind(log);
+    log.append = (entry) => {
+      this.parts.observer.onAppend(this, entry, log.lastTerm);
+      append(entry);
+    };
+    const truncateFrom = log.truncateFrom.bind(log);
+    log.truncateFrom = (index) => {
+      truncateFrom(index);
+      this.parts.observer.onTruncated(this, index);
+    };
+    const reset = log.reset.bind(log);
+    log.reset = (base) => {
+      reset(base);
+      this.parts.observer.onReset(this, base.index);
+    };
+  }
+
+  #storage(process: Process): Storage {
+    const { disk, mutant } = this.parts;
+    const storage = disk.open(process, () => this.parts.onSettled());
+    return mutant?.storage?.(storage) ?? storage;
+  }
+
+  #observed(machine: StateMachine): StateMachine {
+    return {
+      apply: (command, index, timeMs) => {
+        const answer = machine.apply(command, index, timeMs);
+        const { observer } = this.parts;
+        observer.onApply(this, { index, timeMs, command, answer });
+        if (index % COMPARED_EVERY === 0) observer.onState(this, index, machine.snapshot());
+        return answer;
+      },
+      get bytes() {
+        return machine.bytes;
+      },
+      growthBy: (command) => machine.growthBy(command),
+      raise: (level, index) => machine.raise(level, index),
+      snapshot: () => machine.snapshot(),
+      capture: (pieceBytes) => machine.capture(pieceBytes),
+      restore: (data) => machine.restore(data),
+      restoring: () => machine.restoring(),
+    };
+  }
+}

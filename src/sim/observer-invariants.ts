@@ -1,0 +1,28 @@
+import type { MemberId } from '../core/ids.ts';
+import type { SimNode } from './node.ts';
+
+/** An observer gets nothing that a member has not committed before (docs/decisions/0041). */
+export class ObserverInvariants {
+  /** The highest commit index of any member. */
+  #committed = 0;
+
+  /** The parent of each observer. */
+  readonly #parents = new Map<MemberId, MemberId | null>();
+
+  constructor(
+    private readonly violate: (invariant: string, detail: string) => void,
+    private readonly onParent: () => void,
+  ) {}
+
+  onTurn({ id, raft }: SimNode): void {
+    const parent = raft.parent?.id ?? null;
+    if (parent !== null && parent !== this.#parents.get(id)) this.onParent();
+    this.#parents.set(id, parent);
+    if (raft.parent === null) this.#committed = Math.max(this.#committed, raft.commitIndex);
+    else if (raft.commitIndex > this.#committed)
+      this.violate(
+        'observers have committed entries only',
+        `${id} has committed entry ${raft.commitIndex}, and the members those up to ${this.#committed}`,
+      );
+  }
+}

@@ -1,0 +1,104 @@
+import { concatenate } from '../core/bytes.ts';
+import { crc32 } from '../core/raft/checksum.ts';
+import type { Snapshot } from '../core/raft/log-entry.ts';
+import { Pieces, type StoredPiece } from '../storage/pieces.ts';
+import type { WriteBatch } from '../storage/storage.ts';
+import { TraceHash } from '../trace/hash.ts';
+
+/** The pieces of large snapshots on a simulated disk, as a browser's database holds them. */
+export class SimPieces {
+  readonly #stored = new Map<number, Uint8Array>();
+  /** The pieces that the stored snapshot names. */
+  #named: readonly StoredPiece[] = [];
+  /** What the running process knows of them. */
+  #known: Pieces;
+
+  /** A known bug may change what the process knows. */
+  constructor(private readonly create: () => Pieces = () => new Pieces()) {
+    this.#known = create();
+  }
+
+  /** Another process opens the disk. `index` is that of the stored snapshot. */
+  open(index: number): void {
+    this.#known = this.create();
+    this.#known.load(
+      index,
+      this.#named,
+      [...this.#stored.keys()].sort((a, b) => a - b),
+    );
+  }
+
+  /** Stores the piece, unless it is there already. Returns its checksum. */
+  stage(index: number, offset: number, piece: Uint8Array): number {
+    const digest = digestOf(piece);
+    const stored = this.#known.withDigest(digest) ?? this.#put(piece, digest);
+    this.#known.add(index, offset, stored);
+    return stored.checksum;
+  }
+
+  /** The stored snapshot is in pieces. */
+  get areNamed(): boolean {
+    return this.#named.length > 0;
+  }
+
+  /** Up to `length` bytes from `offset` on of a snapshot that is stored or being staged. Null: there is none. */
+  read(index: number, offset: number, length: number): Uint8Array | null {
+    const ranges = this.#known.find(index, offset, length);
+    return ranges && concatenate(ranges.map(({ piece, from, to }) => this.#piece(piece).subarray(from, to)));
+  }
+
+  /** The process dies while it stores a piece, which may have become durable. */
+  leave(piece: Uint8Array): void {
+    if (this.#known.withDigest(digestOf(piece)) === null) this.#stored.set(this.#known.newId(), piece);
+  }
+
+  #put(piece: Uint8Array, digest: string): StoredPiece {
+    const id = this.#known.newId();
+    this.#stored.set(id, piece);
+    return { id, bytes: piece.length, digest, checksum: crc32(piece) };
+  }
+
+  /** The batch with the whole snapshot. */
+  whole(batch: WriteBatch): WriteBatch {
+    if (batch.snapshot?.data !== null) return batch;
+    const { metadata } = batch.snapshot;
+    const pieces = this.#known.staged(metadata.index, metadata.bytes).map((piece) => this.#piece(piece));
+    return { ...batch, snapshot: { metadata, data: concatenate(pieces) } };
+  }
+
+  /** Carries out the part of a write that concerns pieces. Returns the batch with the whole snapshot. */
+  apply(batch: WriteBatch): WriteBatch {
+    const { snapshot, inTransfer } = batch;
+    if (snapshot === null) return batch;
+    const { metadata, data } = snapshot;
+    const named = data === null ? this.#known.staged(metadata.index, metadata.bytes) : [];
+    for (const id of this.#known.obsolete(metadata.index, named, inTransfer)) this.#stored.delete(id);
+    this.#named = named;
+    this.#known.replaced(metadata.index, named, inTransfer);
+    return data === null ? { ...batch, snapshot: { metadata, data: this.#read() } } : batch;
+  }
+
+  /** Throws if the pieces of the stored snapshot are no longer what they were. */
+  check(snapshot: Snapshot | null): void {
+    if (this.#named.length === 0 || snapshot === null) return;
+    if (crc32(this.#read()) !== snapshot.metadata.checksum)
+      throw new Error(`the snapshot at ${snapshot.metadata.index} has pieces of another one`);
+  }
+
+  #read(): Uint8Array {
+    const pieces = this.#named.map((piece) => this.#piece(piece));
+    return concatenate(pieces);
+  }
+
+  #piece({ id }: StoredPiece): Uint8Array {
+    const piece = this.#stored.get(id);
+    if (piece === undefined) throw new Error(`piece ${id} of a snapshot is missing`);
+    return piece;
+  }
+}
+
+export function digestOf(piece: Uint8Array): string {
+  const hash = new TraceHash();
+  hash.bytes(piece);
+  return hash.digest();
+}

@@ -1,0 +1,222 @@
+import { FIRST_LEVEL, LEVEL } from '../core/level.ts';
+import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
+import { MAX_MEMBERS } from '../core/raft/log-entry.ts';
+import { LATER_LEVEL } from './later-release.ts';
+
+/** The kinds of faults in all runs. */
+export const FAULT_KINDS = [
+  'isolate',
+  'busy-leader',
+  'split',
+  'bridge',
+  'ring',
+  'one-way',
+  'loss',
+  'delay',
+  'duplicate',
+  'reorder',
+  'hold',
+  'proxy',
+  'crash',
+  'flicker',
+  'pause',
+  'doze',
+  'late-question',
+  'disk-slow',
+  'disk-error',
+  'wipe',
+  'remove',
+  'replace',
+  'transfer',
+  'campaign',
+  'snapshot',
+] as const;
+/** The kinds of faults in runs with registers. `move-registers` moves them to members other than the voters. */
+export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
+/** The fault with which many runs end: a voter returns with a newer term than its leader has. */
+export const LAST_FAULT_KIND = 'late-return';
+export type FaultKind =
+  (typeof FAULT_KINDS)[number] | (typeof REGISTER_FAULT_KINDS)[number] | typeof LAST_FAULT_KIND;
+
+/** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
+export interface Fault {
+  readonly kind: FaultKind;
+  readonly atMs: number;
+  readonly forMs: number;
+  readonly pick: number;
+  readonly strength: number;
+}
+
+/**
+ * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks, keys
+ * that go with a tab, watches and conditions on revisions.
+ */
+export const ALGORITHMS = ['raft', 'abd', 'coordination'] as const;
+export type Algorithm = (typeof ALGORITHMS)[number];
+
+/** The random parameters of one run, except its faults. */
+export interface Mix {
+  readonly algorithm: Algorithm;
+  readonly nodes: number;
+  /** Learners at the start. Only a large cluster has some, and links only its voters to everybody. */
+  readonly learners: number;
+  readonly spares: number;
+  /** In some runs, the cluster is full with the first members. All other nodes are observers then. Null: it is never. */
+  readonly limits: { readonly maxMembers: number; readonly maxChildren: number } | null;
+  readonly clients: number;
+  readonly keys: number;
+  readonly thinkMs: number;
+  readonly networkMs: readonly [number, number];
+  readonly diskMs: readonly [number, number];
+  readonly snapshotEntries: number;
+  readonly retainedEntries: number;
+  readonly appendBytes: number;
+  readonly replaceVoterMs: number;
+  readonly removeLearnerMs: number;
+  readonly sessionMs: number;
+  readonly pendingRequests: number;
+  /** The largest state. In some runs it is so small that the cluster refuses writes. */
+  readonly maxStateBytes: number;
+  /** The size of the pieces in which snapshots are taken and stored. Null: they are taken at once. */
+  readonly pieceBytes: number | null;
+  /** Messages cross the network as bytes, encoded by the production codec. */
+  readonly codec: boolean;
+  /** The nodes keep their logs in private files, as with `storage.kind: "opfs"`. */
+  readonly privateFiles: boolean;
+  /** The oldest and the newest level that nodes read at first. All are reloaded with a release that reads the newest. */
+  readonly levels: readonly [number, number];
+}
+
+export const SAFETY_MS = 60_000;
+const CALM_MS = 3000;
+
+/** Faults that make elections contested: rival candidates, voters that crash as they vote, and old messages. */
+const ELECTION_STORM: readonly FaultKind[] = [
+  'campaign',
+  'campaign',
+  'campaign',
+  'flicker',
+  'flicker',
+  'reorder',
+  'duplicate',
+  'hold',
+  'loss',
+];
+
+/**
+ * Draws the kinds of faults of a seed, and how many there are. Most runs use only some kinds (swarm testing). One run
+ * in three is a storm of elections. Without it contested elections would be rare, because pre-vote prevents most of
+ * them.
+ */
+export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
+  const random = createRandom(seed ^ 0x5eed);
+  const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
+  if (algorithm === 'abd') {
+    for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
+      faults.push(drawFault(random, 'move-registers'));
+  }
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+function drawCommonFaults(seed: number, random: Random): Fault[] {
+  if (isStorm(seed)) {
+    return Array.from({ length: 100 }, () => {
+      const kind = drawOne(random, ELECTION_STORM) ?? 'campaign';
+      return drawFault(random, kind);
+    });
+  }
+  const density = nextInteger(random, 1, 3);
+  const kinds = FAULT_KINDS.filter(() => nextFraction(random) < 0.2 * density);
+  const faults: Fault[] = [];
+  const count = kinds.length === 0 ? 0 : nextInteger(random, 8, 14 * density);
+  for (let left = count; left > 0; left -= 1) {
+    const kind = drawOne(random, kinds);
+    if (kind !== undefined) faults.push(drawFault(random, kind));
+  }
+  return faults;
+}
+
+/** In half of the runs without a storm, the last fault lasts until the liveness phase begins. */
+function drawLateReturn(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x1a7e);
+  if (isStorm(seed) || nextFraction(random) < 0.5) return [];
+  const forMs = nextInteger(random, 2000, 8000);
+  const pick = nextInteger(random, 0, 0xffff);
+  return [{ kind: LAST_FAULT_KIND, atMs: SAFETY_MS - forMs, forMs, pick, strength: 0 }];
+}
+
+function isStorm(seed: number): boolean {
+  return seed % 3 === 0;
+}
+
+function drawFault(random: Random, kind: FaultKind): Fault {
+  const isShort = nextFraction(random) < 0.6;
+  return {
+    kind,
+    atMs: nextInteger(random, CALM_MS, SAFETY_MS),
+    forMs: isShort ? nextInteger(random, 100, 2500) : nextInteger(random, 2500, 12_000),
+    pick: nextInteger(random, 0, 0xffff),
+    strength: nextFraction(random),
+  };
+}
+
+/** In one run of twelve, the clients write more keys than the state may hold. */
+const FULL_STATE = { keys: 20, maxStateBytes: 300 };
+const AMPLE_STATE = { maxStateBytes: 1_000_000 };
+
+/** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with the first release. */
+function levelsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
+  if (algorithm === 'coordination') return [seed % 16 < 8 ? FIRST_LEVEL : LEVEL, LEVEL];
+  return [LEVEL, seed % 16 === 13 ? LATER_LEVEL : LEVEL];
+}
+
+/** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
+const LARGE = { nodes: 3, learners: MAX_MEMBERS - 3 };
+
+export function isLarge(seed: number, algorithm: Algorithm): boolean {
+  return algorithm === 'raft' && seed % 256 === 41;
+}
+
+/** One run in 16 has a tree of observers below its members. Each node supplies two of them at most. */
+export function hasObservers(seed: number, algorithm: Algorithm): boolean {
+  return algorithm === 'raft' && seed % 16 === 15;
+}
+
+function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
+  return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
+}
+
+export function drawMix(seed: number, nodes: number | null, algorithm: Algorithm): Mix {
+  const random = createRandom(seed ^ 0x3137);
+  const isSlow = nextFraction(random) < 0.2;
+  return {
+    algorithm,
+    nodes: nodes ?? (nextFraction(random) < 0.7 ? 3 : 5),
+    learners: 0,
+    spares: nextInteger(random, 0, 2),
+    limits: null,
+    clients: algorithm === 'coordination' ? nextInteger(random, 0, 1) : nextInteger(random, 2, 4),
+    keys: nextInteger(random, 1, 3),
+    thinkMs: algorithm === 'abd' ? nextInteger(random, 60, 300) : nextInteger(random, 150, 900),
+    networkMs: isSlow ? [5, 60] : [1, 6],
+    diskMs: nextFraction(random) < 0.2 ? [5, 80] : [1, 8],
+    snapshotEntries: nextInteger(random, 5, 60),
+    retainedEntries: nextInteger(random, 0, 10),
+    appendBytes: nextFraction(random) < (isStorm(seed) ? 0.7 : 0.3) ? nextInteger(random, 60, 400) : 65_536,
+    replaceVoterMs: nextInteger(random, 4000, 12_000),
+    codec: nextFraction(random) < 0.1,
+    // In some runs, sessions are so short that they expire while a client is cut off or slow.
+    sessionMs: nextFraction(random) < 0.4 ? nextInteger(random, 1000, 6000) : 120_000,
+    // In some runs, the limit is so low that nodes refuse requests.
+    pendingRequests: nextFraction(random) < 0.3 ? 1 : 256,
+    privateFiles: nextFraction(random) < 0.25,
+    // In most runs, the leader keeps learners for an hour, as in the product. A run is shorter. An early removal would
+    // hide that the cluster lost touch with a member, because the member returns as a new one.
+    removeLearnerMs: nextFraction(random) < 0.2 ? nextInteger(random, 12_000, 36_000) : 3_600_000,
+    ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
+    levels: levelsOf(seed, algorithm),
+    pieceBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
+    ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
+    ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),
+  };
+}

@@ -1,0 +1,452 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
+import { Membership, type MemberRun, type RunOptions } from '../../../../src/cluster/supervisor/supervisor.ts';
+import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
+import type { ClusterSeed } from '../../../../src/node/bootstrap-state.ts';
+
+const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
+const APP = 'seats';
+const MEMORY_KEY = 'this tab';
+
+const SEED: ClusterSeed = { index: 7, term: 2, timeMs: 0, data: Uint8Array.of(1), registers: [] };
+
+interface RunPlan {
+  /** What the run claims instead of the member that the tab ran before. Null: its node cannot run. */
+  readonly member?: string | null;
+  /** The node runs once this resolves. */
+  readonly until?: Promise<void>;
+  /** Why the run does not wipe its storage. */
+  readonly problem?: string;
+  /** The member has stored nothing yet. */
+  readonly isEmpty?: boolean;
+}
+
+/** What happened, in order. */
+let events: string[] = [];
+/** What the tab keeps over a reload. */
+let memory = new Map<string, string>();
+/** How the next runs go. After the last plan, all goes well. */
+let plans: RunPlan[] = [];
+let newMembers = 0;
+
+beforeEach(() => {
+  events = [];
+  memory = new Map();
+  plans = [];
+  newMembers = 0;
+});
+
+/** Returns the events since the last call. */
+const happened = (): string[] => events.splice(0);
+
+class FakeRun implements MemberRun {
+  memberId: string | null = null;
+  hasNode = true;
+  stoppedReason: string | null = null;
+  readonly #plan = plans.shift() ?? {};
+
+  constructor(readonly options: RunOptions) {}
+
+  async seed(): Promise<ClusterSeed | null> {
+    await Promise.resolve();
+    return this.#plan.isEmpty === true ? null : SEED;
+  }
+
+  async start(): Promise<string | null> {
+    const { preferredMember, found, seed } = this.options;
+    const { member = preferredMember ?? `new ${(newMembers += 1)}`, until } = this.#plan;
+    events.push(`${found ? 'found with' : 'start'} ${member}${seed === SEED ? ' from its data' : ''}`);
+    await until;
+    this.memberId = member;
+    return member;
+  }
+
+  async end(wipe: boolean): Promise<string | null> {
+    await new Promise((resolve) => setImmediate(resolve)); // a worker needs its time
+    events.push(`${wipe ? 'wipe' : 'end'} ${this.memberId}`);
+    this.hasNode = false;
+    return wipe ? (this.#plan.problem ?? null) : null;
+  }
+}
+
+interface Setup {
+  readonly found?: boolean;
+  readonly remember?: () => Promise<void>;
+  readonly onChange?: (isChanging: boolean) => void;
+}
+
+async function createMembership({
+  found = false,
+  remember = () => Promise.resolve(),
+  onChange = () => undefined,
+}: Setup = {}): Promise<Membership<FakeRun>> {
+  const nameOf = (secret: string): string => (secret === SECRET ? 'the cluster' : 'another cluster');
+  const catalog: Pick<ClusterCatalog, 'remember'> = {
+    remember: (secret) => {
+      events.push(`remember ${nameOf(secret)}`);
+      return remember();
+    },
+  };
+  let named: string | null = null;
+  const ports = {
+    ...{ app: APP, catalog: catalog as ClusterCatalog, memoryKey: MEMORY_KEY },
+    memory: {
+      getItem: (key: string) => memory.get(key) ?? null,
+      setItem: (key: string, value: string) => void memory.set(key, value),
+      removeItem: (key: string) => void memory.delete(key),
+    },
+    createRun: (options: RunOptions) => new FakeRun(options),
+    onChange: () => onChange(membership.isChanging),
+    onNamed: (secret: string) => {
+      if (secret !== named) events.push(`name ${nameOf(secret)}`);
+      named = secret;
+    },
+    onNotice: ({ level, text }: { level: string; text: string }) => void events.push(`${level}: ${text}`),
+  };
+  const membership = new Membership<FakeRun>(ports, await deriveKeys(SECRET, APP), found);
+  return membership;
+}
+
+/** A member of a cluster that exists; its start is not among the events. */
+async function startMember(setup?: Setup): Promise<Membership<FakeRun>> {
+  const membership = await createMembership(setup);
+  await membership.start();
+  happened();
+  return membership;
+}
+
+function runOf(membership: Membership<FakeRun>): FakeRun {
+  if (membership.run === null) throw new Error('no run has begun');
+  return membership.run;
+}
+
+/** A promise that the test resolves. */
+function gate(): { readonly opened: Promise<void>; open(): void } {
+  let open = (): void => undefined;
+  const opened = new Promise<void>((resolve) => {
+    open = resolve;
+  });
+  return { opened, open };
+}
+
+describe('a tab that founds a cluster', () => {
+  it('names and remembers the cluster once its node runs, and not before', async () => {
+    const running = gate();
+    plans = [{ until: running.opened }];
+    const membership = await createMembership({ found: true });
+    const started = membership.start();
+    await Promise.resolve();
+    expect(happened()).toEqual(['found with new 1']);
+    running.open();
+    await started;
+    expect(happened()).toEqual(['name the cluster', 'remember the cluster']);
+    runOf(membership).options.onJoined();
+    await membership.restart(false);
+    expect(happened()).toEqual(['end new 1', 'start new 1']);
+  });
+
+  it('names no cluster where its node cannot run, and founds it at the next try', async () => {
+    plans = [{ member: null }];
+    const membership = await createMembership({ found: true });
+    await membership.start();
+    expect(happened()).toEqual(['found with null']);
+    await membership.restart(false);
+    expect(happened().slice(1)).toEqual(['found with new 1', 'name the cluster', 'remember the cluster']);
+  });
+});
+
+describe('a tab that joins a cluster', () => {
+  it('remembers the cluster once a leader is known, and once only', async () => {
+    const membership = await createMembership();
+    await membership.start();
+    expect(happened()).toEqual(['name the cluster', 'start new 1']);
+    runOf(membership).options.onJoined();
+    expect(happened()).toEqual(['remember the cluster']);
+    await membership.restart(false);
+    runOf(membership).options.onJoined();
+    expect(happened()).not.toContain('remember the cluster');
+  });
+
+  it('goes on where the browser cannot remember the cluster, and says so', async () => {
+    const membership = await startMember({ remember: () => Promise.reject(new Error('The disk is full.')) });
+    runOf(membership).options.onJoined();
+    const warning = 'warning: This browser does not remember the cluster for tabs to come: The disk is full.';
+    await vi.waitFor(() => expect(happened()).toContain(warning));
+  });
+
+  it('runs the same member again after a reload', async () => {
+    await startMember();
+    const reloaded = await createMembership();
+    await reloaded.start();
+    expect(happened()).toContain('start new 1');
+  });
+});
+
+describe('a restart', () => {
+  it('begins when the former change is over: one member never runs twice', async () => {
+    const membership = await startMember();
+    await Promise.all([membership.restart(false), membership.restart(true), membership.restart(false)]);
+    expect(happened()).toEqual([
+      ...['end new 1', 'start new 1'],
+      ...['wipe new 1', 'start new 2'],
+      ...['end new 2', 'start new 2'],
+    ]);
+  });
+
+  it('keeps the member where its storage was not wiped, and says why', async () => {
+    plans = [{ problem: 'the node did not answer.' }];
+    const membership = await startMember();
+    await expect(membership.restart(true)).rejects.toThrow(
+      'The storage was not wiped: the node did not answer. Try again.',
+    );
+    expect(happened()).toEqual(['wipe new 1', 'start new 1']);
+    await membership.restart(true);
+    expect(happened()).toEqual(['wipe new 1', 'start new 2']);
+  });
+
+  it('starts a node that is gone once more to wipe its storage', async () => {
+    const membership = await startMember();
+    runOf(membership).hasNode = false;
+    await membership.restart(true);
+    expect(happened()).toEqual([...['end new 1', 'start new 1'], ...['wipe new 1', 'start new 2']]);
+  });
+
+  it('never wipes another member than the one that the tab ran', async () => {
+    plans = [{}, { member: 'other' }];
+    const membership = await startMember();
+    runOf(membership).hasNode = false;
+    await expect(membership.restart(true)).rejects.toThrow('this tab does not run that member any more');
+    expect(happened()).toEqual(['end new 1', 'start other']);
+  });
+
+  it('counts as a change until its end, and reports the end', async () => {
+    const reports: boolean[] = [];
+    const membership = await startMember({ onChange: (isChanging) => void reports.push(isChanging) });
+    const restarts = [membership.restart(false), membership.restart(false)];
+    expect(membership.isChanging).toBe(true);
+    await restarts[0];
+    expect(membership.isChanging).toBe(true);
+    await restarts[1];
+    expect(membership.isChanging).toBe(false);
+    expect(reports.at(-1)).toBe(false);
+  });
+});
+
+describe('a member that the cluster has removed', () => {
+  it('is replaced by a new one, however often its node reports it', async () => {
+    const membership = await startMember();
+    const { onObsolete } = runOf(membership).options;
+    onObsolete();
+    onObsolete();
+    await vi.waitFor(() => expect(membership.isChanging).toBe(false));
+    onObsolete();
+    expect(membership.isChanging).toBe(false);
+    expect(happened()).toEqual([
+      'info: The member stored here was removed earlier; this tab joins as a new one.',
+      ...['wipe new 1', 'start new 2'],
+    ]);
+  });
+
+  it('is reported where its storage cannot be wiped', async () => {
+    plans = [{ problem: 'the node did not answer.' }];
+    const membership = await startMember();
+    runOf(membership).options.onObsolete();
+    const error = 'error: The storage was not wiped: the node did not answer. Try again.';
+    await vi.waitFor(() => expect(happened()).toContain(error));
+  });
+});
+
+it('a tab that founds another cluster leaves the former one, and joins with a new member', async () => {
+  const membership = await startMember();
+  runOf(membership).options.onJoined();
+  happened();
+  await membership.foundAnother();
+  expect(happened()).toEqual([
+    ...['end new 1', 'found with new 2', 'name another cluster', 'remember another cluster'],
+  ]);
+  const { secret, clusterId } = membership.keys;
+  expect(secret).not.toBe(SECRET);
+  // Otherwise the app would meet other apps there.
+  expect(clusterId).toBe((await deriveKeys(secret, APP)).clusterId);
+  expect(runOf(membership).options.keys).toBe(membership.keys);
+});
+
+describe('a tab that starts anew from its data', () => {
+  it('founds a new cluster with it, and leaves its member stored', async () => {
+    const membership = await startMember();
+    await membership.startAnew();
+    expect(happened()).toEqual([
+      ...['end new 1', 'found with new 2 from its data', 'name another cluster', 'remember another cluster'],
+    ]);
+    expect(membership.keys.secret).not.toBe(SECRET);
+    await membership.restart(false);
+    expect(happened()).toEqual(['end new 2', 'start new 2']);
+  });
+
+  it('founds one cluster, however often it is asked meanwhile', async () => {
+    const membership = await startMember();
+    await Promise.all([membership.startAnew(), membership.startAnew()]);
+    expect(happened().filter((event) => event.startsWith('found'))).toEqual([
+      'found with new 2 from its data',
+    ]);
+  });
+
+  it('stays where it is if it has no data', async () => {
+    plans = [{ isEmpty: true }];
+    const membership = await startMember();
+    await expect(membership.startAnew()).rejects.toThrow('holds no data');
+    expect(happened()).toEqual([]);
+  });
+
+  it('returns to its member if the new one cannot run', async () => {
+    plans = [{}, { member: null }];
+    const membership = await startMember();
+    await expect(membership.startAnew()).rejects.toThrow('could not be founded');
+    expect(happened()).toEqual(['end new 1', 'found with null from its data', 'wipe null', 'start new 1']);
+    expect(membership.keys.secret).toBe(SECRET);
+  });
+});
+
+it('a run that has been replaced can neither wipe the next member nor have its cluster remembered', async () => {
+  const running = gate();
+  plans = [{}, { until: running.opened }];
+  const membership = await startMember();
+  const former = runOf(membership).options;
+  const founded = membership.foundAnother();
+  await vi.waitFor(() => expect(happened()).toContain('found with new 2'));
+  former.onJoined();
+  former.onObsolete();
+  running.open();
+  await founded;
+  expect(happened()).toEqual(['name another cluster', 'remember another cluster']);
+  expect(membership.isChanging).toBe(false);
+});
+
+describe('a node that has stopped', () => {
+  const LOST = { reason: 'The storage was closed.', canRestart: true, advice: 'Reload the page.' };
+  const AGAIN = 'The storage was closed. This tab’s node starts again by itself.';
+  const RESTARTED = ['end new 1', 'start new 1', 'info: This tab’s node runs again.'];
+
+  beforeEach(() => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  /** Lets the time pass, and returns what happened by the end of the restart that may have begun. */
+  async function after(ms: number, membership: Membership<FakeRun>): Promise<string[]> {
+    vi.advanceTimersByTime(ms);
+    while (membership.isChanging) await new Promise((resolve) => setImmediate(resolve));
+    return happened();
+  }
+
+  it('starts again by itself as the same member, if the reason may pass', async () => {
+    const membership = await startMember();
+    const { options } = runOf(membership);
+    expect(options.isSameMember).toBe(false);
+    expect(options.onStopped(LOST)).toEqual({ reason: AGAIN, isRestarting: true });
+    expect(await after(0, membership)).toEqual([`warning: ${AGAIN}`, ...RESTARTED]);
+    expect(runOf(membership).options).toMatchObject({ isSameMember: true, preferredMember: 'new 1' });
+  });
+
+  it('stays stopped if the reason cannot pass', async () => {
+    const membership = await startMember();
+    const full = { reason: 'The disk is full.', canRestart: false, advice: '' };
+    expect(runOf(membership).options.onStopped(full)).toEqual({ reason: full.reason, isRestarting: false });
+    expect(await after(60_000, membership)).toEqual([]);
+  });
+
+  it('is given up after five attempts with growing pauses, and gets new ones when the person comes back', async () => {
+    const membership = await startMember();
+    const stop = (): boolean => runOf(membership).options.onStopped(LOST).isRestarting;
+    for (const pauseMs of [0, 1000, 3000, 10_000, 30_000]) {
+      expect(stop()).toBe(true);
+      happened();
+      if (pauseMs > 0) expect(await after(pauseMs - 1, membership)).toEqual([]);
+      expect(await after(pauseMs === 0 ? 0 : 1, membership)).toEqual(RESTARTED);
+    }
+    const reason =
+      'The storage was closed. This tab’s node was started again 5 times, and stopped each time. Reload the page.';
+    expect(runOf(membership).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
+    expect(await after(600_000, membership)).toEqual([`error: ${reason}`]);
+
+    membership.onSeen();
+    expect(await after(0, membership)).toEqual(RESTARTED);
+    membership.onSeen();
+    expect(await after(0, membership)).toEqual([]);
+    expect(stop()).toBe(true);
+  });
+
+  it('gets all attempts again once it has run for a minute', async () => {
+    const membership = await startMember();
+    for (let stops = 0; stops < 20; stops += 1) {
+      await after(60_000, membership);
+      expect(runOf(membership).options.onStopped(LOST).isRestarting).toBe(true);
+      expect(await after(0, membership)).toContain('start new 1');
+    }
+  });
+
+  it('counts an attempt that fails to start', async () => {
+    plans = [{}, { member: null }];
+    const membership = await startMember();
+    const { options } = runOf(membership);
+    options.onStopped(LOST);
+    expect(await after(0, membership)).toEqual([`warning: ${AGAIN}`, 'end new 1', 'start null']);
+    expect(runOf(membership).options.onStopped(LOST).isRestarting).toBe(true);
+    expect(await after(999, membership)).toEqual([`warning: ${AGAIN}`]);
+    expect(await after(1, membership)).toContain('start new 1');
+  });
+
+  it('is not restarted twice if somebody is faster, nor after `close`', async () => {
+    const membership = await startMember();
+    runOf(membership).options.onStopped(LOST);
+    await membership.restart(false);
+    happened();
+    expect(await after(60_000, membership)).toEqual([]);
+    runOf(membership).options.onStopped(LOST);
+    await membership.close();
+    happened();
+    expect(await after(60_000, membership)).toEqual([]);
+  });
+
+  it('leaves it to the caller if it has never run, and says what to do', async () => {
+    plans = [{ member: null }];
+    const membership = await createMembership();
+    await membership.start();
+    const reason = 'The storage was closed. Reload the page.';
+    expect(runOf(membership).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
+  });
+});
+
+describe('`close`', () => {
+  it('waits until the run has ended, each time that it is called', async () => {
+    const membership = await startMember();
+    const first = membership.close();
+    await membership.close();
+    expect(happened()).toEqual(['end new 1']);
+    await first;
+    expect(happened()).toEqual([]);
+  });
+
+  it('waits for a restart under way, and ends its run as well', async () => {
+    const running = gate();
+    plans = [{}, { until: running.opened }];
+    const membership = await startMember();
+    const restarted = membership.restart(false);
+    const closed = membership.close();
+    running.open();
+    await Promise.all([restarted, closed]);
+    expect(happened()).toEqual(['end new 1', 'start new 1', 'end new 1']);
+  });
+
+  it('is the end: nothing starts afterwards', async () => {
+    const membership = await startMember();
+    await membership.close();
+    happened();
+    runOf(membership).options.onObsolete();
+    await Promise.all([membership.restart(false), membership.restart(true), membership.foundAnother()]);
+    expect(happened().filter((event) => !event.startsWith('info'))).toEqual([]);
+    expect(memory.get(MEMORY_KEY)).toBe('new 1');
+  });
+});

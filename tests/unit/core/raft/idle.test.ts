@@ -1,0 +1,149 @@
+import { isDeepStrictEqual } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { raftImage, raftOf, type RaftImage } from '../../../../src/core/raft/image.ts';
+import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
+import { step } from '../../../../src/core/raft/raft.ts';
+import { uneventfulTicks } from '../../../../src/core/raft/idle.ts';
+import type { Raft } from '../../../../src/core/raft/state.ts';
+import { drawFaults, drawMix, SAFETY_MS } from '../../../../src/sim/schedule.ts';
+import { World } from '../../../../src/sim/world.ts';
+import { command, configuration, CoreCluster, logOf } from '../../../support/core-cluster.ts';
+
+const SLOW: Partial<RaftOptions> = { electionTimeoutTicks: [20, 40], targetVoters: 3 };
+
+function clusterOf(voters: string, learners = '', overrides = SLOW): CoreCluster {
+  const cluster = new CoreCluster();
+  const entries = logOf(configuration(voters, learners));
+  const hardState = { term: 1, votedFor: null, commitIndex: 0 };
+  for (const name of voters + learners) cluster.add(name, { hardState, entries }, overrides);
+  return cluster;
+}
+
+/** The ticks of A, from now on, at which it sent heartbeats. */
+function heartbeatsOf(cluster: CoreCluster, ticks: number): number[] {
+  const { effects } = cluster.node('A');
+  return Array.from({ length: ticks }, (_, tick) => tick + 1).filter(() => {
+    effects.length = 0;
+    cluster.tick(1);
+    return effects.some((effect) => effect.type === 'send' && effect.message.type === 'heartbeat');
+  });
+}
+
+describe('a leader whose followers have everything', () => {
+  it('sends half as many heartbeats', () => {
+    const cluster = clusterOf('ABC');
+    cluster.elect('A');
+    cluster.tick(4);
+    expect(heartbeatsOf(cluster, 12)).toEqual([4, 8, 12]);
+  });
+
+  it('still sends five heartbeats in the shortest election timeout', () => {
+    const cluster = clusterOf('ABC', '', { ...SLOW, electionTimeoutTicks: [15, 30] });
+    cluster.elect('A');
+    cluster.tick(4);
+    expect(heartbeatsOf(cluster, 12)).toEqual([2, 5, 8, 11]);
+  });
+
+  it('keeps its usual interval if that is already as long', () => {
+    const cluster = clusterOf('ABC', '', { ...SLOW, electionTimeoutTicks: [10, 20] });
+    cluster.elect('A');
+    cluster.tick(4);
+    expect(heartbeatsOf(cluster, 8)).toEqual([2, 4, 6, 8]);
+  });
+
+  it.each<[string, (cluster: CoreCluster) => void]>([
+    ['a follower is silent for half the shortest timeout', (cluster) => cluster.isolate('C')],
+    [
+      'a follower lacks an entry',
+      (cluster) => {
+        cluster.isLost = ({ type }) => type === 'appendRequest';
+        cluster.request('A', command(1));
+      },
+    ],
+  ])('sends heartbeats at the usual rate if %s', (_, trouble) => {
+    const cluster = clusterOf('ABC');
+    cluster.elect('A');
+    trouble(cluster);
+    cluster.tick(12);
+    expect(heartbeatsOf(cluster, 4)).toHaveLength(2);
+  });
+
+  it('keeps the usual rate while a read waits for the answers to a heartbeat', () => {
+    const cluster = clusterOf('ABC');
+    cluster.elect('A');
+    cluster.tick(4);
+    cluster.isLost = ({ type }) => type === 'heartbeat';
+    cluster.request('A', { kind: 'read' });
+    expect(heartbeatsOf(cluster, 6)).toEqual([2, 4, 6]);
+  });
+
+  it('keeps the usual rate while a learner will be promoted, but not for one that stays a learner', () => {
+    const [short, full] = [clusterOf('AB', 'C'), clusterOf('ABC', 'D')];
+    short.elect('A');
+    full.elect('A');
+    expect(uneventfulTicks(short.raft('A'))).toBe(0);
+    full.tick(4);
+    expect(uneventfulTicks(full.raft('A'))).toBeGreaterThan(0);
+  });
+});
+
+describe('ticks that change nothing', () => {
+  it('reach up to the next heartbeat, and up to the next election', () => {
+    const cluster = clusterOf('ABC');
+    cluster.elect('A');
+    cluster.tick(4);
+    const [leader, follower] = [cluster.raft('A'), cluster.raft('B')];
+    expect(uneventfulTicks(leader)).toBe(3);
+    expect(uneventfulTicks(follower)).toBe(follower.electionTimeoutTicks - follower.electionElapsedTicks - 1);
+    cluster.tick(2);
+    expect(uneventfulTicks(leader)).toBe(1);
+  });
+
+  it('do not exist while a client waits for an answer, or a node for a leader', () => {
+    const cluster = clusterOf('ABC');
+    expect(uneventfulTicks(cluster.raft('A'))).toBe(0);
+    cluster.elect('A');
+    cluster.tick(4);
+    cluster.isolate('A', 'B', 'C');
+    cluster.request('B', command(1));
+    expect(uneventfulTicks(cluster.raft('B'))).toBe(0);
+    expect(uneventfulTicks(cluster.raft('C'))).toBeGreaterThan(0);
+  });
+
+  /** All that `uneventfulTicks` says may be told late, but for how many there were; and the log by itself. */
+  const rest = (raft: Raft): Omit<RaftImage, 'log'> & RaftImage['log'] => {
+    const { log, ...image } = raftImage(raft);
+    const counts = { ticks: 0, electionElapsedTicks: 0, heartbeatElapsedTicks: 0, logTimeMs: 0 };
+    return { ...image, ...counts, ...log };
+  };
+
+  it('change nothing in any state that a cluster can reach', { timeout: 600_000 }, async () => {
+    const seen = { leader: 0, follower: 0 };
+    for (const seed of [11, 12, 13, 14, 15, 16]) {
+      const options = { seed, mutant: null, narrate: null, traces: null };
+      const [mix, faults] = [drawMix(seed, null, 'raft'), drawFaults(seed, 'raft')];
+      const world = new World({ ...options, mix, faults });
+      for (let until = 0; until < SAFETY_MS; until += 35) {
+        await world.runUntil(until);
+        for (const { raft } of world.members()) {
+          const count = uneventfulTicks(raft);
+          if (count === 0) continue;
+          const copy = raftOf(raftImage(raft), raft.rules);
+          const effects = step(
+            copy,
+            Array.from({ length: count }, () => ({ type: 'tick' as const })),
+          );
+          const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
+          const hasSameLog = isDeepStrictEqual(after, entries);
+          const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
+          const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };
+          // Tens of thousands of states: `expect` takes long, and is only needed to show a difference.
+          if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected);
+          seen[raft.leadership === null ? 'follower' : 'leader'] += 1;
+        }
+      }
+    }
+    expect(seen.leader).toBeGreaterThan(500);
+    expect(seen.follower).toBeGreaterThan(5000);
+  });
+});

@@ -1,0 +1,85 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { parseConfig } from '../../../src/config/schema.ts';
+import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { crc32 } from '../../../src/core/raft/checksum.ts';
+import type { Entry, Payload } from '../../../src/core/raft/log-entry.ts';
+import { createRandom } from '../../../src/core/random.ts';
+import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
+import { createNode, createState } from '../../../src/node/replica.ts';
+import { loadState } from '../../../src/node/load-state.ts';
+import { raftOptions } from '../../../src/node/options.ts';
+import { applyEntry } from '../../../src/runtime/state-machine.ts';
+import type { Storage } from '../../../src/storage/storage.ts';
+import { Tasks } from '../../../src/storage/tasks.ts';
+import { openLogStorage } from '../../../src/storage/wal/storage.ts';
+import { fakeFiles } from '../../../src/sim/fake-files.ts';
+import { batch, snapshotAt } from '../../contracts/storage-suite.ts';
+import { id } from '../../support/core-cluster.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+
+const [SNAPSHOT, RAISED, COMMITTED, LAST] = [10, 20, 400, 410];
+
+const LOG = Array.from({ length: LAST }, (_, at): Entry => ({
+  index: at + 1,
+  term: 1,
+  payload: payloadAt(at + 1),
+}));
+
+/** A write without a session counts each time that it is applied. */
+function payloadAt(index: number): Payload {
+  if (index === RAISED) return { kind: 'level', level: LEVEL };
+  const command = encodeTransaction([{ op: 'SET', key: `key ${index % 7}`, val: String(index) }]);
+  return { kind: 'command', timeMs: index, command: encodeEnvelope({ kind: 'plain', command }) };
+}
+
+function stateAt(index: number): Uint8Array<ArrayBuffer> {
+  const { machine } = createState();
+  for (const entry of LOG.slice(0, index)) applyEntry(machine, entry);
+  return machine.snapshot().slice();
+}
+
+async function filledStorage(): Promise<Storage> {
+  const identity = { clusterId: 'cluster-of-tests', memberId: id('A') };
+  const storage = openLogStorage(fakeFiles(), { identity, mustExist: false, maxDeadBytes: 1e9 });
+  await storage.write(
+    batch({ hardState: { term: 1, votedFor: null, commitIndex: COMMITTED }, entries: LOG }),
+  );
+  const data = stateAt(SNAPSHOT);
+  await storage.staging.stage(SNAPSHOT, 0, data);
+  const metadata = { ...snapshotAt(SNAPSHOT, 1).metadata, bytes: data.length, checksum: crc32(data) };
+  await storage.write(batch({ snapshot: { metadata, data: null } }));
+  return storage;
+}
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+describe('a node that starts from a snapshot in pieces', () => {
+  it('applies each committed entry after the snapshot once, and no other', async () => {
+    const [storage, clock, parsed] = [await filledStorage(), new ManualClock(), parseConfig({})];
+    if (!parsed.ok) throw new Error('the defaults are valid');
+    const loaded = await loadState(storage);
+    expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotLevel: FIRST_LEVEL });
+    const { raft, machine, driver } = createNode({
+      ...{ ...loaded, storage, clock, random: createRandom(1), maxPausedMessages: 1 },
+      ...{ options: raftOptions(id('A'), parsed.config, 1), send: () => undefined },
+    });
+    clock.advance(0);
+    expect(raft.appliedIndex).toBe(COMMITTED);
+    expect(raft.levels).toEqual([{ index: RAISED, level: LEVEL }]);
+    expect(machine.snapshot()).toEqual(stateAt(COMMITTED));
+    await driver.close('The test is over.');
+  });
+
+  it('lets other tasks run, if each entry takes a millisecond', async () => {
+    const storage = await filledStorage();
+    let now = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => (now += 1));
+    const tasks = vi.spyOn(Tasks.prototype, 'next');
+    await loadState(storage);
+    expect(tasks.mock.calls.length).toBeGreaterThan(COMMITTED / 10);
+    await storage.close();
+  });
+});

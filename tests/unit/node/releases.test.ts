@@ -1,0 +1,124 @@
+import { describe, expect, it } from 'vitest';
+import { levelInForce } from '../../../src/core/raft/levels.ts';
+import type { Member } from '../../../src/core/raft/log-entry.ts';
+import { ReleaseCluster, type Release } from '../../support/release-cluster.ts';
+
+/** Opens A, B, C, … one after the other. Three of them all vote. */
+async function clusterOf(...releases: Release[]): Promise<ReleaseCluster> {
+  const cluster = new ReleaseCluster();
+  for (const [at, release] of releases.entries()) {
+    await cluster.open('ABC'.charAt(at), release, at === 0);
+    await cluster.until(() => membersOf(cluster).length === at + 1);
+  }
+  if (releases.length === 3)
+    await cluster.until(() => membersOf(cluster).every(({ kind }) => kind === 'voter'));
+  return cluster;
+}
+
+function membersOf({ tabs }: ReleaseCluster): readonly Member[] {
+  return tabs.get('A')?.raft.configurations.at(-1)?.configuration.members ?? [];
+}
+
+/** The size of the newest command in a tab's log. */
+function newestCommandBytes(cluster: ReleaseCluster, name: string): number {
+  const { log } = cluster.tab(name).raft;
+  const { payload } = log.at(log.lastIndex);
+  return payload.kind === 'command' ? payload.command.length : 0;
+}
+
+const contents = (cluster: ReleaseCluster, name: string): Record<string, string> =>
+  Object.fromEntries(cluster.tab(name).values.entries());
+
+describe('tabs of dc71417 and of a later release', () => {
+  it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
+    const cluster = await clusterOf('dc71417', 'dc71417', 2);
+    const written: Record<string, string> = {};
+    const write = async (): Promise<void> => {
+      for (const name of 'ABC') {
+        const key = `${name}${Object.keys(written).length}`;
+        expect(await cluster.put(name, key, name)).toBe('ok');
+        written[key] = name;
+      }
+    };
+    await write();
+    for (const name of 'AB') {
+      expect(levelInForce(cluster.tab('C').raft)).toBe(1);
+      expect(await cluster.lock('C')).toMatchObject({
+        type: 'failed',
+        failure: {
+          outcome: 'failed',
+          code: 'older-tabs',
+          reason: expect.stringContaining('reload them') as string,
+        },
+      });
+      await cluster.open(name, 2);
+      await write();
+    }
+    await cluster.until(() => ['A', 'B', 'C'].every((name) => levelInForce(cluster.tab(name).raft) === 2));
+    await write();
+    expect(await cluster.lock('A')).toMatchObject({ type: 'granted' });
+    await cluster.pass(1000);
+    for (const name of 'ABC') expect(contents(cluster, name)).toEqual(written);
+  });
+
+  it('compress large values once all read them, and not before', async () => {
+    const cluster = await clusterOf('dc71417', 2, 3);
+    const value = JSON.stringify(Array.from({ length: 1000 }, (_, id) => ({ id, isFree: true })));
+    const written: Record<string, string> = {};
+    const write = async (): Promise<number[]> => {
+      const sizes: number[] = [];
+      for (const name of 'ABC') {
+        const key = `${name}${Object.keys(written).length}`;
+        expect(await cluster.put(name, key, value)).toBe('ok');
+        written[key] = value;
+        sizes.push(newestCommandBytes(cluster, name));
+      }
+      return sizes;
+    };
+    expect(Math.min(...(await write()))).toBeGreaterThan(value.length);
+    await cluster.open('A', 3);
+    await cluster.until(() => ['A', 'B', 'C'].every((name) => levelInForce(cluster.tab(name).raft) === 2));
+    expect(Math.min(...(await write()))).toBeGreaterThan(value.length);
+    await cluster.open('B', 3);
+    await cluster.until(() => ['A', 'B', 'C'].every((name) => levelInForce(cluster.tab(name).raft) === 3));
+    await cluster.pass(1000);
+    expect(Math.max(...(await write()))).toBeLessThan(value.length / 5);
+    await cluster.pass(1000);
+    for (const name of 'ABC') expect(contents(cluster, name)).toEqual(written);
+  });
+
+  it('go on without one that was away while the level rose, which stops and keeps what it has', async () => {
+    const cluster = await clusterOf(1, 2, 'dc71417');
+    expect(await cluster.put('C', 'a', '1')).toBe('ok');
+    cluster.close('C');
+    await cluster.open('A', 2);
+    await cluster.until(() => levelInForce(cluster.tab('B').raft) === 2);
+    expect(await cluster.put('A', 'b', '2')).toBe('ok');
+    const before = await cluster.stored('C');
+
+    await cluster.open('C', 'dc71417');
+    await cluster.until(() => cluster.tab('C').stopped !== null);
+    // dc71417 shows this, with a button that reloads the tab.
+    expect(cluster.tab('C').stopped).toBe('an integer is too large');
+    const after = await cluster.stored('C');
+    expect([after?.entries, after?.snapshot]).toEqual([before?.entries, before?.snapshot]);
+
+    await cluster.open('C', 2);
+    await cluster.until(() => cluster.tab('C').values.get('b') === '2');
+    expect(contents(cluster, 'C')).toEqual({ a: '1', b: '2' });
+  });
+
+  it.each<[Release, string]>([
+    ['dc71417', 'an integer is too large'],
+    [1, 'This cluster uses a newer version. Reload the page.'],
+  ])('do not let a new tab of %s in above its level, and it stops', async (release, reason) => {
+    const cluster = await clusterOf(2, 2);
+    await cluster.until(() => levelInForce(cluster.tab('B').raft) === 2);
+    await cluster.open('C', release);
+    await cluster.until(() => cluster.tab('C').stopped !== null);
+    expect(cluster.tab('C').stopped).toBe(reason);
+    expect(membersOf(cluster)).toHaveLength(2);
+    expect((await cluster.stored('C'))?.entries).toEqual([]);
+    expect(await cluster.put('A', 'a', '1')).toBe('ok');
+  });
+});

@@ -1,0 +1,55 @@
+import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { keepFormerBuilds } from '../../../scripts/former-builds.ts';
+
+const DAY_MS = 24 * 3_600_000;
+
+let dir: string;
+
+beforeEach(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'tabraft-builds-'));
+  await mkdir(join(dir, 'assets'));
+});
+
+afterEach(() => rm(dir, { recursive: true }));
+
+async function write(name: string, ageMs = 0): Promise<void> {
+  const time = new Date(Date.now() - ageMs);
+  await writeFile(join(dir, 'assets', name), name);
+  await utimes(join(dir, 'assets', name), time, time);
+}
+
+/** Writes one build as Vite does, over what is there. Returns the files that are there then. */
+async function build(...names: string[]): Promise<string[]> {
+  for (const name of names) await write(name);
+  const paths = names.map((name) => `assets/${name}`);
+  const { writeBundle } = keepFormerBuilds();
+  const { handler } = writeBundle as unknown as {
+    handler: (options: { dir: string }, bundle: object) => Promise<void>;
+  };
+  await handler({ dir }, Object.fromEntries(paths.map((path) => [path, {}])));
+  await writeFile(
+    join(dir, 'build.json'),
+    JSON.stringify({ files: Object.fromEntries(paths.map((path) => [path, 'hash'])) }),
+  );
+  return (await readdir(join(dir, 'assets'))).sort();
+}
+
+test('what tabs of a former build may still load stays for a week from its end', async () => {
+  await build('worker-1.js', 'worker-1.js.map', 'same.js');
+  // The build was in use for a year.
+  await write('worker-1.js', 365 * DAY_MS);
+  expect(await build('worker-2.js', 'same.js')).toEqual(['same.js', 'worker-1.js', 'worker-2.js']);
+  expect(await build('worker-3.js', 'same.js')).toEqual([
+    'same.js',
+    'worker-1.js',
+    'worker-2.js',
+    'worker-3.js',
+  ]);
+  // A build that was interrupted has left half a list.
+  await writeFile(join(dir, 'build.json'), '{"files":{"assets/worker-3.js":"hash","assets/sa');
+  await write('worker-1.js', 8 * DAY_MS);
+  expect(await build('worker-3.js', 'same.js')).toEqual(['same.js', 'worker-2.js', 'worker-3.js']);
+});

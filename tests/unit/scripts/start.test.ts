@@ -1,0 +1,149 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { readStartOptions } from '../../../scripts/start-options.mjs';
+import { reachOf, urlOf } from '../../../signaling/addresses.ts';
+import { runSource } from '../../e2e/support/command.ts';
+
+const DEFAULTS = {
+  help: false,
+  https: false,
+  host: null,
+  port: 5173,
+  origins: [],
+  config: null,
+  turnSecret: null,
+  redis: null,
+  log: 'text',
+};
+
+describe('the options of npm start', () => {
+  test.each([
+    ['nothing', [], {}, {}],
+    ['all', ['--https', '--host', '0.0.0.0', '--port', '0'], {}, { https: true, host: '0.0.0.0', port: 0 }],
+    ['the environment', [], { HOST: '::', PORT: '80' }, { host: '::', port: 80 }],
+    ['an empty environment', [], { HOST: '', PORT: '' }, {}],
+    ['both', ['--host=a.local', '--port=1'], { HOST: 'b', PORT: '2' }, { host: 'a.local', port: 1 }],
+    ['an address as in a URL', ['--host', '[::1]'], {}, { host: '::1' }],
+    ['a configuration', ['--config', 'my.json'], {}, { config: 'my.json' }],
+    [
+      'sites',
+      ['--origin', 'https://a.example/its/page', '--origin', 'http://b.example:80', '--origin=*'],
+      {},
+      { origins: ['https://a.example', 'http://b.example', '*'] },
+    ],
+    ['a log for programs', ['--log', 'json'], {}, { log: 'json' }],
+    ['a Redis', ['--redis', 'redis://10.0.0.5'], {}, { redis: 'redis://10.0.0.5' }],
+    ['a secret', ['--turn-secret', 'a'], { TURN_SECRET: 'b' }, { turnSecret: 'a' }],
+    ['a secret of the environment', [], { TURN_SECRET: 'b' }, { turnSecret: 'b' }],
+    ['help', ['-h'], {}, { help: true }],
+  ])('%s', (_name, args, env, expected) => {
+    expect(readStartOptions(args, env)).toEqual({ ...DEFAULTS, ...expected });
+  });
+
+  test.each([
+    [['--port', '65536'], {}, '--port is "65536": expected a number from 0 to 65535'],
+    [['--port='], {}, '--port is "": expected a number from 0 to 65535'],
+    [[], { PORT: '0x50' }, 'PORT is "0x50": expected a number from 0 to 65535'],
+    [['--host', 'http://x/'], {}, '--host is "http://x/": expected an address or a name'],
+    [['--config='], {}, '--config is "": expected a file'],
+    [['--redis', '10.0.0.5'], {}, '--redis: expected an address such as redis://10.0.0.5:6379'],
+    [['--log', 'xml'], {}, '--log is "xml": expected text or json'],
+    [['--turn-secret='], {}, '--turn-secret is "": expected the secret of the TURN servers'],
+    [['--origin', 'a.example'], {}, '--origin is "a.example": expected the address of a site'],
+    [['--host'], {}, "Option '--host <value>' argument missing"],
+    [['--htps'], {}, "Unknown option '--htps'"],
+    [['0.0.0.0'], {}, "Unexpected argument '0.0.0.0'"],
+  ])('refuses %j %j', (args, env, problem) => {
+    expect(() => readStartOptions(args, env)).toThrow(problem);
+  });
+
+  test('nonsense ends with exit code 2 and where to read more, before anything is done', () => {
+    const script = join(import.meta.dirname, '../../../scripts/start.mjs');
+    const { status, stdout, stderr } = spawnSync(process.execPath, [script, '--port', 'x'], {
+      encoding: 'utf8',
+    });
+    expect([status, stdout]).toEqual([2, '']);
+    expect(stderr).toBe('--port is "x": expected a number from 0 to 65535\nSee npm start -- --help\n');
+  });
+});
+
+describe('the installed command', () => {
+  const tabraft = (...args: string[]) =>
+    runSource('signaling/command.ts', args, { ...process.env, npm_command: 'exec' });
+
+  test('its help names what the person typed', async () => {
+    const { status, out, err } = await tabraft('--help');
+    expect([status, err]).toEqual([0, '']);
+    expect(out).toMatch(/^Usage: npx tabraft \[OPTION\.\.\.\]\n/);
+    expect(out).not.toContain('npm start');
+  });
+
+  test('a configuration that is not there ends it with exit code 1', async () => {
+    const { status, err } = await tabraft('--port=0', '--config', 'missing.json');
+    expect([status, err]).toEqual([1, expect.stringContaining('missing.json: cannot be read: ENOENT')]);
+  });
+});
+
+describe('with --log json, each line is an object', () => {
+  const parse = (lines: string): unknown[] =>
+    lines
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as unknown);
+  const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT/) as string;
+
+  test('from the start to the end', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
+    await writeFile(join(folder, 'index.html'), '<!doctype html>');
+    const options = { ...DEFAULTS, log: 'json', port: 0, distDir: folder, certificatesDir: folder };
+    const script = `import { serve } from './signaling/main.ts'; await serve(${JSON.stringify(options)});`;
+    const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
+    let output = '';
+    child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+    child.stdout.once('data', () => child.kill('SIGTERM'));
+    expect(await once(child, 'close')).toEqual([0, null]);
+    await rm(folder, { recursive: true });
+    expect(parse(output)).toEqual([
+      { time, level: 'info', message: 'The server listens.', port: expect.any(Number) as number },
+      { time, level: 'info', message: 'Stopping.' },
+    ]);
+  });
+
+  test('if the server cannot start', async () => {
+    const args = ['--log=json', '--port=0', '--config', 'missing.json'];
+    const { err } = await runSource('signaling/command.ts', args, process.env);
+    const message = expect.stringContaining('missing.json: cannot be read: ENOENT') as string;
+    expect(parse(err)).toEqual([{ time, level: 'error', message }]);
+  });
+});
+
+describe('where a server is reached', () => {
+  const address = (text: string, family: 'IPv4' | 'IPv6', internal = false) => {
+    const common = { address: text, netmask: '', mac: '', internal, cidr: null };
+    return family === 'IPv4' ? { ...common, family } : { ...common, family, scopeid: 0 };
+  };
+  const interfaces = {
+    lo: [address('127.0.0.1', 'IPv4', true), address('::1', 'IPv6', true)],
+    wlan0: [address('192.168.1.7', 'IPv4'), address('2001:db8::7', 'IPv6'), address('fe80::7', 'IPv6')],
+  };
+
+  test.each([
+    [null, ['localhost'], []],
+    ['127.0.0.1', ['127.0.0.1'], []],
+    ['0.0.0.0', ['localhost'], ['192.168.1.7']],
+    ['::', ['localhost'], ['192.168.1.7', '2001:db8::7']],
+    ['192.168.1.7', [], ['192.168.1.7']],
+    ['table.local', [], ['table.local']],
+  ])('listening on %s', (host, here, elsewhere) => {
+    expect(reachOf(host, interfaces)).toEqual({ here, elsewhere });
+  });
+
+  test('an address of IPv6 stands in brackets', () => {
+    expect(urlOf('https', '2001:db8::7', 5173)).toBe('https://[2001:db8::7]:5173/');
+    expect(urlOf('http', 'localhost', 80)).toBe('http://localhost:80/');
+  });
+});

@@ -1,0 +1,222 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { createClient } from '@redis/client';
+import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
+import { MAX_PAYLOAD_CHARS, type ServerMessage } from '../../../signaling/protocol.ts';
+import type { SignalingLimits } from '../../../signaling/options.ts';
+import { createSignalingServer, type SignalingServer } from '../../../signaling/server.ts';
+import { REDIS_SERVER, RedisServer } from '../../support/redis-server.ts';
+import { SignalingPeer } from '../../support/signaling-peer.ts';
+
+const ROOM = 'room-0123456789abcdef';
+const ALICE = 'alice-0123456789abcdef';
+const BOB = 'bob-0123456789abcdef';
+const CAROL = 'carol-0123456789abcdef';
+const PAYLOAD = 'c2VhbGVk';
+
+interface Running {
+  readonly http: Server;
+  readonly signaling: SignalingServer;
+}
+
+describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => {
+  let redis: RedisServer;
+  let errors: MockInstance<typeof console.error>;
+  const running: Running[] = [];
+  const peers: SignalingPeer[] = [];
+
+  beforeEach(async () => {
+    errors = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    vi.spyOn(console, 'log').mockImplementation(() => undefined);
+    redis = new RedisServer();
+    await redis.start();
+  });
+
+  afterEach(async () => {
+    for (const peer of peers.splice(0)) peer.socket.terminate();
+    for (const server of running.splice(0)) await stop(server);
+    await redis.stop();
+    vi.restoreAllMocks();
+  });
+
+  async function start(limits: Partial<SignalingLimits> = {}): Promise<Running> {
+    const http = createServer();
+    const signaling = createSignalingServer({ server: http, redis: redis.url, limits });
+    await once(http.listen(0, '127.0.0.1'), 'listening');
+    const server = { http, signaling };
+    running.push(server);
+    return server;
+  }
+
+  async function stop({ http, signaling }: Running): Promise<void> {
+    await signaling.close();
+    http.close();
+  }
+
+  /** Starts servers and waits until each hears the others. */
+  async function startTwo(limits: Partial<SignalingLimits> = {}): Promise<[Running, Running]> {
+    const servers: [Running, Running] = [await start(limits), await start(limits)];
+    await linked(servers, 1);
+    return servers;
+  }
+
+  async function linked(servers: readonly Running[], others: number): Promise<void> {
+    for (const { signaling } of servers)
+      await expect
+        .poll(() => signaling.metrics(), { timeout: 20_000 })
+        .toContain(`\ntabraft_other_servers ${others}\n`);
+  }
+
+  async function open({ http }: Running): Promise<SignalingPeer> {
+    const peer = new SignalingPeer((http.address() as AddressInfo).port);
+    peers.push(peer);
+    await once(peer.socket, 'open');
+    return peer;
+  }
+
+  /** Joins the room and waits until the peer has heard of these others, from whichever server. */
+  async function join(server: Running, id: string, others: readonly string[] = []): Promise<SignalingPeer> {
+    const peer = await open(server);
+    peer.send({ type: 'join', room: ROOM, peer: id });
+    const first = await peer.next();
+    if (first.type !== 'joined') throw new Error(`expected to join, received ${JSON.stringify(first)}`);
+    const known = new Set(first.peers);
+    while (!others.every((other) => known.has(other))) {
+      const message = await peer.next();
+      if (message.type === 'peer-joined') known.add(message.peer);
+    }
+    expect([...known].sort()).toEqual([...others].sort());
+    return peer;
+  }
+
+  /** Skips what comes before. */
+  async function until(peer: SignalingPeer, expected: Partial<ServerMessage>): Promise<ServerMessage> {
+    for (;;) {
+      const message = await peer.next();
+      if (Object.entries(expected).every(([key, value]) => message[key as keyof ServerMessage] === value))
+        return message;
+    }
+  }
+
+  const relay = (to: string) => ({ type: 'relay', to, payload: PAYLOAD });
+  const relayed = (from: string) => ({ type: 'relayed', from, payload: PAYLOAD }) as const;
+
+  test('introduce their peers, and say who leaves', async () => {
+    const [north, south] = await startTwo();
+    const alice = await join(north, ALICE);
+    const bob = await join(south, BOB, [ALICE]);
+    expect(await alice.next()).toEqual({ type: 'peer-joined', peer: BOB });
+    bob.send(relay(ALICE));
+    expect(await alice.next()).toEqual(relayed(BOB));
+    alice.send(relay(BOB));
+    expect(await bob.next()).toEqual(relayed(ALICE));
+    alice.send({ type: 'leave' });
+    expect(await bob.next()).toEqual({ type: 'peer-left', peer: ALICE });
+    bob.send(relay(ALICE));
+    expect(await bob.refusal()).toBe('no-such-peer');
+  });
+
+  test('tell a server that starts later who is there', async () => {
+    const north = await start();
+    await join(north, ALICE);
+    const south = await start();
+    await join(south, BOB, [ALICE]);
+  });
+
+  test('hold the limit of a room together', async () => {
+    const [north, south] = await startTwo({ peersPerRoom: 2 });
+    await join(north, ALICE);
+    await join(south, BOB, [ALICE]);
+    const carol = await open(south);
+    carol.send({ type: 'join', room: ROOM, peer: CAROL });
+    expect(await carol.refusal()).toBe('room-full');
+  });
+
+  test('refuse for a receiver that does not read', async () => {
+    const [north, south] = await startTwo({ sendBufferBytes: 100_000, messagesBurst: 10_000 });
+    const bob = await join(south, BOB);
+    const alice = await join(north, ALICE, [BOB]);
+    bob.socket.pause();
+    let answer: ServerMessage = { type: 'pong' };
+    while (answer.type === 'pong') {
+      alice.send({ ...relay(BOB), payload: 'A'.repeat(MAX_PAYLOAD_CHARS) }, { type: 'ping' });
+      answer = await alice.next();
+    }
+    expect(answer).toMatchObject({ type: 'refused', code: 'peer-busy' });
+  });
+
+  test('move a page from one to the other, and nobody hears that it left', async () => {
+    const [north, south] = await startTwo({ heartbeatMs: 3000 });
+    const older = await join(north, ALICE);
+    const bob = await join(south, BOB, [ALICE]);
+    const newer = await join(south, ALICE, [BOB]);
+    expect(await bob.next()).toEqual({ type: 'peer-joined', peer: ALICE });
+    await until(older, { type: 'refused', code: 'replaced' });
+    expect(await older.closed).toBe(4001);
+
+    // The page connects to the other server while its own one stops.
+    await stop(south);
+    for (const peer of [bob, newer]) expect(await peer.refusal()).toBe('shutting-down');
+    const carol = await join(north, CAROL, [ALICE, BOB]);
+    await join(north, ALICE, [BOB, CAROL]);
+    expect(await carol.next()).toEqual({ type: 'peer-joined', peer: ALICE });
+    // Bob does not come back.
+    expect(await carol.next()).toEqual({ type: 'peer-left', peer: BOB });
+    await linked([north], 0);
+    carol.send({ type: 'ping' });
+    expect(await carol.next()).toEqual({ type: 'pong' });
+  });
+
+  test('go on without Redis, each with its own peers, and share their rooms once it is back', async () => {
+    const [north, south] = await startTwo({ heartbeatMs: 300 });
+    const alice = await join(north, ALICE);
+    const bob = await join(south, BOB, [ALICE]);
+    await redis.stop();
+    expect(await bob.next()).toEqual({ type: 'peer-left', peer: ALICE });
+    const carol = await join(south, CAROL, [BOB]);
+    carol.send(relay(BOB));
+    await until(bob, relayed(CAROL));
+
+    await redis.start();
+    await until(alice, { type: 'peer-joined', peer: CAROL });
+    await until(bob, { type: 'peer-joined', peer: ALICE });
+    alice.send(relay(BOB));
+    expect(await bob.next()).toEqual(relayed(ALICE));
+    expect(errors).toHaveBeenCalledWith(
+      expect.stringContaining('Redis cannot be reached, so this server does not introduce tabs'),
+    );
+  });
+
+  test('keep the older of two peers that took the last place at the same time', async () => {
+    await redis.stop();
+    const limits = { peersPerRoom: 1, heartbeatMs: 300 };
+    const [north, south] = [await start(limits), await start(limits)];
+    const alice = await join(north, ALICE);
+    const bob = await join(south, BOB);
+    await redis.start();
+    await until(bob, { type: 'refused', code: 'room-full' });
+    expect(await bob.closed).toBe(1008);
+    await linked([north, south], 1);
+    alice.send({ type: 'ping' });
+    await until(alice, { type: 'pong' });
+    expect([north, south].map(({ signaling }) => signaling.health().peers)).toEqual([1, 0]);
+  });
+
+  test('ignore what no server says', async () => {
+    const [north, south] = await startTwo();
+    const alice = await join(north, ALICE);
+    const client = await createClient({ url: redis.url }).connect();
+    const from = 'f'.repeat(24);
+    const place = { room: ROOM, peer: 'x', joinedAt: 1 };
+    const nonsense = ['{', 'null', { type: 'joined', from, count: 1, place }, { type: 'shout', from }];
+    for (const text of nonsense)
+      expect(
+        await client.publish('tabraft:all', typeof text === 'string' ? text : JSON.stringify(text)),
+      ).toBe(2);
+    client.destroy();
+    await join(south, BOB, [ALICE]);
+    expect(await alice.next()).toEqual({ type: 'peer-joined', peer: BOB });
+    await linked([north, south], 1);
+  });
+});
