@@ -49,6 +49,16 @@ module.exports = {
       [CORE, CONFIG, '^src/(node|runtime|transport)/', PROTOCOL],
       'The library: it knows neither the lab nor the tools.',
     ),
+    only(
+      'instruments',
+      [CORE, '^src/(faults|node|runtime|storage|trace)/'],
+      'Plugs faults and traces into a node, for the lab and the simulator.',
+    ),
+    only(
+      'sim',
+      [CORE, CONFIG, '^src/(check|cluster|faults|instruments|node|runtime|storage|trace|transport)/'],
+      'The simulator knows none of its users.',
+    ),
     {
       name: 'lab-imports',
       comment: 'The lab stands on the library. It knows no tools.',

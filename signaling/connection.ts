@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
 import type { Refusal } from './admission.ts';
 import type { Counts } from './counts.ts';
-import type { Place } from './fleet-messages.ts';
+import type { PeerPlace } from './fleet-messages.ts';
 import type { SignalingLimits } from './options.ts';
 import type { RefusalCode, ServerMessage } from './protocol.ts';
 
@@ -17,7 +17,7 @@ const POLICY_VIOLATION = 1008;
 /** The connection of one page, with what the page has used of its limits. */
 export class Connection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
-  place: Place | null = null;
+  place: PeerPlace | null = null;
   /** Messages that a correct client never sends. */
   violations = 0;
   #isDismissed = false;

@@ -6,7 +6,7 @@ import { Id, Payload, REFUSAL_CODES } from './protocol.ts';
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** A page in a room, and the time at which it joined. */
 const PlaceSchema = v.object({ room: Id, peer: Id, joinedAt: Count });
-export type Place = v.InferOutput<typeof PlaceSchema>;
+export type PeerPlace = v.InferOutput<typeof PlaceSchema>;
 
 const FleetMessageSchema = v.variant('type', [
   /** Sent to all from time to time. `count`: how many changes the server has told. */

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Refusal } from './admission.ts';
-import { type Place, type FleetMessage, parseFleetMessage } from './fleet-messages.ts';
+import { type PeerPlace, type FleetMessage, parseFleetMessage } from './fleet-messages.ts';
 import type { Bus, BusHandlers } from './redis.ts';
 
 /** The rooms of this server, as the fleet uses them. */
 export interface OwnRooms {
-  places(): Place[];
-  onJoinedElsewhere(place: Place): void;
+  places(): PeerPlace[];
+  onJoinedElsewhere(place: PeerPlace): void;
   onLeftElsewhere(room: string, peer: string): void;
   /** Passes a message on to a peer of this server, or says why not. */
   deliver(room: string, from: string, to: string, payload: string): Refusal | null;
@@ -23,7 +23,7 @@ interface OtherServer {
   /** By room: the peers, with the time at which they joined. */
   rooms: Map<string, Map<string, number>>;
   /** The parts of a new picture. */
-  parts: Place[];
+  parts: PeerPlace[];
 }
 
 /** The channel that all servers hear. Each also has one of its own. */
@@ -78,7 +78,7 @@ export class Fleet {
     return this.#lastTime;
   }
 
-  tellJoined(place: Place): void {
+  tellJoined(place: PeerPlace): void {
     this.#count += 1;
     this.#send(ALL, { type: 'joined', from: this.#id, count: this.#count, place });
   }
@@ -218,7 +218,7 @@ export class Fleet {
       if (former.get(place.room)?.get(place.peer) !== place.joinedAt) this.own.onJoinedElsewhere(place);
   }
 
-  #add(rooms: OtherServer['rooms'], { room, peer, joinedAt }: Place): void {
+  #add(rooms: OtherServer['rooms'], { room, peer, joinedAt }: PeerPlace): void {
     this.#lastTime = Math.max(this.#lastTime, joinedAt);
     const peers = rooms.get(room) ?? new Map<string, number>();
     rooms.set(room, peers.set(peer, joinedAt));
@@ -234,7 +234,7 @@ function channelOf(server: string): string {
   return `tabraft:${server}`;
 }
 
-function placesIn(rooms: OtherServer['rooms']): Place[] {
+function placesIn(rooms: OtherServer['rooms']): PeerPlace[] {
   return [...rooms].flatMap(([room, peers]) =>
     [...peers].map(([peer, joinedAt]) => ({ room, peer, joinedAt })),
   );

@@ -1,7 +1,7 @@
 import type { Refusal } from './admission.ts';
 import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from './fleet.ts';
-import type { Place } from './fleet-messages.ts';
+import type { PeerPlace } from './fleet-messages.ts';
 import type { SignalingLimits } from './options.ts';
 import type { ServerMessage } from './protocol.ts';
 
@@ -80,13 +80,13 @@ export class Rooms implements OwnRooms {
 
   // ── For other servers ─────────────────────────────────────────────────────────────────────────
 
-  places(): Place[] {
+  places(): PeerPlace[] {
     return [...this.#rooms.values()].flatMap((room) =>
       [...room.values()].flatMap(({ place }) => (place === null ? [] : [place])),
     );
   }
 
-  onJoinedElsewhere({ room, peer, joinedAt }: Place): void {
+  onJoinedElsewhere({ room, peer, joinedAt }: PeerPlace): void {
     const older = this.#rooms.get(room)?.get(peer);
     const place = older?.place ?? null;
     if (older !== undefined && place !== null) {
@@ -149,7 +149,7 @@ export class Rooms implements OwnRooms {
     return { code: 'room-full', reason: `a room has at most ${this.limits.peersPerRoom} peers` };
   }
 
-  #remove({ room: name, peer }: Place): void {
+  #remove({ room: name, peer }: PeerPlace): void {
     const room = this.#rooms.get(name);
     room?.delete(peer);
     if (room?.size === 0) this.#rooms.delete(name);

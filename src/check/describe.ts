@@ -6,7 +6,7 @@ import {
   type StoreOperation,
 } from './history.ts';
 import { casParts } from './models.ts';
-import type { Change, Condition } from './store/request.ts';
+import type { RequestedChange, Condition } from './store/request.ts';
 
 /**
  * Describes an operation for people. `key` is the one that they know of already. Other keys and locks are named.
@@ -78,7 +78,7 @@ function describeCondition(condition: Condition): string {
     : `${key} has version ${condition.version}`;
 }
 
-function describeChanges(changes: readonly Change[]): string {
+function describeChanges(changes: readonly RequestedChange[]): string {
   if (changes.length === 0) return 'nothing';
   return changes
     .map((change) =>

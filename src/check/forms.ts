@@ -1,5 +1,5 @@
 import { INVALID, INVALID_REASON } from '../text/decode.ts';
-import { TextError, type Place } from '../text/place.ts';
+import { TextError, type TextPlace } from '../text/place.ts';
 
 /** No event is nested deeper. Parsers call themselves for each level. */
 const MAX_DEPTH = 64;
@@ -14,11 +14,11 @@ const BLANK = /[\s,]/;
 export class FormSplitter {
   #mode: 'code' | 'text' | 'escape' | 'character' | 'comment' = 'code';
   /** The open brackets of the current event. */
-  #open: { readonly bracket: string; readonly place: Place }[] = [];
+  #open: { readonly bracket: string; readonly place: TextPlace }[] = [];
   /** The bracket around all events, if there is one. */
-  #wrapper: { readonly bracket: string; readonly place: Place; isOpen: boolean } | null = null;
+  #wrapper: { readonly bracket: string; readonly place: TextPlace; isOpen: boolean } | null = null;
   /** Where the current event begins. Null: none has begun. */
-  #begun: Place | null = null;
+  #begun: TextPlace | null = null;
   /** What earlier pieces have of the current event. */
   #text = '';
   #hasEvents = false;
@@ -30,7 +30,7 @@ export class FormSplitter {
   /** `onEvent` gets the text of each event, and where it begins. */
   constructor(
     private readonly isEdn: boolean,
-    private readonly onEvent: (text: string, place: Place) => void,
+    private readonly onEvent: (text: string, place: TextPlace) => void,
   ) {}
 
   /** Throws a `TextError`. */
@@ -114,7 +114,7 @@ export class FormSplitter {
     return false;
   }
 
-  #placeOf(at: number): Place {
+  #placeOf(at: number): TextPlace {
     return { line: this.#line, column: at - this.#lineStart + 1 };
   }
 

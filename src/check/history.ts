@@ -1,4 +1,4 @@
-import { TextError, type Place } from '../text/place.ts';
+import { TextError, type TextPlace } from '../text/place.ts';
 import type { Item, LockWish, Transaction } from './store/request.ts';
 
 /**
@@ -107,7 +107,7 @@ export type ParsedHistory =
       /** Where models differ: what was chosen, in words. */
       readonly chosen?: string;
     }
-  | ({ readonly ok: false; readonly reason: string } & Place);
+  | ({ readonly ok: false; readonly reason: string } & TextPlace);
 
 /** Joins the events of a history to operations. In an error, `line` is the event's position, counted from 1. */
 export function operationsOf(events: readonly HistoryEvent[]): ParsedHistory {
@@ -148,7 +148,7 @@ export class OperationsBuilder {
     return this.#operations as readonly Operation[];
   }
 
-  add(event: HistoryEvent, place: Place): void {
+  add(event: HistoryEvent, place: TextPlace): void {
     if (event.time < this.#lastTime) throw new TextError(place, 'time: it runs backwards');
     this.#lastTime = event.time;
     if (event.type === 'invoke') this.#invoke(event, place);
@@ -156,7 +156,7 @@ export class OperationsBuilder {
     this.#position += 1;
   }
 
-  #invoke({ process, f, key, value, time }: HistoryEvent, place: Place): void {
+  #invoke({ process, f, key, value, time }: HistoryEvent, place: TextPlace): void {
     if (this.#open.has(process))
       throw new TextError(place, `process ${process} already has an operation in progress`);
     const operation: Open = {
@@ -179,7 +179,7 @@ export class OperationsBuilder {
     this.#open.set(process, operation);
   }
 
-  #complete({ process, type, f, key, value, applied, revision, time }: HistoryEvent, place: Place): void {
+  #complete({ process, type, f, key, value, applied, revision, time }: HistoryEvent, place: TextPlace): void {
     const operation = this.#open.get(process);
     if (operation === undefined || type === 'invoke')
       throw new TextError(place, `process ${process} has no operation in progress`);

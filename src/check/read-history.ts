@@ -1,6 +1,6 @@
 import { parseJson } from '../text/json.ts';
 import { LineSplitter } from '../text/lines.ts';
-import { TextError, type Place } from '../text/place.ts';
+import { TextError, type TextPlace } from '../text/place.ts';
 import { withFirstValue } from './first-value.ts';
 import { FormSplitter } from './forms.ts';
 import { isOfRegister, OperationsBuilder, type HistoryEvent, type ParsedHistory } from './history.ts';
@@ -14,7 +14,7 @@ interface Format {
   finish(): void;
 }
 
-type OnEvent = (event: HistoryEvent, place: Place) => void;
+type OnEvent = (event: HistoryEvent, place: TextPlace) => void;
 
 /** Parses a history: JSON lines, a JSON array, or the EDN of Jepsen and Knossos. The content tells which one it is. */
 export function parseHistory(text: string): ParsedHistory {
@@ -161,7 +161,7 @@ class EdnForms implements Format {
   }
 }
 
-function jsonAt(text: string, place: Place): unknown {
+function jsonAt(text: string, place: TextPlace): unknown {
   try {
     return parseJson(text, place);
   } catch (error) {
@@ -169,7 +169,7 @@ function jsonAt(text: string, place: Place): unknown {
   }
 }
 
-function eventAt<T>(place: Place, parse: () => T): T {
+function eventAt<T>(place: TextPlace, parse: () => T): T {
   try {
     return parse();
   } catch (error) {

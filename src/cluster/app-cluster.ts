@@ -4,10 +4,10 @@ import type { NodeStatus } from '../node/contract.ts';
 import type { Failure } from '../runtime/results.ts';
 import { ClusterError } from './cluster-error.ts';
 import type { Codec } from './data/codec.ts';
-import type { LocalMember } from './supervisor/node-handle.ts';
+import type { NodeHandle } from './supervisor/node-handle.ts';
 import type { LockManager } from './data/locks.ts';
 import { fragmentOf } from './mesh/fragment.ts';
-import type { Membership } from './supervisor/supervisor.ts';
+import type { Supervisor } from './supervisor/supervisor.ts';
 import { whyNotStartAnew } from './supervisor/phase.ts';
 import { SharedData } from './data/shared-data.ts';
 import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
@@ -26,7 +26,7 @@ import type {
   Written,
 } from './types.ts';
 
-export type AppMember = LocalMember<NodeStatus, NodeConfig>;
+export type AppMember = NodeHandle<NodeStatus, NodeConfig>;
 
 const { limits, timing } = NODE_DEFAULTS;
 /** A tab that has just started may take so long to find the others. Until then, users need not be told. */
@@ -42,7 +42,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   #settling: ReturnType<typeof setTimeout> | null = null;
 
   constructor(
-    private readonly membership: Membership<AppMember>,
+    private readonly supervisor: Supervisor<AppMember>,
     codec: Codec<V>,
     /** Ends what `close` must not leave behind. */
     private readonly onClose: () => void,
@@ -58,7 +58,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   get invitation(): string {
-    return fragmentOf(this.membership.keys.secret);
+    return fragmentOf(this.supervisor.keys.secret);
   }
 
   get status(): ClusterStatus {
@@ -98,16 +98,16 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     const refusal = whyNotStartAnew(status);
     if (refusal !== null) throw new ClusterError('invalid', 'failed', refusal);
     try {
-      await this.membership.startAnew();
+      await this.supervisor.startAnew();
     } catch (error) {
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     }
   }
 
   async close(): Promise<void> {
-    if (!this.membership.isClosed) this.onClose();
+    if (!this.supervisor.isClosed) this.onClose();
     this.#shared.close();
-    await this.membership.close();
+    await this.supervisor.close();
     if (this.#settling !== null) clearTimeout(this.#settling);
     this.#setStatus(CLOSED);
   }
@@ -115,17 +115,17 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   /** Something of the member has changed. */
   onChange(): void {
     if (this.#status === CLOSED) return;
-    const { run } = this.membership;
+    const { run } = this.supervisor;
     if (run !== null && run.status !== null) this.#shared.follow(run);
     const reason = run?.stoppedReason ?? null;
-    if (reason !== null && run?.isRestarting === false && !this.membership.isChanging)
+    if (reason !== null && run?.isRestarting === false && !this.supervisor.isChanging)
       this.#shared.endWatches(notRunning(reason));
     this.#setStatus(this.#buildStatus(this.#isSettled()));
   }
 
   /** False for some seconds after a start. The status is looked at again then. */
   #isSettled(): boolean {
-    const settledInMs = this.membership.startedAt + SETTLING_MS - performance.now();
+    const settledInMs = this.supervisor.startedAt + SETTLING_MS - performance.now();
     if (settledInMs <= 0) return true;
     this.#settling ??= setTimeout(() => {
       this.#settling = null;
@@ -135,7 +135,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   #buildStatus(isSettled: boolean): ClusterStatus {
-    const { run } = this.membership;
+    const { run } = this.supervisor;
     return clusterStatus({
       isSettled,
       status: run?.status ?? null,
@@ -154,8 +154,8 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
 
   /** Throws where no node runs. */
   #run(): AppMember {
-    const { run } = this.membership;
-    if (this.membership.isClosed) throw new ClusterError('closed', 'failed', 'This cluster was closed.');
+    const { run } = this.supervisor;
+    if (this.supervisor.isClosed) throw new ClusterError('closed', 'failed', 'This cluster was closed.');
     if (run === null) throw notRunning('This tab’s node is starting.');
     if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
     return run;
@@ -163,7 +163,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
 
   /** Also says what keeps the cluster from working. */
   #errorOf({ code, outcome, reason }: Failure): ClusterError {
-    if (this.membership.isClosed)
+    if (this.supervisor.isClosed)
       return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
     const { message } = this.#buildStatus(true);
     const isForWant = ['no-leader', 'timed-out'].includes(code) && message !== null;

@@ -7,8 +7,8 @@ import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppMember } from './app-cluster.ts';
 import { startWorker } from './browser/find-worker.ts';
 import { checkIceServers, IceServers, type AskForIceServers } from './mesh/ice-servers.ts';
-import { LocalMember } from './supervisor/node-handle.ts';
-import { Membership } from './supervisor/supervisor.ts';
+import { NodeHandle } from './supervisor/node-handle.ts';
+import { Supervisor } from './supervisor/supervisor.ts';
 import { deriveKeys } from './mesh/secret.ts';
 import { parseOptions, type ClusterOptions, type ParsedOptions } from './options.ts';
 import { freeSlot, tabMemory } from './supervisor/tab-memory.ts';
@@ -24,8 +24,8 @@ export async function open<V>(options: ClusterOptions<V>): Promise<Cluster<V>> {
   const catalog = new ClusterCatalog(parsed.app);
   try {
     if (parsed.secret === null)
-      return await catalog.withOwnCluster((secret, found) =>
-        join(parsed, iceServers, catalog, secret, found),
+      return await catalog.withOwnCluster((secret, bootstrap) =>
+        join(parsed, iceServers, catalog, secret, bootstrap),
       );
     // An invitation that is new here may be to a cluster that is long gone. It is remembered once it has been joined.
     await catalog.rememberKnown(parsed.secret);
@@ -44,17 +44,17 @@ async function join<V>(
   iceServers: IceServers,
   catalog: ClusterCatalog,
   secret: string,
-  found: boolean,
+  bootstrap: boolean,
 ): Promise<Cluster<V>> {
   const { app, signalingUrl, worker, codec } = options;
   const keys = await deriveKeys(secret, app);
   const slot = freeSlot(keys.clusterId);
   let cluster: AppCluster<V> | null = null;
-  const membership = new Membership<AppMember>(
+  const supervisor = new Supervisor<AppMember>(
     {
       ...{ app, catalog, memory: tabMemory(), memoryKey: slot.key },
       createRun: ({ onJoined, onObsolete, onStopped, ...run }) =>
-        new LocalMember<NodeStatus, NodeConfig>(
+        new NodeHandle<NodeStatus, NodeConfig>(
           {
             ...run,
             config: NODE_DEFAULTS,
@@ -68,15 +68,15 @@ async function join<V>(
       onNotice: tell,
     },
     keys,
-    found,
+    bootstrap,
   );
   // Back from the back/forward cache, connections are closed and the lock may be somebody else's.
   const onPageShow = (event: PageTransitionEvent): void => {
     if (event.persisted)
-      membership.restart(false).catch((error: unknown) => tell({ level: 'error', text: messageOf(error) }));
+      supervisor.restart(false).catch((error: unknown) => tell({ level: 'error', text: messageOf(error) }));
   };
   const onVisible = (): void => {
-    if (document.visibilityState === 'visible') membership.onSeen();
+    if (document.visibilityState === 'visible') supervisor.onSeen();
   };
   const release = (): void => {
     removeEventListener('pageshow', onPageShow);
@@ -84,20 +84,20 @@ async function join<V>(
     slot.release();
   };
   try {
-    await membership.start();
-    const reason = membership.run?.stoppedReason ?? null;
+    await supervisor.start();
+    const reason = supervisor.run?.stoppedReason ?? null;
     // A member that was removed earlier is being replaced.
-    if (reason !== null && !membership.isChanging) throw new ClusterError('not-running', 'failed', reason);
+    if (reason !== null && !supervisor.isChanging) throw new ClusterError('not-running', 'failed', reason);
     // The node's first report may still be on its way, and without it the status would name no members.
-    if (membership.run?.status === null) await membership.run.refresh();
+    if (supervisor.run?.status === null) await supervisor.run.refresh();
   } catch (error) {
     release();
-    await membership.close();
+    await supervisor.close();
     throw error;
   }
   addEventListener('pageshow', onPageShow);
   document.addEventListener('visibilitychange', onVisible);
-  cluster = new AppCluster(membership, codec, release);
+  cluster = new AppCluster(supervisor, codec, release);
   return cluster;
 }
 

@@ -1,5 +1,5 @@
 import type { MemberView, NodeStatus, Role } from '../node/contract.ts';
-import type { Room } from '../node/space.ts';
+import type { QuotaState } from '../node/space.ts';
 import type { SignalingState } from './mesh/signaling-client.ts';
 import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
@@ -92,7 +92,7 @@ const ROOM_MESSAGES = {
   low: 'This browser has used most of the space that it allows this site. Delete data that is no longer needed, or free space on this device.',
   short:
     'This browser has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
-} as const satisfies Record<Room, string | null>;
+} as const satisfies Record<QuotaState, string | null>;
 
 function lossOf({ refusal, detail }: Extract<SignalingState, { state: 'lost' }>): string {
   const loss = refusal === 'full' ? 'This cluster is full' : 'The signaling server cannot be used';

@@ -20,7 +20,7 @@ export type FaultCount =
 /** The parts of a message that rules check. */
 type Routed = Pick<Message, 'from' | 'to' | 'type'>;
 
-export interface ProxyPorts<M extends Routed = Message> {
+export interface ProxyDeps<M extends Routed = Message> {
   readonly clock: Clock;
   nameOf(id: MemberId): string | null;
   /** Hands a message to the transport. False: it could not be sent. */
@@ -47,7 +47,7 @@ export class MessageProxy<M extends Routed = Message> {
 
   constructor(
     private readonly options: ProxyOptions,
-    private readonly ports: ProxyPorts<M>,
+    private readonly deps: ProxyDeps<M>,
   ) {
     this.#random = createRandom(options.seed);
   }
@@ -70,14 +70,14 @@ export class MessageProxy<M extends Routed = Message> {
       return;
     }
     const { from, to, type } = message;
-    const route = { from: this.ports.nameOf(from), to: this.ports.nameOf(to), type };
+    const route = { from: this.deps.nameOf(from), to: this.deps.nameOf(to), type };
     const verdict = judge(this.#rules, route, this.#random);
     switch (verdict.action) {
       case 'pass':
         this.#inOrder(message, 0);
         return;
       case 'drop':
-        this.ports.onFault('dropped', message);
+        this.deps.onFault('dropped', message);
         return;
       case 'hold':
         this.#hold(verdict.rule, message);
@@ -88,26 +88,26 @@ export class MessageProxy<M extends Routed = Message> {
   }
 
   #pass(message: M): void {
-    if (!this.ports.send(message)) this.ports.onFault('unsent', message);
+    if (!this.deps.send(message)) this.deps.onFault('unsent', message);
   }
 
   #hold(rule: string, message: M): void {
     if (this.#held.length >= this.options.maxHeld) {
-      this.ports.onFault('hold-overflow', message);
+      this.deps.onFault('hold-overflow', message);
       return;
     }
     this.#held.push({ rule, message });
-    this.ports.onFault('held', message);
+    this.deps.onFault('held', message);
   }
 
   #disturb({ delayMs, reorderMs, copyAfterMs }: Disturbance, message: M): void {
     const comesAfterMs = (delayMs ?? 0) + (reorderMs ?? 0);
     const isTaken =
       reorderMs === null ? this.#inOrder(message, comesAfterMs) : this.#later(message, comesAfterMs);
-    if (isTaken && delayMs !== null) this.ports.onFault('delayed', message);
-    if (isTaken && reorderMs !== null) this.ports.onFault('reordered', message);
+    if (isTaken && delayMs !== null) this.deps.onFault('delayed', message);
+    if (isTaken && reorderMs !== null) this.deps.onFault('reordered', message);
     if (copyAfterMs !== null && this.#later(message, comesAfterMs + copyAfterMs))
-      this.ports.onFault('duplicated', message);
+      this.deps.onFault('duplicated', message);
   }
 
   /** Sends the message after all messages of its link that still wait. */
@@ -118,7 +118,7 @@ export class MessageProxy<M extends Routed = Message> {
       return true;
     }
     if (!this.#mayDelay(message)) return false;
-    const { clock } = this.ports;
+    const { clock } = this.deps;
     const now = clock.now();
     this.#delayed.set(message.to, link);
     link.lastDueAt = Math.max(now + delayMs, link.lastDueAt);
@@ -135,7 +135,7 @@ export class MessageProxy<M extends Routed = Message> {
   /** Sends the message later. Others may overtake it. */
   #later(message: M, delayMs: number): boolean {
     if (!this.#mayDelay(message)) return false;
-    this.ports.clock.after(delayMs, () => {
+    this.deps.clock.after(delayMs, () => {
       this.#delayedCount -= 1;
       this.#pass(message);
     });
@@ -144,7 +144,7 @@ export class MessageProxy<M extends Routed = Message> {
 
   #mayDelay(message: M): boolean {
     if (this.#delayedCount >= this.options.maxDelayed) {
-      this.ports.onFault('delay-overflow', message);
+      this.deps.onFault('delay-overflow', message);
       return false;
     }
     this.#delayedCount += 1;

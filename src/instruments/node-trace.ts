@@ -14,7 +14,7 @@ import { payloadDigest } from '../trace/digest.ts';
 import { millis } from '../trace/fields.ts';
 import type { OperationTrace } from '../trace/operations.ts';
 import type { Stamp, Tracer } from '../trace/tracer.ts';
-import { ACT_OF } from '../lab/node/traffic.ts';
+import { ACT_OF } from './proxy-acts.ts';
 
 /** More entries are split into several events, so that the line of each fits into one message to another tab. */
 const MAX_EVENT_ENTRIES = 500;

@@ -1,5 +1,5 @@
 import { ClusterCatalog } from '../cluster/browser/catalog.ts';
-import { Membership } from '../cluster/supervisor/supervisor.ts';
+import { Supervisor } from '../cluster/supervisor/supervisor.ts';
 import type { Pairing } from '../cluster/mesh/pairing.ts';
 import { DAMAGED_LINK, fragmentOf, offerIn, parseFragment } from '../cluster/mesh/fragment.ts';
 import { deriveKeys, type ClusterKeys } from '../cluster/mesh/secret.ts';
@@ -7,13 +7,13 @@ import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
 import { invoke } from './api/cluster-port.ts';
-import { createApi, createPort, type ApiPorts } from './api/create-api.ts';
+import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
 import { takeFounding } from './class/founding.ts';
 import type { Classroom } from './class/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
 import { Tests } from './consistency/page-tests.ts';
 import { Keeping } from './keeping.ts';
-import { LabMember, NO_NODE } from './lab-handle.ts';
+import { LabHandle, NO_NODE } from './lab-handle.ts';
 import { Lessons } from './lessons/player.ts';
 import type { StatesExcerpt } from './node/contract.ts';
 import { NoticeLog } from './notice-log.ts';
@@ -38,7 +38,7 @@ export class LabController implements PageController {
   view: PageView;
   readonly api: Tabraft;
   readonly carriedLink = takeCarriedLink();
-  readonly #membership: Membership<LabMember>;
+  readonly #supervisor: Supervisor<LabHandle>;
   readonly #tests: Tests;
   readonly #lessons: Lessons;
   readonly #notices: NoticeLog;
@@ -65,10 +65,10 @@ export class LabController implements PageController {
   ): Promise<void> {
     const fragment = parseFragment(location.hash);
     if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
-    const open = async (secret: string, found: boolean): Promise<void> => {
-      const controller = new LabController(config, signalingUrl, copy, await deriveKeys(secret), found);
+    const open = async (secret: string, bootstrap: boolean): Promise<void> => {
+      const controller = new LabController(config, signalingUrl, copy, await deriveKeys(secret), bootstrap);
       onCreated(controller);
-      await controller.#membership.start();
+      await controller.#supervisor.start();
     };
     if (fragment.kind === 'absent') {
       await CATALOG.withOwnCluster(open);
@@ -85,13 +85,13 @@ export class LabController implements PageController {
     private readonly signalingUrl: string,
     private readonly copy: OfflineCopy,
     keys: ClusterKeys,
-    isToFound: boolean,
+    bootstrap: boolean,
   ) {
-    this.#notices = new NoticeLog(config.servers, () => this.#member?.snapshot?.name ?? null);
-    this.#membership = this.#createMembership(keys, isToFound);
-    const ports = this.#apiPorts();
-    this.api = createApi(ports);
-    const port = createPort(ports, this.api);
+    this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
+    this.#supervisor = this.#createSupervisor(keys, bootstrap);
+    const deps = this.#apiDeps();
+    this.api = createApi(deps);
+    const port = createPort(deps, this.api);
     this.#tests = this.#createTests(port);
     this.#lessons = this.#createLessons(port);
     this.view = this.#buildView();
@@ -123,7 +123,7 @@ export class LabController implements PageController {
   }
 
   async newCluster(): Promise<void> {
-    await this.#membership.foundAnother();
+    await this.#supervisor.foundAnother();
   }
 
   async keepData(): Promise<void> {
@@ -139,14 +139,14 @@ export class LabController implements PageController {
     this.#lessons.act(act);
   }
 
-  get #member(): LabMember | null {
-    return this.#membership.run;
+  get #member(): LabHandle | null {
+    return this.#supervisor.run;
   }
 
   // ── Parts ─────────────────────────────────────────────────────────────────────────────────────
 
-  #createMembership(keys: ClusterKeys, isToFound: boolean): Membership<LabMember> {
-    return new Membership<LabMember>(
+  #createSupervisor(keys: ClusterKeys, bootstrap: boolean): Supervisor<LabHandle> {
+    return new Supervisor<LabHandle>(
       {
         ...{ app: null, catalog: CATALOG, memory: sessionStorage, memoryKey: MEMBER_KEY },
         onNamed: (secret) => history.replaceState(null, '', fragmentOf(secret)),
@@ -154,7 +154,7 @@ export class LabController implements PageController {
         onChange: () => this.#changed(),
         onNotice: (notice) => this.#notify(notice),
         createRun: (options) =>
-          new LabMember(this.config, this.signalingUrl, options, {
+          new LabHandle(this.config, this.signalingUrl, options, {
             onChange: () => this.#changed(),
             onNotice: (notice) => this.#notify(notice),
             onCall: (method, args) => invoke(this.api, method, args),
@@ -164,20 +164,20 @@ export class LabController implements PageController {
           }),
       },
       keys,
-      isToFound,
+      bootstrap,
     );
   }
 
-  #apiPorts(): ApiPorts {
+  #apiDeps(): ApiDeps {
     return {
       config: this.config,
       member: () => this.#member,
-      status: () => statusOf(this.#member, this.#membership.keys.clusterId),
-      clusterId: () => this.#membership.keys.clusterId,
+      status: () => statusOf(this.#member, this.#supervisor.keys.clusterId),
+      clusterId: () => this.#supervisor.keys.clusterId,
       view: () => this.#buildView(),
-      startedAt: () => this.#membership.startedAt,
-      restart: (wipe) => this.#membership.restart(wipe),
-      startAnew: () => this.#membership.startAnew(),
+      startedAt: () => this.#supervisor.startedAt,
+      restart: (wipe) => this.#supervisor.restart(wipe),
+      startAnew: () => this.#supervisor.startAnew(),
       isTesting: () =>
         (this.#tests.underWay ?? this.#lessons.underWay) !== null || this.#testers().length > 0,
       tests: () => this.#tests,
@@ -226,7 +226,7 @@ export class LabController implements PageController {
   /** A hidden page does not watch the nodes, unless a lesson does. */
   readonly #look = (): void => {
     const isSeen = document.visibilityState === 'visible';
-    if (isSeen) this.#membership.onSeen();
+    if (isSeen) this.#supervisor.onSeen();
     this.#member?.setWatching(isSeen || this.#lessons.underWay !== null);
   };
 
@@ -241,7 +241,7 @@ export class LabController implements PageController {
   }
 
   #buildView(): PageView {
-    const { secret, clusterId } = this.#membership.keys;
+    const { secret, clusterId } = this.#supervisor.keys;
     return buildPageView(this.#member, {
       clusterId,
       signalingUrl: this.signalingUrl,
@@ -263,7 +263,7 @@ export class LabController implements PageController {
   /** The names of other members whose tabs run a test or a lesson. */
   #testers(): string[] {
     const testing = this.#member?.testers() ?? [];
-    const members = this.#member?.snapshot?.members ?? [];
+    const members = this.#member?.status?.members ?? [];
     return members.filter(({ id }) => testing.includes(id)).map(({ name }) => name);
   }
 

@@ -1,5 +1,5 @@
 import type { Remote } from 'comlink';
-import { LocalMember, type MemberHandlers, type PageTalk } from '../cluster/supervisor/node-handle.ts';
+import { NodeHandle, type MemberHandlers, type PageTalk } from '../cluster/supervisor/node-handle.ts';
 import type { MemberRun, RunOptions } from '../cluster/supervisor/supervisor.ts';
 import type { Mesh, PeerView } from '../cluster/mesh/mesh.ts';
 import type { Acquaintance } from '../cluster/mesh/switchboard.ts';
@@ -8,8 +8,8 @@ import { nullIfGone } from '../cluster/supervisor/node-calls.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
-import type { LabNodeApi, NodeSnapshot, StatesExcerpt } from './node/contract.ts';
-import type { ClusterSeed } from '../node/bootstrap-state.ts';
+import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
+import type { BootstrapState } from '../node/bootstrap-state.ts';
 import { createIceServers } from './ice-servers.ts';
 import { takeWorker } from './node-worker.ts';
 import { describeDevice } from './tabs/device.ts';
@@ -32,7 +32,7 @@ import {
   type RemoteMember,
 } from './tabs/remote-nodes.ts';
 
-export interface LabMemberHandlers extends Pick<MemberHandlers, 'onChange' | 'onNotice'> {
+export interface LabHandleHandlers extends Pick<MemberHandlers, 'onChange' | 'onNotice'> {
   /** Another tab calls this page's `window.tabraft`. */
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallAnswer>;
   /** The consistency test or the lesson that this page runs. Null: none. */
@@ -53,12 +53,12 @@ export const NO_NODE = 'This tab runs no node at the moment.';
  * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
  * calls for each other.
  */
-export class LabMember implements MemberRun {
+export class LabHandle implements MemberRun {
   /** What all nodes do, while this page watches them. */
   readonly live: LiveFeed;
   /** The node was crashed on purpose. */
   hasCrashed = false;
-  readonly #member: LocalMember<NodeSnapshot, PageConfig>;
+  readonly #member: NodeHandle<LabStatus, PageConfig>;
   #hasVoted = false;
   #isWatching = false;
   #gossip: FaultGossip | null = null;
@@ -72,11 +72,11 @@ export class LabMember implements MemberRun {
     private readonly config: PageConfig,
     signalingUrl: string,
     private readonly options: RunOptions,
-    private readonly handlers: LabMemberHandlers,
+    private readonly handlers: LabHandleHandlers,
   ) {
     const { onJoined, onObsolete, onStopped, ...rest } = options;
     const { signaling, channel } = config;
-    this.#member = new LocalMember<NodeSnapshot, PageConfig>(
+    this.#member = new NodeHandle<LabStatus, PageConfig>(
       {
         ...rest,
         config,
@@ -105,8 +105,8 @@ export class LabMember implements MemberRun {
     return this.#member.start();
   }
 
-  async seed(): Promise<ClusterSeed | null> {
-    return this.#member.seed();
+  async bootstrapState(): Promise<BootstrapState | null> {
+    return this.#member.bootstrapState();
   }
 
   async end(wipe: boolean): Promise<string | null> {
@@ -126,15 +126,15 @@ export class LabMember implements MemberRun {
     return this.#member.node as unknown as Remote<LabNodeApi>;
   }
 
-  get operations(): LocalMember<NodeSnapshot, PageConfig>['operations'] {
+  get operations(): NodeHandle<LabStatus, PageConfig>['operations'] {
     return this.#member.operations;
   }
 
-  get snapshot(): NodeSnapshot | null {
+  get status(): LabStatus | null {
     return this.#member.status;
   }
 
-  get signaling(): LocalMember<NodeSnapshot, PageConfig>['signaling'] {
+  get signaling(): NodeHandle<LabStatus, PageConfig>['signaling'] {
     return this.#member.signaling;
   }
 
@@ -161,7 +161,7 @@ export class LabMember implements MemberRun {
 
   /** This page has seen the member as a voter, and it is a learner now. */
   get isReplaced(): boolean {
-    return this.#hasVoted && this.snapshot?.role === 'learner';
+    return this.#hasVoted && this.status?.role === 'learner';
   }
 
   // ── Faults ────────────────────────────────────────────────────────────────────────────────────
@@ -200,7 +200,7 @@ export class LabMember implements MemberRun {
 
   /** The state of a member's node, as its page last reported it. Null: there is no report. */
   stateOf(memberId: string): NodeReport['state'] | null {
-    if (memberId === this.snapshot?.memberId) return this.#state;
+    if (memberId === this.status?.memberId) return this.#state;
     return this.#remotes?.reportOf(memberId)?.state ?? null;
   }
 
@@ -211,12 +211,12 @@ export class LabMember implements MemberRun {
 
   /** The device of a member's page, as that page last reported it. */
   deviceOf(memberId: string): Device | null {
-    if (memberId === this.snapshot?.memberId) return describeDevice(navigator);
+    if (memberId === this.status?.memberId) return describeDevice(navigator);
     return this.#remotes?.reportOf(memberId)?.device ?? null;
   }
 
   links(): LinkCounters[] {
-    const { snapshot } = this;
+    const { status: snapshot } = this;
     if (snapshot === null) return [];
     const traffic = (memberId: string): readonly LinkTraffic[] =>
       memberId === snapshot.memberId ? snapshot.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
@@ -239,7 +239,7 @@ export class LabMember implements MemberRun {
 
   /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
   between(name: string): RemoteMember | null {
-    const { members = [], links = [] } = this.snapshot ?? {};
+    const { members = [], links = [] } = this.status ?? {};
     const id = members.find((member) => member.name === name)?.id;
     const isPeer = this.peers().some(({ memberId }) => memberId === id);
     if (isPeer || !this.#others().some(({ memberId }) => memberId === id)) return null;
@@ -287,7 +287,7 @@ export class LabMember implements MemberRun {
   }
 
   #onChange(): void {
-    const { snapshot } = this;
+    const { status: snapshot } = this;
     this.#hasVoted ||=
       snapshot?.members.some(({ id, kind }) => id === snapshot.memberId && kind === 'voter') ?? false;
     if (snapshot !== null) this.#remotes?.tellNews(this.#state);
@@ -399,7 +399,7 @@ export class LabMember implements MemberRun {
 
   #createLive(): LiveFeed {
     return new LiveFeed({
-      snapshot: () => (this.stoppedReason === null ? this.snapshot : null),
+      snapshot: () => (this.stoppedReason === null ? this.status : null),
       watch: (after, limit) =>
         this.#member.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit).catch(nullIfGone)),
       others: () => this.#drawn(),
@@ -428,7 +428,7 @@ export class LabMember implements MemberRun {
 
   /** The picture shows no observers, of which there may be hundreds. */
   #drawn(): { page: string; memberId: string }[] {
-    const { isFull = false, members = [] } = this.snapshot ?? {};
+    const { isFull = false, members = [] } = this.status ?? {};
     const others = this.#others();
     if (!isFull) return others;
     const ids = new Set(members.map(({ id }) => id));
@@ -436,7 +436,7 @@ export class LabMember implements MemberRun {
   }
 
   #report(): NodeReport {
-    const traffic = [...(this.snapshot?.traffic ?? [])];
+    const traffic = [...(this.status?.traffic ?? [])];
     const device = describeDevice(navigator);
     const [test, sight] = [this.handlers.testUnderWay(), this.handlers.sight()];
     return { type: 'report', state: this.#state, traffic, test, device, sight };
@@ -444,6 +444,6 @@ export class LabMember implements MemberRun {
 
   get #state(): NodeReport['state'] {
     if (this.stoppedReason !== null) return 'stopped';
-    return this.snapshot?.paused === true ? 'paused' : 'running';
+    return this.status?.paused === true ? 'paused' : 'running';
   }
 }

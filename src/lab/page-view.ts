@@ -1,8 +1,8 @@
 import { hasWebRtc } from '../cluster/browser/needs.ts';
 import { phaseOf } from '../cluster/supervisor/phase.ts';
 import type { PeerStatus, Status } from './api.ts';
-import type { LabMember } from './lab-handle.ts';
-import type { NodeSnapshot } from './node/contract.ts';
+import type { LabHandle } from './lab-handle.ts';
+import type { LabStatus } from './node/contract.ts';
 import type { LiveView, PageView } from './view.ts';
 
 const NOTHING_LIVE: LiveView = { nodes: [], events: [], skipped: 0, verdicts: [] };
@@ -18,16 +18,16 @@ export interface PageFacts extends Pick<
 
 /** Builds the view of a member. Null: no member has been started yet. */
 export function buildPageView(
-  member: LabMember | null,
+  member: LabHandle | null,
   { clusterId, signalingUrl, ...facts }: PageFacts,
 ): PageView {
   const status = statusOf(member, clusterId);
   return {
     ...facts,
     ...phaseAndDetail(member),
-    paused: member?.snapshot?.paused ?? false,
-    isSupplied: member?.snapshot?.arriving !== undefined,
-    isRefused: typeof member?.snapshot?.joinRefusal === 'string' && member.snapshot.parent === null,
+    paused: member?.status?.paused ?? false,
+    isSupplied: member?.status?.arriving !== undefined,
+    isRefused: typeof member?.status?.joinRefusal === 'string' && member.status.parent === null,
     isReplaced: member?.isReplaced ?? false,
     status,
     signaling: signalingView(member, signalingUrl),
@@ -41,8 +41,8 @@ export function buildPageView(
 }
 
 /** The result of `window.tabraft.status`. */
-export function statusOf(member: LabMember | null, clusterId: string): Status {
-  const snapshot = member?.snapshot ?? null;
+export function statusOf(member: LabHandle | null, clusterId: string): Status {
+  const snapshot = member?.status ?? null;
   const stoppedReason = member?.stoppedReason ?? null;
   const own = Object.fromEntries(member?.counters ?? []);
   return {
@@ -65,7 +65,7 @@ export function statusOf(member: LabMember | null, clusterId: string): Status {
   };
 }
 
-function peersOf(member: LabMember | null, snapshot: NodeSnapshot | null): PeerStatus[] {
+function peersOf(member: LabHandle | null, snapshot: LabStatus | null): PeerStatus[] {
   return (member?.peers() ?? []).map(({ page, memberId, state, link }) => {
     const own = snapshot?.links.find((view) => view.link === link?.id);
     const linked = own?.memberId ?? null;
@@ -81,16 +81,16 @@ function peersOf(member: LabMember | null, snapshot: NodeSnapshot | null): PeerS
   });
 }
 
-function phaseAndDetail(member: LabMember | null): Pick<PageView, 'phase' | 'phaseDetail'> {
+function phaseAndDetail(member: LabHandle | null): Pick<PageView, 'phase' | 'phaseDetail'> {
   const stoppedReason = member?.stoppedReason ?? null;
   if (member?.hasCrashed === true) return { phase: 'crashed', phaseDetail: stoppedReason };
-  const snapshot = member?.snapshot ?? null;
+  const snapshot = member?.status ?? null;
   const isLinked = peersOf(member, snapshot).some(({ state }) => state === 'connected');
   const { phase, detail } = phaseOf(snapshot, stoppedReason, isLinked, member?.isRestarting);
   return { phase, phaseDetail: detail };
 }
 
-function signalingView(member: LabMember | null, url: string): PageView['signaling'] {
+function signalingView(member: LabHandle | null, url: string): PageView['signaling'] {
   const signaling = member?.signaling ?? { state: 'connecting', detail: null };
   // The lab always has a signaling server.
   if (signaling.state === 'none') return { state: 'lost', url, detail: null };
@@ -100,7 +100,7 @@ function signalingView(member: LabMember | null, url: string): PageView['signali
   return { state, url, detail: signaling.detail };
 }
 
-function blockerOf(member: LabMember | null): PageView['blockedBy'] {
+function blockerOf(member: LabHandle | null): PageView['blockedBy'] {
   if (!hasWebRtc()) return 'no-webrtc';
   const blocked = (member?.peers() ?? []).filter(({ state }) => state !== 'connected');
   const answers = blocked.map(({ permission }) => permission);
@@ -108,8 +108,8 @@ function blockerOf(member: LabMember | null): PageView['blockedBy'] {
   return answers.includes('denied') ? 'denied' : null;
 }
 
-function nodesOf(member: LabMember | null): PageView['nodes'] {
-  const members = member?.snapshot?.members ?? [];
+function nodesOf(member: LabHandle | null): PageView['nodes'] {
+  const members = member?.status?.members ?? [];
   return members.map(({ id, name, reachable }) => {
     if (!reachable && member?.isAsleep(id) === true) return { name, state: 'asleep' };
     const told = member?.stateOf(id) ?? null;
@@ -117,9 +117,9 @@ function nodesOf(member: LabMember | null): PageView['nodes'] {
   });
 }
 
-function devicesOf(member: LabMember | null): PageView['devices'] {
+function devicesOf(member: LabHandle | null): PageView['devices'] {
   const inThisBrowser = new Set(member?.neighbours());
-  return (member?.snapshot?.members ?? []).map(({ id }) => {
+  return (member?.status?.members ?? []).map(({ id }) => {
     const device = member?.deviceOf(id) ?? null;
     const text = device === null ? null : `${device.browser} on ${device.system}`;
     return { memberId: id, text, isThisBrowser: inThisBrowser.has(id) };

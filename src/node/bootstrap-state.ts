@@ -6,10 +6,10 @@ import { firstConfiguration } from '../core/raft/configuration.ts';
 import { SessionMachine } from '../core/session/machine.ts';
 import { applyEntry } from '../runtime/state-machine.ts';
 import type { WriteBatch } from '../storage/storage.ts';
-import type { AssembledNode } from './replica.ts';
+import type { Replica } from './replica.ts';
 
 /** What one node holds, as the start of a new cluster (docs/decisions/0030). Plain data. */
-export interface ClusterSeed {
+export interface BootstrapState {
   /** The node's last log entry, and the log time of its last command. */
   readonly index: number;
   readonly term: number;
@@ -24,11 +24,11 @@ export interface ClusterSeed {
  * Takes the whole log, also what this node does not know to be committed: after a restart without a majority, that may
  * be acknowledged writes. Null: the node holds nothing yet.
  */
-export function takeSeed({
+export function takeBootstrapState({
   raft,
   machine: current,
   registers,
-}: Pick<AssembledNode, 'raft' | 'machine' | 'registers'>): ClusterSeed | null {
+}: Pick<Replica, 'raft' | 'machine' | 'registers'>): BootstrapState | null {
   const { log, deliveredIndex } = raft;
   if (log.lastIndex === 0) return null;
   const machine = new SessionMachine(new KeyValueMachine());
@@ -46,10 +46,14 @@ export function takeSeed({
 }
 
 /** The first write of a cluster that starts with `seed`: one batch, so that a crash leaves all of it or nothing. */
-export function firstWrite(seed: ClusterSeed, memberId: MemberId, names: readonly string[]): WriteBatch {
-  const { index, term, timeMs, registers } = seed;
+export function firstWrite(
+  initialState: BootstrapState,
+  memberId: MemberId,
+  names: readonly string[],
+): WriteBatch {
+  const { index, term, timeMs, registers } = initialState;
   const machine = new SessionMachine(new KeyValueMachine());
-  machine.restore(seed.data);
+  machine.restore(initialState.data);
   machine.epochs.startAnew(memberId);
   const data = machine.snapshot();
   const metadata = {

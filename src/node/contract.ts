@@ -1,12 +1,12 @@
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Change } from '../core/kv/history.ts';
+import type { StoredChange } from '../core/kv/history.ts';
 import type { LockRequest, LockWish } from '../core/kv/locks.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
 import type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
-import type { ClusterSeed } from './bootstrap-state.ts';
-import type { Room } from './space.ts';
+import type { BootstrapState } from './bootstrap-state.ts';
+import type { QuotaState } from './space.ts';
 
 /**
  * The messages between a page and its node's worker. Both directions carry plain data. Expected failures are values,
@@ -28,9 +28,9 @@ export interface ClaimOptions {
 
 export interface StartOptions<C extends NodeConfig = NodeConfig> {
   /** Creates the cluster: the member becomes its first and only voter. */
-  readonly found: boolean;
+  readonly bootstrap: boolean;
   /** What the new cluster starts with. Null: nothing. */
-  readonly seed: ClusterSeed | null;
+  readonly initialState: BootstrapState | null;
   readonly config: C;
 }
 
@@ -92,7 +92,7 @@ export interface NodeStatus {
   /** The node has stopped for a reason that may pass. Everything durable is there for the next one. */
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */
-  readonly room?: Room;
+  readonly room?: QuotaState;
   /** The cluster's level: its log may contain all that this level has. */
   readonly level: number;
   /** How many inputs were refused or lost since the node started, by kind. */
@@ -118,7 +118,7 @@ export type KeyReadResult =
  * What a node reads: the log up to `level` (`core/level.ts`), and frames up to version `frames`. `observers`: it supplies
  * observers, so it reads what they send. Earlier releases do not say that.
  */
-export interface Reads {
+export interface Capabilities {
   readonly level: number;
   readonly frames: number;
   readonly observers?: boolean;
@@ -135,7 +135,7 @@ export type LinkCommand =
   /** Starts to use the link. Messages that have already arrived are delivered first. */
   | { readonly type: 'use'; readonly link: string }
   /** The page at the other end has said what its node reads. */
-  | { readonly type: 'reads'; readonly link: string; readonly reads: Reads }
+  | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
   /** Asks the member for an answer, because ICE gets none. */
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string };
@@ -204,7 +204,7 @@ export type WatchMessage =
   /** The complete state of the watched keys. Changes before it may have been missed. */
   | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
   /** All changes since the last message, in the order of the log. */
-  | { readonly type: 'changes'; readonly changes: readonly Change[] };
+  | { readonly type: 'changes'; readonly changes: readonly StoredChange[] };
 
 /** The page gives the lock back, or no longer waits for it. */
 export type LockAnswer = 'release';
@@ -236,7 +236,7 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   subscribe(onChange: (status: S, notices: readonly NodeNotice[]) => void): void;
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
-  seed(): ClusterSeed | null;
+  bootstrapState(): BootstrapState | null;
   /**
    * Sends the state of the watched keys to `port`, then each change when this node applies it. `isResumed`: an
    * earlier node has already sent this page a state.

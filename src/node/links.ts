@@ -7,7 +7,7 @@ import type { Carrier } from '../transport/link.ts';
 import { PortCarrier } from '../transport/port.ts';
 import { MemberLink } from '../transport/member-link.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
-import type { LinkCommand, LinkEvent, LinkView, Reads } from './contract.ts';
+import type { LinkCommand, LinkEvent, LinkView, Capabilities } from './contract.ts';
 
 export interface LinkTableHandlers<S> {
   /** `stamp` is null if the sender attached none. */
@@ -15,7 +15,7 @@ export interface LinkTableHandlers<S> {
   /** The set of members with an open link has changed. */
   onLinks(linked: readonly MemberId[]): void;
   /** The member's page has said what the node reads. */
-  onReads(member: MemberId, reads: Reads): void;
+  onReads(member: MemberId, reads: Capabilities): void;
   /** The member must be asked for an answer now. */
   onProbe(member: MemberId): void;
   onRefused(reason: string): void;
@@ -43,7 +43,7 @@ export class LinkTable<S = never> {
   readonly #withheld = new Map<string, Received<S>[]>();
   readonly #byMember = new Map<MemberId, string>();
   /** What the nodes at the other ends read, by link. A page may learn of it before it hands over the link. */
-  readonly #reads = new Map<string, Reads>();
+  readonly #reads = new Map<string, Capabilities>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
   readonly #probed = new Map<string, () => void>();
   #local: BroadcastNetwork | null = null;
@@ -141,7 +141,7 @@ export class LinkTable<S = never> {
     for (const [message, stamp] of withheld) this.handlers.onMessage(message, stamp);
   }
 
-  #onReads(link: string, reads: Reads): void {
+  #onReads(link: string, reads: Capabilities): void {
     this.#reads.set(link, reads);
     const session = this.#sessions.get(link);
     session?.setNewestVersion(reads.frames);

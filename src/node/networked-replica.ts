@@ -18,8 +18,8 @@ import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
 import type { LocksResult, NodeStatus, Role, WatchScope } from './contract.ts';
 import {
-  createNode,
-  type AssembledNode,
+  createReplica,
+  type Replica,
   type CreateMachine,
   type NodeObserver,
   type NodeParts,
@@ -28,8 +28,8 @@ import { LinkTable } from './links.ts';
 import { loadState, type Loaded } from './load-state.ts';
 import { NodeOperations, type Follow } from './node-operations.ts';
 import { raftOptions } from './options.ts';
-import { takeSeed, type ClusterSeed } from './bootstrap-state.ts';
-import type { Room } from './space.ts';
+import { takeBootstrapState, type BootstrapState } from './bootstrap-state.ts';
+import type { QuotaState } from './space.ts';
 import { Watches } from './watches.ts';
 
 const PING_PERIOD_MS = 1000;
@@ -74,8 +74,8 @@ export interface NodeExtension<S> extends Pick<NodeParts, 'registers' | 'rules'>
 }
 
 /** A node with real links, and its status. */
-export class Node<S = never> {
-  readonly core: AssembledNode;
+export class NetworkedReplica<S = never> {
+  readonly core: Replica;
   readonly operations: NodeOperations;
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
@@ -86,13 +86,13 @@ export class Node<S = never> {
   #wasAway = false;
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
-  #room: Room | null = null;
+  #room: QuotaState | null = null;
 
   static async start<S = never>(
     parts: RunningParts,
     extension: NodeExtension<S> | null = null,
-  ): Promise<Node<S>> {
-    return new Node(parts, await loadState(parts.storage, extension?.createMachine), extension);
+  ): Promise<NetworkedReplica<S>> {
+    return new NetworkedReplica(parts, await loadState(parts.storage, extension?.createMachine), extension);
   }
 
   private constructor(
@@ -118,7 +118,7 @@ export class Node<S = never> {
       if (extension === null) this.#links.send(message, null);
       else extension.send(message);
     };
-    this.core = createNode({
+    this.core = createReplica({
       ...{ ...loaded, storage, send, clock: systemClock, maxPausedMessages: MAX_PAUSED_MESSAGES },
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
       random: createRandom(crypto.getRandomValues(new Uint32Array(1))[0] ?? 0),
@@ -224,8 +224,8 @@ export class Node<S = never> {
     };
   }
 
-  seed(): ClusterSeed | null {
-    return takeSeed(this.core);
+  bootstrapState(): BootstrapState | null {
+    return takeBootstrapState(this.core);
   }
 
   nameOf(id: MemberId): string | null {
@@ -250,7 +250,7 @@ export class Node<S = never> {
   }
 
   /** Called again and again while the room is short. A snapshot then frees what deleted keys have used. */
-  setRoom(room: Room): void {
+  setRoom(room: QuotaState): void {
     this.#room = room;
     const isShort = room === 'short';
     this.core.driver.setDiskShort(isShort);

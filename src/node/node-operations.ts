@@ -12,7 +12,7 @@ import type { CommandResult, NodeSession, Request } from '../runtime/session.ts'
 import type { CallOf, ItemsResult, KeyReadResult, OperationHandlers, ResultOf } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
 
-export interface NodeOperationPorts {
+export interface NodeOperationDeps {
   readonly raft: Raft;
   readonly values: KeyValueMachine;
   readonly request: Request;
@@ -41,17 +41,17 @@ type Done<R> = (result: R) => void;
  * slow.
  */
 export class NodeOperations implements OperationHandlers {
-  constructor(private readonly ports: NodeOperationPorts) {}
+  constructor(private readonly deps: NodeOperationDeps) {}
 
   transact(done: Done<WriteResult>, { command, session }: CallOf<'transact'>, timeoutMs: number): void {
-    const tooNew = refuseTooNew(this.ports.raft, command);
+    const tooNew = refuseTooNew(this.deps.raft, command);
     if (tooNew !== null) {
       done(tooNew);
       return;
     }
     const onResult = this.#traced('transact', command, writeResultOf, done);
-    if (session === null) this.ports.session.command(command, timeoutMs, onResult);
-    else this.ports.clients.command(session, command, timeoutMs, onResult);
+    if (session === null) this.deps.session.command(command, timeoutMs, onResult);
+    else this.deps.clients.command(session, command, timeoutMs, onResult);
   }
 
   read(done: Done<KeyReadResult>, { keys, consistency }: CallOf<'read'>, timeoutMs: number): void {
@@ -62,7 +62,7 @@ export class NodeOperations implements OperationHandlers {
     const answerOf = (result: OperationResult): KeyReadResult =>
       result.outcome === 'ok' ? this.#states(keys) : result;
     const onResult = this.#traced('read', keys?.[0] ?? null, answerOf, done);
-    this.ports.request({ kind: 'read' }, timeoutMs, onResult);
+    this.deps.request({ kind: 'read' }, timeoutMs, onResult);
   }
 
   items(done: Done<ItemsResult>, { of, consistency }: CallOf<'items'>, timeoutMs: number): void {
@@ -73,7 +73,7 @@ export class NodeOperations implements OperationHandlers {
     const answerOf = (result: OperationResult): ItemsResult =>
       result.outcome === 'ok' ? this.#items(of) : result;
     const about = 'limit' in of ? of.from : (of[0] ?? null);
-    this.ports.request({ kind: 'read' }, timeoutMs, this.#traced('read', about, answerOf, done));
+    this.deps.request({ kind: 'read' }, timeoutMs, this.#traced('read', about, answerOf, done));
   }
 
   /** An ABD read: it needs a quorum of the replica set, but no leader. */
@@ -83,26 +83,26 @@ export class NodeOperations implements OperationHandlers {
     timeoutMs: number,
   ): void {
     const onResult = this.#traced('register read', key, registerReadOf, done);
-    if (this.ports.registers === null) done(NO_REGISTERS);
-    else this.ports.registers.request({ kind: 'read', key }, timeoutMs, onResult);
+    if (this.deps.registers === null) done(NO_REGISTERS);
+    else this.deps.registers.request({ kind: 'read', key }, timeoutMs, onResult);
   }
 
   /** In the result, `index` is the counter of the write's tag and `term` is the epoch of its replica set. */
   writeRegister(done: Done<WriteResult>, { key, value }: CallOf<'writeRegister'>, timeoutMs: number): void {
     const onResult = this.#traced('register write', key, registerWriteOf, done);
-    if (this.ports.registers === null) done(NO_REGISTERS);
-    else this.ports.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
+    if (this.deps.registers === null) done(NO_REGISTERS);
+    else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
   }
 
   #states(keys: readonly string[] | null): KeyReadResult {
-    const { raft, values } = this.ports;
+    const { raft, values } = this.deps;
     const found = keys?.map((key): [string, string | null] => [key, values.get(key)]);
     const states = Object.fromEntries<string | null>(found ?? values.entries());
     return { outcome: 'ok', states, commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex };
   }
 
   #items(of: readonly string[] | KeyRange): ItemsResult {
-    const { values } = this.ports;
+    const { values } = this.deps;
     const items: ItemView[] = [];
     if ('limit' in of) {
       for (const [key, item] of values.range(of)) items.push(itemView(key, item, values.hasRevisions));
@@ -125,7 +125,7 @@ export class NodeOperations implements OperationHandlers {
     answerOf: (result: T) => R,
     done: Done<R>,
   ): Done<T> {
-    const { follow } = this.ports;
+    const { follow } = this.deps;
     // Creates only one closure, because thousands of them may wait for their answers.
     return follow?.(f, about, answerOf, done) ?? ((result) => done(answerOf(result)));
   }

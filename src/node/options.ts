@@ -8,7 +8,7 @@ import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
 import { mixSeed } from '../core/random.ts';
 import { PIECE_BYTES } from '../storage/pieces.ts';
 import type { Storage } from '../storage/storage.ts';
-import { firstWrite, type ClusterSeed } from './bootstrap-state.ts';
+import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 
 /** How often a member without a cluster asks to join. */
 const JOIN_PERIOD_MS = 500;
@@ -47,19 +47,19 @@ export function raftOptions(
 
 /**
  * Founds a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with a
- * `seed` also the state that the cluster starts from. All of it is committed, because one of one is a majority.
+ * `initialState` also the state that the cluster starts from. All of it is committed, because one of one is a majority.
  */
 export async function foundCluster(
   storage: Storage,
   memberId: MemberId,
   { servers }: Pick<NodeConfig, 'servers'>,
-  seed: ClusterSeed | null = null,
+  initialState: BootstrapState | null = null,
 ): Promise<void> {
   const names = servers.map(({ name }) => name);
   const { entries, snapshot } = await storage.load();
   if (entries.length > 0 || snapshot !== null) return; // An earlier run founded the cluster and ended before it could report that.
-  if (seed !== null) {
-    await storage.write(firstWrite(seed, memberId, names));
+  if (initialState !== null) {
+    await storage.write(firstWrite(initialState, memberId, names));
     return;
   }
   const configuration = firstConfiguration(memberId, names);

@@ -89,7 +89,7 @@ export interface RegisterSurroundings {
 export type RegisterPart = (node: RegisterSurroundings) => RegisterRouter;
 
 /** A complete node. Tabs, apps and the simulator all use this one. */
-export interface AssembledNode {
+export interface Replica {
   readonly raft: Raft;
   readonly driver: Driver;
   readonly values: KeyValueMachine;
@@ -110,7 +110,7 @@ export function createState(createMachine?: CreateMachine): NodeState {
   return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
 }
 
-export function createNode(parts: NodeParts): AssembledNode {
+export function createReplica(parts: NodeParts): Replica {
   const { clock, random, maxPausedMessages, storage } = parts;
   const { pieceBytes, ...others } = parts.options;
   const options =

@@ -1,6 +1,6 @@
 import { systemClock } from '../runtime/clock.ts';
 import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../storage/reserve.ts';
-import { Space, type Room, type SpacePorts } from './space.ts';
+import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 
 /** All tabs of a browser hear here that one of them has found no space. Its name and message stay as they are. */
 const CHANNEL = 'tabraft-space';
@@ -11,9 +11,9 @@ export class SharedSpace {
   readonly #channel = new BroadcastChannel(CHANNEL);
   readonly #space: Space;
 
-  constructor(ports: Pick<SpacePorts, 'stateBytes' | 'onRoom'>) {
+  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'onRoom'>) {
     this.#space = new Space({
-      ...ports,
+      ...deps,
       clock: systemClock,
       reserve: { isSpent: isReserveSpent, bytes: reserveBytes, fill: fillReserve, release: releaseReserve },
       estimate: () => navigator.storage.estimate(),
@@ -24,7 +24,7 @@ export class SharedSpace {
     };
   }
 
-  get room(): Room {
+  get room(): QuotaState {
     return this.#space.room;
   }
 

@@ -4,7 +4,7 @@ import type { Clock } from '../runtime/clock.ts';
  * How much room this browser has left for this site. `low`: more than four fifths of what it allows are used. `short`:
  * it takes hardly anything more, so the node refuses writes that need room.
  */
-export type Room = 'ample' | 'low' | 'short';
+export type QuotaState = 'ample' | 'low' | 'short';
 
 /** The site's reserve of space (`storage/reserve.ts`). */
 export interface Reserve {
@@ -17,7 +17,7 @@ export interface Reserve {
   release(): Promise<void>;
 }
 
-export interface SpacePorts {
+export interface SpaceDeps {
   readonly clock: Pick<Clock, 'after'>;
   readonly reserve: Reserve;
   /** What the browser says. It may be wrong. */
@@ -27,7 +27,7 @@ export interface SpacePorts {
   /** Tells the other tabs of this browser that there is no room left. */
   tellOthers(): void;
   /** Called after each look while the room is short, and whenever the room has changed. */
-  onRoom(room: Room): void;
+  onRoom(room: QuotaState): void;
 }
 
 /** A short run needs no reserve, and most of them are tests. */
@@ -40,15 +40,15 @@ const MAX_RESERVE_BYTES = 64 * 1024 * 1024;
 
 /** Keeps the reserve, and gives it up when a write finds no room. */
 export class Space {
-  room: Room = 'ample';
+  room: QuotaState = 'ample';
   #cancel: () => void;
   /** There was room for this part of the reserve only. */
   #part = 1;
   #isClosed = false;
 
-  constructor(private readonly ports: SpacePorts) {
+  constructor(private readonly deps: SpaceDeps) {
     this.#cancel = this.#lookIn(FIRST_LOOK_MS);
-    void ports.reserve.isSpent().then(
+    void deps.reserve.isSpent().then(
       (isSpent) => {
         if (isSpent) this.onShort();
       },
@@ -58,8 +58,8 @@ export class Space {
 
   /** A write has found no room. When this resolves, the reserve's room is free. */
   async onFull(): Promise<void> {
-    this.ports.tellOthers();
-    await this.ports.reserve.release().catch(() => undefined); // the write that is tried again shows whether it helped
+    this.deps.tellOthers();
+    await this.deps.reserve.release().catch(() => undefined); // the write that is tried again shows whether it helped
     this.onShort();
   }
 
@@ -77,7 +77,7 @@ export class Space {
   }
 
   #lookIn(ms: number): () => void {
-    return this.ports.clock.after(ms, () => void this.#look());
+    return this.deps.clock.after(ms, () => void this.#look());
   }
 
   async #look(): Promise<void> {
@@ -87,10 +87,10 @@ export class Space {
     this.#cancel = this.#lookIn(room === 'short' ? SHORT_PERIOD_MS : PERIOD_MS);
   }
 
-  async #measure(): Promise<Room> {
-    const { reserve } = this.ports;
+  async #measure(): Promise<QuotaState> {
+    const { reserve } = this.deps;
     if (!(await this.#hasReserve(await reserve.bytes()))) return 'short';
-    const { usage = 0, quota = Number.POSITIVE_INFINITY } = await this.ports.estimate();
+    const { usage = 0, quota = Number.POSITIVE_INFINITY } = await this.deps.estimate();
     return this.#part > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
   }
 
@@ -99,9 +99,9 @@ export class Space {
    * small reserve helps there, too. One that was given up must fit again as a whole.
    */
   async #hasReserve(held: number): Promise<boolean> {
-    const { reserve } = this.ports;
+    const { reserve } = this.deps;
     // The reserve must have room for a snapshot.
-    const bytes = Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES + this.ports.stateBytes());
+    const bytes = Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES + this.deps.stateBytes());
     if (2 * held >= bytes / this.#part) return true;
     for (const part of this.room === 'short' ? [this.#part] : [1, 8, 64]) {
       if (bytes / part <= held) break;
@@ -112,9 +112,9 @@ export class Space {
     return held > 0;
   }
 
-  #set(room: Room): void {
+  #set(room: QuotaState): void {
     const isNews = room !== this.room;
     this.room = room;
-    if (isNews || room === 'short') this.ports.onRoom(room);
+    if (isNews || room === 'short') this.deps.onRoom(room);
   }
 }

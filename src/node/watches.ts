@@ -1,4 +1,4 @@
-import type { Change } from '../core/kv/history.ts';
+import type { StoredChange } from '../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../core/kv/machine.ts';
 import { boundsOfPrefix } from '../core/kv/range.ts';
 import type { WatchAnswer, WatchMessage, WatchScope } from './contract.ts';
@@ -98,7 +98,7 @@ class Watch {
     this.onEnd();
   }
 
-  #message(changes: Change[] | null): WatchMessage {
+  #message(changes: StoredChange[] | null): WatchMessage {
     if (changes !== null) return { type: 'changes', changes };
     return { type: 'state', revision: this.values.revision, items: this.#state() };
   }

@@ -16,9 +16,9 @@ import type {
 } from './contract.ts';
 import { serveOperations } from './operation-port.ts';
 import { foundCluster } from './options.ts';
-import type { ClusterSeed } from './bootstrap-state.ts';
+import type { BootstrapState } from './bootstrap-state.ts';
 import { SharedSpace } from './shared-space.ts';
-import type { Room } from './space.ts';
+import type { QuotaState } from './space.ts';
 import { deleteMember, listMembers, openMember, type Identity } from './stores.ts';
 
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
@@ -27,14 +27,14 @@ const REPORT_PERIOD_MS = 100;
 const UNSEEN_PERIOD_MS = 200;
 
 /** The interface of the node that a host runs. */
-export interface HostedNode<S extends NodeStatus> {
+export interface HostedReplica<S extends NodeStatus> {
   readonly operations: OperationHandlers;
   /** The host reports at once when this changes. */
   readonly standing: string;
   readonly stateBytes: number;
   status(): S;
-  seed(): ClusterSeed | null;
-  setRoom(room: Room): void;
+  bootstrapState(): BootstrapState | null;
+  setRoom(room: QuotaState): void;
   watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void;
   lease(timeoutMs: number): Promise<SessionResult>;
   lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void;
@@ -53,7 +53,7 @@ export interface HostedParts<C extends NodeConfig> extends Identity {
 }
 
 /** The kind of node that a worker runs: an app's or the lab's. */
-export interface NodeKind<N extends HostedNode<S>, S extends NodeStatus, C extends NodeConfig> {
+export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   start(parts: HostedParts<C>): Promise<N>;
   /** The parts of a status on which even a hidden page acts. Numbers that only grow are not among them. */
   gist(status: S): unknown;
@@ -62,7 +62,7 @@ export interface NodeKind<N extends HostedNode<S>, S extends NodeStatus, C exten
 }
 
 /** The worker's composition root. It runs one member and its node for the life of the worker. */
-export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends NodeConfig> {
+export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   #node: N | null = null;
   #links: MessagePort | null = null;
   #claiming: Promise<Claim> | null = null;
@@ -99,7 +99,7 @@ export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends N
         return this.#starting;
       },
       status: () => this.status(),
-      seed: () => this.node.seed(),
+      bootstrapState: () => this.node.bootstrapState(),
       watch: (...asked) => this.node.watch(...asked),
       lease: (timeoutMs) => this.node.lease(timeoutMs),
       lock: (...asked) => this.node.lock(...asked),
@@ -151,7 +151,7 @@ export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends N
     }
   }
 
-  async #start({ found, seed, config }: StartOptions<C>): Promise<void> {
+  async #start({ bootstrap, initialState, config }: StartOptions<C>): Promise<void> {
     const claim = await this.#claiming;
     const [links, identity] = [this.#links, this.#identity];
     if (links === null || identity === null || claim === null || this.#node !== null)
@@ -168,7 +168,7 @@ export class NodeHost<N extends HostedNode<S>, S extends NodeStatus, C extends N
       await space?.makeRoom();
       return open();
     });
-    if (found) await foundCluster(storage, identity.memberId, config, seed);
+    if (bootstrap) await foundCluster(storage, identity.memberId, config, initialState);
     this.#node = await this.kind.start({
       ...identity,
       ...{ config, storage, links },

@@ -27,7 +27,7 @@ export interface DriverOptions {
   readonly appliedIndex?: number;
 }
 
-export interface DriverPorts {
+export interface DriverDeps {
   readonly clock: Clock;
   readonly storage: Storage;
   readonly machine: StateMachine;
@@ -72,30 +72,30 @@ export class Driver {
   constructor(
     readonly raft: Raft,
     private readonly options: DriverOptions,
-    private readonly ports: DriverPorts,
+    private readonly deps: DriverDeps,
   ) {
     this.#requests = new PendingRequests(options.firstRequest);
-    this.disk = new Disk(ports.storage, (error) => this.fail(error));
-    this.#outbox = new Outbox((message) => ports.send(message));
-    const snapshotPorts = {
-      machine: ports.machine,
-      staging: ports.storage.staging ?? null,
+    this.disk = new Disk(deps.storage, (error) => this.fail(error));
+    this.#outbox = new Outbox((message) => deps.send(message));
+    const snapshotDeps = {
+      machine: deps.machine,
+      staging: deps.storage.staging ?? null,
       pieceBytes: raft.options.pieceBytes ?? Number.POSITIVE_INFINITY,
       feed: (input: Input) => this.#feed(input),
       fail: (error: unknown) => this.fail(error),
     };
     this.#snapshots = new SnapshotTaker({
-      ...snapshotPorts,
+      ...snapshotDeps,
       logBytes: () => raft.deliveredBytes,
       settled: () => this.#receiver.settled(),
     });
     this.#receiver = new SnapshotReceiver({
-      ...snapshotPorts,
+      ...snapshotDeps,
       maxLevel: raft.options.level,
       isComing: (metadata) =>
         this.#stopped === null && raft.incoming !== null && isSameSnapshot(raft.incoming.metadata, metadata),
     });
-    this.#ticker = new Ticker(ports.clock, options.tickMs, {
+    this.#ticker = new Ticker(deps.clock, options.tickMs, {
       uneventful: () => (this.#requests.size > 0 ? 0 : uneventfulTicks(raft)),
       onTicks: (count) => this.#onTicks(count),
       onGap: (gapMs) => this.#onGap(gapMs),
@@ -107,7 +107,7 @@ export class Driver {
 
   receive(message: RaftMessage): void {
     if (this.#isPaused && this.#inputs.length >= this.options.maxPausedMessages) {
-      this.ports.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
+      this.deps.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
       return;
     }
     const isMeasured = message.type === 'forwardRequest' && isRoomScarce(this.raft);
@@ -145,7 +145,7 @@ export class Driver {
       onResult({ outcome: 'failed', code: 'not-running', reason: refusal });
       return;
     }
-    const request = this.#requests.add(this.ports.clock.now() + timeoutMs, onResult);
+    const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult);
     this.#feed({ type: 'request', request, operation: this.#measured(operation) });
   }
 
@@ -156,7 +156,7 @@ export class Driver {
 
   #measured<O extends Operation>(operation: O): O {
     if (operation.kind !== 'command' || !isRoomScarce(this.raft)) return operation;
-    return { ...operation, growth: this.ports.machine.growthBy(operation.command) };
+    return { ...operation, growth: this.deps.machine.growthBy(operation.command) };
   }
 
   /** Sends a message that is not the core's. As for all others, its term must be durable first. */
@@ -171,15 +171,15 @@ export class Driver {
     this.#isPaused = true;
     this.#ticker.stop();
     this.#outbox.setPaused(true);
-    this.ports.onEvent({ kind: 'paused' });
-    this.ports.onTurn();
+    this.deps.onEvent({ kind: 'paused' });
+    this.deps.onTurn();
   }
 
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
     if (this.#stopped === null) this.#ticker.start();
-    this.ports.onEvent({ kind: 'resumed' });
+    this.deps.onEvent({ kind: 'resumed' });
     this.#feed({ type: 'woke' });
     this.#outbox.setPaused(false);
     this.#schedule();
@@ -218,14 +218,14 @@ export class Driver {
     this.#inputs = [];
     this.#outbox.clear();
     void this.disk.close().catch((error: unknown) => {
-      this.ports.onEvent({ kind: 'overflow', what: `closing the storage: ${messageOf(error)}` });
+      this.deps.onEvent({ kind: 'overflow', what: `closing the storage: ${messageOf(error)}` });
     });
     this.#requests.answerAll({
       outcome: 'unknown',
       code: 'not-running',
       reason: `This node stopped. ${reason}`,
     });
-    this.ports.onStop(reason);
+    this.deps.onStop(reason);
   }
 
   /** Resolves once the storage is released. */
@@ -236,11 +236,11 @@ export class Driver {
 
   #onTicks(count: number): void {
     for (let told = 0; told < count; told += 1) this.#push({ type: 'tick' });
-    for (const request of this.#requests.due(this.ports.clock.now())) this.#push({ type: 'expire', request });
+    for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
   }
 
   #onGap(gapMs: number): void {
-    this.ports.onEvent({ kind: 'gap', gapMs });
+    this.deps.onEvent({ kind: 'gap', gapMs });
     this.#push({ type: 'woke' });
   }
 
@@ -258,7 +258,7 @@ export class Driver {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.ports.clock.soon(() => this.#runTurns());
+    this.deps.clock.soon(() => this.#runTurns());
   }
 
   #runTurns(): void {
@@ -269,7 +269,7 @@ export class Driver {
         const inputs = this.#inputs;
         this.#inputs = [];
         const effects = step(this.raft, inputs);
-        this.ports.onStep?.(inputs, effects);
+        this.deps.onStep?.(inputs, effects);
         for (const effect of effects) {
           if (this.stoppedReason !== null) break; // an earlier effect of this turn stopped the node
           this.#carryOut(effect);
@@ -280,7 +280,7 @@ export class Driver {
       this.stop(messageOf(error));
     }
     this.#ticker.scheduleWake();
-    this.ports.onTurn();
+    this.deps.onTurn();
   }
 
   #carryOut(effect: Effect): void {
@@ -303,7 +303,7 @@ export class Driver {
       case 'restore':
         this.#snapshots.cancel();
         if (effect.snapshot.data === null) this.#receiver.install();
-        else this.ports.machine.restore(effect.snapshot.data);
+        else this.deps.machine.restore(effect.snapshot.data);
         return;
       case 'stagePart':
         this.#receiver.stage(effect.metadata, effect.offset, effect.part);
@@ -315,7 +315,7 @@ export class Driver {
         this.#requests.answer(effect.request, effect.result);
         return;
       case 'trace':
-        this.ports.onEvent(effect.event);
+        this.deps.onEvent(effect.event);
         return;
       default:
         unreachable(effect);
@@ -324,7 +324,7 @@ export class Driver {
 
   async #sendPart({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
     const { index } = message.metadata;
-    const part = await this.ports.storage.staging?.read(index, message.offset, bytes);
+    const part = await this.deps.storage.staging?.read(index, message.offset, bytes);
     // A snapshot that nobody gets any longer may be gone. A paused node sends nothing, and sends lost parts again.
     if (part && this.#stopped === null && !this.#isPaused) this.#outbox.send({ ...message, part }, awaits);
   }
@@ -336,14 +336,14 @@ export class Driver {
     for (const entry of entries) {
       const { index, term } = entry;
       if (index <= appliedIndex) continue;
-      const value = applyEntry(this.ports.machine, entry);
+      const value = applyEntry(this.deps.machine, entry);
       if (value === null || wanted[nextWanted] !== index) continue;
       answers.push({ index, term, value });
       nextWanted += 1;
     }
     const last = entries.at(-1);
     if (last === undefined) return;
-    const { bytes: stateBytes } = this.ports.machine;
+    const { bytes: stateBytes } = this.deps.machine;
     this.#feed({ type: 'applied', index: last.index, answers, stateBytes });
   }
 

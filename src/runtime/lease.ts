@@ -43,7 +43,7 @@ export class Lease {
   constructor(
     private readonly clock: Clock,
     private readonly request: Request,
-    private readonly ports: {
+    private readonly deps: {
       /** Whether the session owns anything. */
       isUsed(id: number): boolean;
       /** The session has ended, or may end any moment. */
@@ -133,7 +133,7 @@ export class Lease {
     const { session } = held;
     const askedAt = this.clock.now();
     const leftMs = this.#leftMs(held);
-    if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.ports.isUsed(session.id))) {
+    if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);
       return;
     }
@@ -155,6 +155,6 @@ export class Lease {
   #end(held: Held): void {
     if (this.#held !== held) return;
     this.close();
-    this.ports.onEnd(held.session.id);
+    this.deps.onEnd(held.session.id);
   }
 }

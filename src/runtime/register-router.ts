@@ -26,7 +26,7 @@ export interface RegisterRouterOptions {
   readonly maxPausedMessages: number;
 }
 
-export interface RegisterRouterPorts {
+export interface RegisterRouterDeps {
   readonly clock: Clock;
   /** The disk that Raft writes to, so that writes of both are merged. */
   readonly disk: Disk;
@@ -68,11 +68,11 @@ export class RegisterRouter {
   constructor(
     readonly registers: Registers,
     private readonly options: RegisterRouterOptions,
-    private readonly ports: RegisterRouterPorts,
+    private readonly deps: RegisterRouterDeps,
   ) {
     this.#requests = new PendingRequests(options.firstRequest);
     this.#outbox = new Outbox((message) => this.#deliver(message));
-    this.#ticker = new Ticker(ports.clock, options.tickMs, {
+    this.#ticker = new Ticker(deps.clock, options.tickMs, {
       uneventful: () => this.#uneventfulTicks(),
       onTicks: (count) => this.#onTicks(count),
       onGap: () => undefined,
@@ -82,7 +82,7 @@ export class RegisterRouter {
 
   receive(message: RegisterMessage): void {
     if (this.#isPaused && this.#inputs.length >= this.options.maxPausedMessages) {
-      this.ports.onOverflow();
+      this.deps.onOverflow();
       return;
     }
     this.#feed({ type: 'message', message });
@@ -95,7 +95,7 @@ export class RegisterRouter {
       onResult({ outcome: 'failed', code: 'not-running', reason: refusal });
       return;
     }
-    const request = this.#requests.add(this.ports.clock.now() + timeoutMs, onResult);
+    const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult);
     this.#feed({ type: 'request', request, operation });
   }
 
@@ -108,7 +108,7 @@ export class RegisterRouter {
 
   /** Called when this node may have applied more of the log. */
   onLog(): void {
-    const epoch = this.ports.epoch();
+    const epoch = this.deps.epoch();
     if (epoch === this.#epoch || epoch.number === 0) return;
     this.#epoch = epoch;
     this.#feed({ type: 'epoch', epoch });
@@ -152,14 +152,14 @@ export class RegisterRouter {
       if (!this.registers.isIdle) this.#push({ type: 'tick' });
       if (this.#ticks % MANAGE_TICKS === 0) this.#followVoters();
     }
-    for (const request of this.#requests.due(this.ports.clock.now())) this.#push({ type: 'expire', request });
+    for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
     // The ticks may cause no turn, which would call this.
     this.#ticker.scheduleWake();
   }
 
   #followVoters(): void {
-    const voters = this.ports.votersToFollow();
-    const command = voters === null ? null : nextEpoch(this.ports.epoch(), voters);
+    const voters = this.deps.votersToFollow();
+    const command = voters === null ? null : nextEpoch(this.deps.epoch(), voters);
     if (command !== null) this.#propose(encodeEpochCommand(command));
   }
 
@@ -167,7 +167,7 @@ export class RegisterRouter {
     // A later tick proposes again what is still missing then.
     if (this.#isProposing) return;
     this.#isProposing = true;
-    this.ports.propose(encodeEnvelope({ kind: 'epochs', command }), () => {
+    this.deps.propose(encodeEnvelope({ kind: 'epochs', command }), () => {
       this.#isProposing = false;
     });
   }
@@ -186,7 +186,7 @@ export class RegisterRouter {
   #schedule(): void {
     if (this.#isScheduled || this.#inputs.length === 0) return;
     this.#isScheduled = true;
-    this.ports.clock.soon(() => this.#runTurn());
+    this.deps.clock.soon(() => this.#runTurn());
   }
 
   #runTurn(): void {
@@ -196,10 +196,10 @@ export class RegisterRouter {
     this.#inputs = [];
     try {
       const effects = this.registers.step(inputs);
-      this.ports.onStep?.(inputs, effects);
+      this.deps.onStep?.(inputs, effects);
       for (const effect of effects) this.#carryOut(effect);
     } catch (error) {
-      this.ports.onError(error);
+      this.deps.onError(error);
     }
     this.#ticker.scheduleWake();
   }
@@ -208,7 +208,7 @@ export class RegisterRouter {
     switch (effect.type) {
       case 'persist': {
         const { sequence, registers, state } = effect;
-        this.ports.disk.write({ ...NO_RAFT_CHANGES, registers, replica: state }, () =>
+        this.deps.disk.write({ ...NO_RAFT_CHANGES, registers, replica: state }, () =>
           this.#onDurable(sequence),
         );
         return;
@@ -232,7 +232,7 @@ export class RegisterRouter {
   /** A member also sends messages to itself, without a link. */
   #deliver(message: RegisterMessage): void {
     if (message.to === this.registers.options.id) this.receive(message);
-    else this.ports.send(message);
+    else this.deps.send(message);
   }
 
   #onDurable(sequence: number): void {

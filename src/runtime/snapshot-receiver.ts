@@ -6,7 +6,7 @@ import type { Restoring } from '../core/session/restoring.ts';
 import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
-export interface SnapshotReceiverPorts {
+export interface SnapshotReceiverDeps {
   readonly machine: Pick<StateMachine, 'restoring'>;
   /** Null: the storage has no pieces, so all snapshots are received whole. */
   readonly staging: StagingStorage | null;
@@ -30,12 +30,12 @@ export class SnapshotReceiver {
   #staged = { index: 0, bytes: 0 };
   #loaded: Restoring | null = null;
 
-  constructor(private readonly ports: SnapshotReceiverPorts) {}
+  constructor(private readonly deps: SnapshotReceiverDeps) {}
 
   stage(metadata: SnapshotMetadata, offset: number, part: Uint8Array): void {
     this.#lastPart = this.#lastPart
       .then(() => this.#stage(metadata, offset, part))
-      .catch((error: unknown) => this.ports.fail(error));
+      .catch((error: unknown) => this.deps.fail(error));
   }
 
   /**
@@ -47,7 +47,7 @@ export class SnapshotReceiver {
   }
 
   load(metadata: SnapshotMetadata): void {
-    void this.#load(metadata).catch((error: unknown) => this.ports.fail(error));
+    void this.#load(metadata).catch((error: unknown) => this.deps.fail(error));
   }
 
   /** Gives the state machine the state that was loaded. */
@@ -63,7 +63,7 @@ export class SnapshotReceiver {
   }
 
   async #stage(metadata: SnapshotMetadata, offset: number, part: Uint8Array): Promise<void> {
-    const { staging, isComing, feed } = this.ports;
+    const { staging, isComing, feed } = this.deps;
     // The storage may have given up a snapshot for which nobody waits.
     if (staging === null || !isComing(metadata)) return;
     const { index } = metadata;
@@ -76,7 +76,7 @@ export class SnapshotReceiver {
   }
 
   async #load(metadata: SnapshotMetadata): Promise<void> {
-    const { staging, machine, pieceBytes, maxLevel, isComing, feed } = this.ports;
+    const { staging, machine, pieceBytes, maxLevel, isComing, feed } = this.deps;
     const restoring = machine.restoring();
     // The core stops a node that cannot read the level.
     const isWanted = (found: number): boolean => found <= maxLevel && isComing(metadata);

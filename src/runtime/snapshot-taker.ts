@@ -12,7 +12,7 @@ const PACE = 4;
 /** A write of the log waits for no more pieces than these. */
 const MAX_PIECES_IN_TURN = 16;
 
-export interface SnapshotTakerPorts {
+export interface SnapshotTakerDeps {
   readonly machine: Pick<StateMachine, 'capture' | 'snapshot'>;
   /** Null: the storage has no pieces, so all snapshots are taken at once. */
   readonly staging: StagingStorage | null;
@@ -34,10 +34,10 @@ export class SnapshotTaker {
   /** The snapshot that is being taken. */
   #current: Generator<Uint8Array<ArrayBuffer>, void> | null = null;
 
-  constructor(private readonly ports: SnapshotTakerPorts) {}
+  constructor(private readonly deps: SnapshotTakerDeps) {}
 
   take(index: number): void {
-    const { machine, staging, pieceBytes, feed } = this.ports;
+    const { machine, staging, pieceBytes, feed } = this.deps;
     if (staging === null) {
       feed({ type: 'snapshotTaken', index, data: machine.snapshot() });
       return;
@@ -56,7 +56,7 @@ export class SnapshotTaker {
     }
     this.#current = capture;
     void this.#stage(staging, index, followedBy(first, capture)).catch((error: unknown) =>
-      this.ports.fail(error),
+      this.deps.fail(error),
     );
   }
 
@@ -72,12 +72,12 @@ export class SnapshotTaker {
     pieces: Iterator<Uint8Array<ArrayBuffer>>,
   ): Promise<void> {
     const capture = this.#current;
-    const { feed } = this.ports;
-    await this.ports.settled();
+    const { feed } = this.deps;
+    await this.deps.settled();
     if (this.#current !== capture) return;
     let [bytes, checksum] = [0, 0];
     for (;;) {
-      const some = takePieces(pieces, staging.stageAll ? PACE * this.ports.logBytes() - bytes : 0);
+      const some = takePieces(pieces, staging.stageAll ? PACE * this.deps.logBytes() - bytes : 0);
       const [first] = some;
       if (first === undefined) break;
       const own = await (staging.stageAll?.(index, bytes, some) ?? staging.stage(index, bytes, first));

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-export interface TickerPorts {
+export interface TickerDeps {
   /** How many of the next ticks may be delivered late, before the next input. */
   uneventful(): number;
   /** Delivers `count` ticks. The receiver must call `scheduleWake` after it has handled them. */
@@ -33,7 +33,7 @@ export class Ticker {
   constructor(
     private readonly clock: Clock,
     private readonly tickMs: number,
-    private readonly ports: TickerPorts,
+    private readonly deps: TickerDeps,
   ) {}
 
   /** Time counts from now on. */
@@ -64,13 +64,13 @@ export class Ticker {
     if (count === 0) return;
     this.#uneventful -= count;
     this.#toldAt += count * this.tickMs;
-    this.ports.onTicks(count);
+    this.deps.onTicks(count);
   }
 
   /** Sets the timer for the next tick that matters. Call it after each turn, which may have changed that tick. */
   scheduleWake(): void {
     if (!this.#isRunning) return;
-    this.#uneventful = this.ports.uneventful();
+    this.#uneventful = this.deps.uneventful();
     const longest = this.clock.now() + MAX_SLEEP_TICKS * this.tickMs;
     const wakesAt = Math.min(this.#toldAt + (this.#uneventful + 1) * this.tickMs, longest);
     // The current timer fires earlier and then sets itself again. That is cheaper than a new timer after each turn.
@@ -97,7 +97,7 @@ export class Ticker {
     }
     this.#uneventful = 0;
     this.#toldAt += due * this.tickMs;
-    this.ports.onTicks(due);
+    this.deps.onTicks(due);
   }
 
   /** Leaves out the ticks since the timer should have fired: nothing ran in that time. */
@@ -113,8 +113,8 @@ export class Ticker {
     const lateMs = now - this.#wakesAt;
     if (lateMs <= LATE_TICKS * this.tickMs) return false;
     this.start();
-    this.ports.onGap(lateMs);
-    this.ports.onTicks(1);
+    this.deps.onGap(lateMs);
+    this.deps.onTicks(1);
     return true;
   }
 

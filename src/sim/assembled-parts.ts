@@ -1,10 +1,10 @@
-import type { AssembledNode } from '../node/replica.ts';
+import type { Replica } from '../node/replica.ts';
 import type { Watches } from '../node/watches.ts';
 import type { Process } from './scheduler.ts';
 
 /** One run of a node, for those who change or observe more than its core. */
 export interface AssembledParts {
   readonly process: Process;
-  readonly node: AssembledNode;
+  readonly node: Replica;
   readonly watches: Watches;
 }

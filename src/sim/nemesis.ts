@@ -13,7 +13,7 @@ import type { Scheduler } from './scheduler.ts';
 import type { Fault, FaultKind } from './schedule.ts';
 
 /** The parts of the world that the nemesis may change. */
-export interface NemesisPorts {
+export interface NemesisDeps {
   readonly scheduler: Scheduler;
   readonly network: SimNetwork;
   /** All members, including crashed ones, but not those whose disk was wiped. */
@@ -45,10 +45,10 @@ export class Nemesis {
   #isOver = false;
 
   constructor(
-    private readonly ports: NemesisPorts,
+    private readonly deps: NemesisDeps,
     faults: readonly Fault[],
   ) {
-    const { scheduler, network } = ports;
+    const { scheduler, network } = deps;
     network.isCut = (from, to) => {
       for (const cut of this.#cuts) if (cut(from, to)) return true;
       return false;
@@ -60,13 +60,13 @@ export class Nemesis {
   healAll(): void {
     this.#isOver = true;
     for (const undo of [...this.#undo]) undo();
-    for (const node of this.ports.members()) {
+    for (const node of this.deps.members()) {
       node.process.thaw();
       if (!node.isUp) node.restart();
       node.disk.slowMs = 0;
       node.disk.failNext = false;
     }
-    this.ports.network.releaseHeld();
+    this.deps.network.releaseHeld();
   }
 
   cut(cut: Cut): void {
@@ -74,12 +74,12 @@ export class Nemesis {
   }
 
   #strike(fault: Fault): void {
-    if (this.#begin(fault)) this.ports.onFault(fault.kind);
+    if (this.#begin(fault)) this.deps.onFault(fault.kind);
   }
 
   /** False: the fault is impossible at this time, or would destroy the quorum for good. */
   #begin(fault: Fault): boolean {
-    const members = this.ports.members();
+    const members = this.deps.members();
     const node = members[fault.pick % Math.max(1, members.length)];
     if (node === undefined) return false;
     switch (fault.kind) {
@@ -125,7 +125,7 @@ export class Nemesis {
       if (this.#undo.delete(once)) undo();
     };
     this.#undo.add(once);
-    this.ports.scheduler.at(this.ports.scheduler.now + fault.forMs, once);
+    this.deps.scheduler.at(this.deps.scheduler.now + fault.forMs, once);
     return true;
   }
 
@@ -151,7 +151,7 @@ export class Nemesis {
       const set = { op: 'SET', key: 'busy', val: `${this.#commands}` } as const;
       const command = encodeEnvelope({ kind: 'plain', command: encodeTransaction([set]) });
       const operation = { kind: 'command', command, repeatable: false } as const;
-      leader.driver.request(operation, forMs, (result) => this.ports.onResult(operation, result));
+      leader.driver.request(operation, forMs, (result) => this.deps.onResult(operation, result));
     }
     this.#stirUp({ ...fault, forMs, strength: 1 }, leader);
     return this.#during({ ...fault, forMs }, () => this.#cuts.delete(cut));
@@ -175,7 +175,7 @@ export class Nemesis {
    * campaign when it returns, with the entries that it appended alone.
    */
   #stirUp(fault: Fault, node: SimNode): void {
-    const { scheduler } = this.ports;
+    const { scheduler } = this.deps;
     const delayMs = fault.strength < 0.2 ? fault.forMs / 2 : fault.forMs + 1;
     scheduler.at(scheduler.now + delayMs, () => {
       node.process.run(() => {
@@ -185,7 +185,7 @@ export class Nemesis {
   }
 
   #worsenWeather(fault: Fault): boolean {
-    const { network } = this.ports;
+    const { network } = this.deps;
     const { kind, strength } = fault;
     if (kind === 'loss') network.weather.lossProbability = 0.05 + 0.4 * strength;
     if (kind === 'duplicate') network.weather.duplicateProbability = 0.05 + 0.4 * strength;
@@ -219,7 +219,7 @@ export class Nemesis {
   #crash(fault: Fault, node: SimNode): boolean {
     if (!node.isUp) return false;
     const outcome = node.crash();
-    if (outcome !== 'no-write') this.ports.onFault(outcome);
+    if (outcome !== 'no-write') this.deps.onFault(outcome);
     return this.#during(fault, () => {
       if (!node.isUp && this.#isThere(node)) node.restart();
     });
@@ -227,7 +227,7 @@ export class Nemesis {
 
   /** Crashes a node in the middle of its next write, and restarts it shortly after. */
   #flicker(fault: Fault, node: SimNode): boolean {
-    const { scheduler } = this.ports;
+    const { scheduler } = this.deps;
     const endsAt = scheduler.now + fault.forMs;
     const downMs = 1 + Math.round(40 * fault.strength);
     const watch = (): void => {
@@ -246,15 +246,15 @@ export class Nemesis {
   }
 
   #blink(node: SimNode, downMs: number): void {
-    const { scheduler } = this.ports;
-    this.ports.onFault(node.crash());
+    const { scheduler } = this.deps;
+    this.deps.onFault(node.crash());
     scheduler.at(scheduler.now + downMs, () => {
       if (!node.isUp && this.#isThere(node)) node.restart();
     });
   }
 
   #isThere(node: SimNode): boolean {
-    return this.ports.members().includes(node);
+    return this.deps.members().includes(node);
   }
 
   #pause(fault: Fault, node: SimNode): boolean {
@@ -269,8 +269,8 @@ export class Nemesis {
    * meanwhile.
    */
   #freezeReadingLeader(fault: Fault): boolean {
-    const { scheduler } = this.ports;
-    const leader = leaderAmong(this.ports.members());
+    const { scheduler } = this.deps;
+    const leader = leaderAmong(this.deps.members());
     if (leader === undefined) return false;
     const { process } = leader;
     const deadline = scheduler.now + 2000;
@@ -290,7 +290,7 @@ export class Nemesis {
 
   /** Delays the read requests of followers until their leader is cut off and replaced. */
   #delayQuestions(fault: Fault, members: readonly SimNode[]): boolean {
-    const { scheduler, network } = this.ports;
+    const { scheduler, network } = this.deps;
     const leader = leaderAmong(members);
     const others = members.filter((other) => other !== leader && other.isUp && !other.process.isFrozen);
     const successor = others[fault.pick % Math.max(1, others.length)];
@@ -337,7 +337,7 @@ export class Nemesis {
     const contact = asked[(fault.pick >> 4) % Math.max(1, asked.length)];
     if (contact === undefined) return false;
     const request = (operation: Parameters<SimNode['driver']['request']>[0]): boolean => {
-      contact.driver.request(operation, 2000, (result) => this.ports.onResult(operation, result));
+      contact.driver.request(operation, 2000, (result) => this.deps.onResult(operation, result));
       return true;
     };
     switch (fault.kind) {
@@ -347,19 +347,19 @@ export class Nemesis {
         this.#rival(fault, asked);
         return true;
       case 'move-registers':
-        this.ports.moveRegisters(fault.pick);
+        this.deps.moveRegisters(fault.pick);
         return true;
       case 'snapshot':
         contact.driver.compact();
         return true;
       case 'wipe':
-        if (!this.#lose(members, node, this.ports.canLoseReplicas)) return false;
-        this.ports.wipe(node);
+        if (!this.#lose(members, node, this.deps.canLoseReplicas)) return false;
+        this.deps.wipe(node);
         return true;
       case 'remove':
       case 'replace': {
         const changes = changesFor(fault.kind, node, configurationInForce(contact.raft).configuration);
-        const { canLoseReplicas, canRemoveReplicas } = this.ports;
+        const { canLoseReplicas, canRemoveReplicas } = this.deps;
         const canLose = fault.kind === 'remove' ? canRemoveReplicas : canLoseReplicas;
         if (changes === null || !this.#lose(members, node, canLose)) return false;
         return request({ kind: 'change', changes });
@@ -371,7 +371,7 @@ export class Nemesis {
 
   /** Several nodes campaign at the same time, and again shortly after. */
   #rival({ pick, strength }: Fault, asked: readonly SimNode[]): void {
-    const { scheduler } = this.ports;
+    const { scheduler } = this.deps;
     for (let round = 0; round <= 3 * strength; round += 1) {
       const chosen = pick >> (4 + round);
       scheduler.at(scheduler.now + round * (10 + 300 * strength), () => {
@@ -390,7 +390,7 @@ export class Nemesis {
   #lose(
     members: readonly SimNode[],
     lost: SimNode,
-    canLoseReplicas: NemesisPorts['canLoseReplicas'],
+    canLoseReplicas: NemesisDeps['canLoseReplicas'],
   ): boolean {
     const there = new Set(members.filter((node) => node !== lost).map(({ id }) => id));
     const canLose =

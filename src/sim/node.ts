@@ -9,7 +9,7 @@ import { LEVEL } from '../core/level.ts';
 import { nextInteger, type Random } from '../core/random.ts';
 import type { SessionMachine } from '../core/session/machine.ts';
 import { Instruments } from '../instruments/instruments.ts';
-import { createNode, createState, type RegisterPart } from '../node/replica.ts';
+import { createReplica, createState, type RegisterPart } from '../node/replica.ts';
 import { withRegisters } from '../node/registers.ts';
 import { Watches } from '../node/watches.ts';
 import type { Driver, DriverEvent } from '../runtime/driver.ts';
@@ -185,7 +185,7 @@ export class SimNode {
     const state = createState(createMachine);
     const { stored } = disk;
     if (stored.snapshot?.data === null) disk.restore(stored.snapshot, state.machine);
-    const node = createNode({
+    const node = createReplica({
       ...{ options, random, clock: process, stored, state, storage, maxPausedMessages: 1000 },
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
@@ -216,7 +216,7 @@ export class SimNode {
     });
     mutant?.disk?.(node.driver.disk);
     const instruments = instrumented.by;
-    if (instruments === null) throw new Error('createNode has not called observe');
+    if (instruments === null) throw new Error('createReplica has not called observe');
     if (traces !== null) {
       instruments.record(node.registers?.registers ?? null, MAX_RECORDED_BYTES);
       traces.add(this.id, instruments.recording);

@@ -7,7 +7,7 @@ import type { SimNode } from './node.ts';
 /** How long pages take to connect after a learner has become a voter. */
 const REVIEW_MS = 1000;
 
-export interface VoterLinksPorts {
+export interface VoterLinksDeps {
   readonly scheduler: Scheduler;
   nodes(): readonly SimNode[];
   /** Other nodes are linked than before. */
@@ -18,7 +18,7 @@ export interface VoterLinksPorts {
 export class VoterLinks {
   #voters: ReadonlySet<MemberId> = new Set();
 
-  constructor(private readonly ports: VoterLinksPorts) {}
+  constructor(private readonly deps: VoterLinksDeps) {}
 
   areLinked(one: MemberId, other: MemberId): boolean {
     return this.#voters.has(one) || this.#voters.has(other);
@@ -26,12 +26,12 @@ export class VoterLinks {
 
   /** Looks again and again at who votes. */
   review(): void {
-    const { scheduler } = this.ports;
-    const known = this.ports.nodes().map(({ raft }) => configurationInForce(raft).configuration);
+    const { scheduler } = this.deps;
+    const known = this.deps.nodes().map(({ raft }) => configurationInForce(raft).configuration);
     const voters = new Set(known.flatMap((configuration) => electorates(configuration).flat()));
     const isNews = voters.size !== this.#voters.size || [...voters].some((id) => !this.#voters.has(id));
     this.#voters = voters;
-    if (isNews) this.ports.onChange();
+    if (isNews) this.deps.onChange();
     scheduler.at(scheduler.now + REVIEW_MS, () => this.review());
   }
 }

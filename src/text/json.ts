@@ -1,6 +1,6 @@
 import { parse, printParseErrorCode, type ParseError } from 'jsonc-parser';
 import { INVALID, INVALID_REASON } from './decode.ts';
-import { placeIn, TextError, type Place } from './place.ts';
+import { placeIn, TextError, type TextPlace } from './place.ts';
 
 /** The parser's errors in plain words. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Parses JSON. Throws a `TextError` that names the place and the cause. `start` is where the text begins. */
-export function parseJson(text: string, start?: Place): unknown {
+export function parseJson(text: string, start?: TextPlace): unknown {
   try {
     // JSON.parse accepts the mark of invalid bytes within a text.
     if (!text.includes(INVALID)) return JSON.parse(text);
@@ -34,7 +34,7 @@ export function parseJson(text: string, start?: Place): unknown {
 }
 
 /** Why a text is not JSON. Null: no reason was found. */
-export function jsonError(text: string, start?: Place): TextError | null {
+export function jsonError(text: string, start?: TextPlace): TextError | null {
   const invalid = text.indexOf(INVALID);
   if (invalid !== -1) return new TextError(placeIn(text, invalid, start), INVALID_REASON);
   const errors: ParseError[] = [];

@@ -1,5 +1,5 @@
 /** A place in a text. Both are counted from 1. */
-export interface Place {
+export interface TextPlace {
   readonly line: number;
   readonly column: number;
 }
@@ -7,7 +7,7 @@ export interface Place {
 /** What is wrong with a text, and where. */
 export class TextError extends Error {
   constructor(
-    readonly place: Place,
+    readonly place: TextPlace,
     readonly reason: string,
   ) {
     super(`line ${place.line}, column ${place.column}: ${reason}`);
@@ -18,7 +18,7 @@ export class TextError extends Error {
 const LINE_END = /\r\n|\r|\n/g;
 
 /** The place of a character in a text that begins at `start`. */
-export function placeIn(text: string, offset: number, start: Place = { line: 1, column: 1 }): Place {
+export function placeIn(text: string, offset: number, start: TextPlace = { line: 1, column: 1 }): TextPlace {
   let { line } = start;
   let lineStart = 1 - start.column;
   for (const { index, 0: end } of text.slice(0, offset).matchAll(LINE_END)) {

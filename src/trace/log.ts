@@ -29,7 +29,7 @@ export interface TracePage {
   next: number | null;
 }
 
-export interface TraceLogPorts {
+export interface TraceLogDeps {
   after(delayMs: number, callback: () => void): () => void;
   onFailure(reason: string): void;
 }
@@ -67,18 +67,18 @@ export class TraceLog {
   constructor(
     private readonly node: MemberId,
     private readonly store: TraceStore,
-    private readonly ports: TraceLogPorts,
+    private readonly deps: TraceLogDeps,
   ) {}
 
   push(event: Waiting): void {
     this.#waiting.push(event);
     this.#flushSoon();
-    if (this.#waiting.length === ENOUGH_WAITING) this.ports.after(0, () => this.#settle());
+    if (this.#waiting.length === ENOUGH_WAITING) this.deps.after(0, () => this.#settle());
     else if (this.#waiting.length >= MAX_WAITING) this.#settle();
   }
 
   #flushSoon(): void {
-    this.#cancelFlush ??= this.ports.after(FLUSH_PERIOD_MS, () => this.flush());
+    this.#cancelFlush ??= this.deps.after(FLUSH_PERIOD_MS, () => this.flush());
   }
 
   /** Encodes all waiting events. */
@@ -152,7 +152,7 @@ export class TraceLog {
       this.store.append(chunk);
     } catch (error) {
       this.#hasFailed = true;
-      this.ports.onFailure(messageOf(error));
+      this.deps.onFailure(messageOf(error));
     }
   }
 

@@ -23,7 +23,7 @@ const COMPARE_PERIOD_MS = 1;
 /** A smaller difference may be a correction of the device's clock. */
 const LEAST_SLEEP_MS = 1000;
 
-export interface TracerPorts {
+export interface TracerDeps {
   /** Milliseconds since 1970, with a fraction. Never runs backwards, but may stand still while the device sleeps. */
   now(): number;
   /** The device's clock, which counts that time. Absent: `now` always counts. */
@@ -49,12 +49,12 @@ export class Tracer {
   constructor(
     readonly node: MemberId,
     store: TraceStore,
-    private readonly ports: TracerPorts,
+    private readonly deps: TracerDeps,
   ) {
     this.#clock = new RunningClock(node, store.run * RUN_LENGTH);
-    this.#log = new TraceLog(node, store, ports);
+    this.#log = new TraceLog(node, store, deps);
     this.operations = new OperationTrace(
-      () => ports.now(),
+      () => deps.now(),
       (time, detail) => this.#tell(time, detail),
     );
   }
@@ -72,18 +72,18 @@ export class Tracer {
   }
 
   now(): number {
-    return this.ports.now();
+    return this.deps.now();
   }
 
   /** `time`: when the event happened. By default, now. */
-  record(detail: TraceDetail, time = this.ports.now()): void {
+  record(detail: TraceDetail, time = this.deps.now()): void {
     this.operations.settle();
     this.#tell(time, detail);
   }
 
   /** Records that a message is sent. The returned stamp travels with it. */
   sent(message: Message): Stamp {
-    const time = this.ports.now();
+    const time = this.deps.now();
     const { to, type } = message;
     this.operations.settle();
     const clock = this.#tell(time, { kind: 'send', to, message: type, facts: messageFacts(message) });
@@ -120,9 +120,9 @@ export class Tracer {
    */
   #compareClocks(time: number): void {
     this.#comparesAt = time + COMPARE_PERIOD_MS;
-    const deviceNow = this.ports.deviceNow?.();
+    const deviceNow = this.deps.deviceNow?.();
     if (deviceNow === undefined) return;
-    const aheadMs = deviceNow - this.ports.now();
+    const aheadMs = deviceNow - this.deps.now();
     const sleptMs = aheadMs - this.#deviceAheadMs;
     this.#deviceAheadMs = aheadMs;
     if (sleptMs > LEAST_SLEEP_MS) this.#tell(time, { kind: 'gap', ms: millis(sleptMs + time - this.#time) });

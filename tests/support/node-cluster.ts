@@ -9,7 +9,7 @@ import { linkCounters } from '../../src/lab/tabs/remote-nodes.ts';
 import type { NodeState, PageView } from '../../src/lab/view.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
 import type { Storage } from '../../src/storage/storage.ts';
-import type { NodeSnapshot } from '../../src/lab/node/contract.ts';
+import type { LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import { liveRole } from '../../src/lab/node/live-role.ts';
 import type { KeyReadResult } from '../../src/node/contract.ts';
@@ -33,7 +33,7 @@ interface Seat {
   node: LabNode | null;
   links: MessagePort | null;
   state: NodeState;
-  last: NodeSnapshot | null;
+  last: LabStatus | null;
 }
 
 /** What was written is there when the node starts again. */
@@ -105,7 +105,7 @@ export class NodeCluster implements ClusterPort {
     return node;
   }
 
-  snapshotOf(name: string): NodeSnapshot {
+  snapshotOf(name: string): LabStatus {
     const snapshot = this.#seatOf(name).node?.status();
     if (snapshot === undefined) throw new Error(`${name} does not run.`);
     return snapshot;
@@ -296,6 +296,6 @@ export class NodeCluster implements ClusterPort {
   }
 }
 
-function isVoter({ kind }: NodeSnapshot['members'][number]): boolean {
+function isVoter({ kind }: LabStatus['members'][number]): boolean {
   return kind === 'voter';
 }

@@ -7,7 +7,7 @@ import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
 import type { Raft } from '../../src/core/raft/state.ts';
 import { createRandom } from '../../src/core/random.ts';
-import { createNode } from '../../src/node/replica.ts';
+import { createReplica } from '../../src/node/replica.ts';
 import type { Driver } from '../../src/runtime/driver.ts';
 import type { HeldLocks, LockMessage } from '../../src/runtime/held-locks.ts';
 import type { NodeSession } from '../../src/runtime/session.ts';
@@ -187,7 +187,7 @@ const optionsOf = (name: string, release: Release): RaftOptions =>
   options(name, { replaceVoterTicks: 100, ...(release === 'dc71417' ? {} : { level: release }) });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
-  createNode({
+  createReplica({
     ...{ clock, stored, storage, send, maxPausedMessages: 100 },
     options: optionsOf(name, release),
     random: createRandom(name.charCodeAt(0)),

@@ -1,5 +1,5 @@
 import type { Operation } from '../../src/check/history.ts';
-import type { Change, Condition } from '../../src/check/store/request.ts';
+import type { RequestedChange, Condition } from '../../src/check/store/request.ts';
 
 /**
  * Keys and locks that do one operation at a time. Shares no code with src/check. `holders` without a token belong to
@@ -106,7 +106,12 @@ export function isMet({ items, holders }: Store, condition: Condition): boolean 
   return (item?.version ?? 0) === condition.version;
 }
 
-function changed(store: Store, changes: readonly Change[], revision: number, isGuess: boolean): Store[] {
+function changed(
+  store: Store,
+  changes: readonly RequestedChange[],
+  revision: number,
+  isGuess: boolean,
+): Store[] {
   let items = { ...store.items };
   for (const change of changes) {
     if ('delete' in change)

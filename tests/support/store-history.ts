@@ -1,6 +1,12 @@
 import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/random.ts';
 import type { HistoryEvent, Operation } from '../../src/check/history.ts';
-import type { Change, Condition, Item, LockWish, Transaction } from '../../src/check/store/request.ts';
+import type {
+  RequestedChange,
+  Condition,
+  Item,
+  LockWish,
+  Transaction,
+} from '../../src/check/store/request.ts';
 import { after, EMPTY, isMet, type Store } from './store-brute-force.ts';
 
 export interface StoreShape {
@@ -104,8 +110,8 @@ function ask(random: Random, store: Store, token: number | null): Asked {
   ];
   const condition = conditions[nextInteger(random, 0, 3)];
   const other = KEYS[nextInteger(random, 0, KEYS.length - 1)] ?? 'b';
-  const change: Change = nextFraction(random) < 0.3 ? { delete: other } : { put: other, value };
-  const otherwise: Change[] = nextFraction(random) < 0.3 ? [{ put: key, value: '4' }] : [];
+  const change: RequestedChange = nextFraction(random) < 0.3 ? { delete: other } : { put: other, value };
+  const otherwise: RequestedChange[] = nextFraction(random) < 0.3 ? [{ put: key, value: '4' }] : [];
   const then = [change, { put: key, value }];
   return {
     f: 'transact',

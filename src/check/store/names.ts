@@ -1,6 +1,6 @@
 import { isOfRegister, type Operation } from '../history.ts';
 import { casParts } from '../models.ts';
-import type { Change, Item } from './request.ts';
+import type { RequestedChange, Item } from './request.ts';
 
 /**
  * What answers and conditions name of each key. No operation can tell other values, revisions and versions apart, so the
@@ -136,7 +136,7 @@ function writtenBy(operation: Operation): readonly { readonly key: string; reado
   }
   if (operation.f !== 'transact') return [];
   const { then, else: otherwise } = operation.input;
-  const written = (change: Change): { key: string; value: string }[] =>
+  const written = (change: RequestedChange): { key: string; value: string }[] =>
     'put' in change ? [{ key: change.put, value: change.value }] : [];
   return [...then, ...otherwise].flatMap(written);
 }

@@ -1,6 +1,6 @@
 import { EventError } from '../event-error.ts';
 import type { HistoryEvent, StoreRequest } from '../history.ts';
-import type { Change, Condition, Item, LockWish, Transaction } from './request.ts';
+import type { RequestedChange, Condition, Item, LockWish, Transaction } from './request.ts';
 
 const CONDITION = '{key, value}, {key, revision}, {key, version} or {lock, token}';
 const CHANGE = '{put, value} or {delete}';
@@ -72,7 +72,7 @@ function conditionOf(part: Record<string, unknown>): Condition | null {
   return isCount(version) ? { key, version } : null;
 }
 
-function changeOf(part: Record<string, unknown>): Change | null {
+function changeOf(part: Record<string, unknown>): RequestedChange | null {
   const { put, value, delete: deleted } = part;
   if (typeof put === 'string' && typeof value === 'string' && hasOnly(part, ['put', 'value']))
     return { put, value };

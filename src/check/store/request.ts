@@ -10,13 +10,13 @@ export type Condition =
   /** The lock is held with this token. */
   | { readonly lock: string; readonly token: number };
 
-export type Change = { readonly put: string; readonly value: string } | { readonly delete: string };
+export type RequestedChange = { readonly put: string; readonly value: string } | { readonly delete: string };
 
 /** Makes all changes of `then` if all conditions hold, and otherwise all of `else`. */
 export interface Transaction {
   readonly if: readonly Condition[];
-  readonly then: readonly Change[];
-  readonly else: readonly Change[];
+  readonly then: readonly RequestedChange[];
+  readonly else: readonly RequestedChange[];
 }
 
 /** A key that was read, with the revision of its newest change if the answer has named it. */
@@ -34,6 +34,6 @@ export interface LockWish {
   readonly steal: boolean;
 }
 
-export function keyOf(change: Change): string {
+export function keyOf(change: RequestedChange): string {
   return 'put' in change ? change.put : change.delete;
 }

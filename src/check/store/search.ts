@@ -4,7 +4,7 @@ import type { Operation } from '../history.ts';
 import { LongestOrders, orderOf, type Placed } from '../orders.ts';
 import type { SearchLimits, SearchResult } from '../search.ts';
 import { Timeline } from '../timeline.ts';
-import { Followers, type Follower } from './successors.ts';
+import { Successors, type Successor } from './successors.ts';
 import { Names } from './names.ts';
 import { States, type Known } from './states.ts';
 import { Turns } from './turns.ts';
@@ -30,10 +30,10 @@ export function searchStore(
 /** A place in the order, and what can follow. */
 interface Choice {
   /** What the last step has placed. */
-  readonly follower: Follower | null;
+  readonly follower: Successor | null;
   readonly state: Known;
   readonly last: Placed | null;
-  readonly followers: Iterator<Follower>;
+  readonly followers: Iterator<Successor>;
   isDeadEnd: boolean;
 }
 
@@ -42,7 +42,7 @@ class StoreSearch {
   readonly #isPlaced: Uint8Array;
   readonly #turns: Turns;
   readonly #states: States;
-  readonly #followers: Followers;
+  readonly #followers: Successors;
   /** A bit for each operation of unknown outcome. */
   readonly #bits: Int32Array;
   readonly #configuration: Configuration;
@@ -65,7 +65,7 @@ class StoreSearch {
     const except = unexplained === null ? NONE : operations.indexOf(unexplained);
     this.#turns = new Turns(operations, this.#isPlaced, except);
     this.#states = new States(names);
-    this.#followers = new Followers(operations, {
+    this.#followers = new Successors(operations, {
       ...{ names, states: this.#states, timeline: this.#timeline, turns: this.#turns },
       ...{ isPlaced: this.#isPlaced, isOver: () => this.#checkLimits() },
     });
@@ -104,13 +104,13 @@ class StoreSearch {
     return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
-  #choose(follower: Follower | null, state: Known, last: Placed | null): Choice {
+  #choose(follower: Successor | null, state: Known, last: Placed | null): Choice {
     const isEnd = this.#left === 0 || this.#failed.has(this.#here(state));
     const followers = isEnd ? [].values() : this.#followers.after(state);
     return { follower, state, last, followers, isDeadEnd: true };
   }
 
-  #place(follower: Follower, before: Placed | null): Choice {
+  #place(follower: Successor, before: Placed | null): Choice {
     let last = before;
     for (const operation of [...follower.unknown, follower.operation]) {
       this.#isPlaced[operation] = 1;
@@ -122,7 +122,7 @@ class StoreSearch {
     return this.#choose(follower, follower.state, last);
   }
 
-  #takeBack({ operation, unknown }: Follower): void {
+  #takeBack({ operation, unknown }: Successor): void {
     this.#left += 1;
     this.#timeline.takeBack(operation);
     this.#isPlaced[operation] = 0;

@@ -2,7 +2,7 @@ import { isOfRegister, type Operation, type RegisterOperation, type StoreOperati
 import { transition } from '../models.ts';
 import { acquire, FREE, isHeld, release, type Lock } from './lock.ts';
 import type { Names } from './names.ts';
-import type { Change, Condition } from './request.ts';
+import type { RequestedChange, Condition } from './request.ts';
 
 interface StoredItem {
   readonly value: string;
@@ -84,7 +84,7 @@ function isMet({ items, locks }: State, condition: Condition): boolean {
 /** Null: the revision is not higher than all before it. */
 function change(
   state: State,
-  changes: readonly Change[],
+  changes: readonly RequestedChange[],
   names: Names,
   revision: number | null,
 ): State | null {

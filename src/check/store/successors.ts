@@ -7,7 +7,7 @@ import type { Known, States } from './states.ts';
 import type { Turns } from './turns.ts';
 
 /** An operation with an answer that can be next, behind some of unknown outcome. */
-export interface Follower {
+export interface Successor {
   readonly operation: number;
   readonly unknown: readonly number[];
   readonly state: Known;
@@ -31,7 +31,7 @@ interface Reached {
  * - Of the ways to one state, only those count for which no smaller set of unknown outcomes would do.
  * - An operation of unknown outcome comes after the one with the answer, if that leads to the same state.
  */
-export class Followers {
+export class Successors {
   readonly #isPure: readonly boolean[];
   readonly #guesses: readonly (readonly (number | null)[])[];
   /** The operations of unknown outcome, in the order of their calls. */
@@ -69,7 +69,7 @@ export class Followers {
   }
 
   /** Between two steps, the search may place operations, and must take them back. */
-  *after(from: Known): Generator<Follower> {
+  *after(from: Known): Generator<Successor> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
     const first: Reached = { state: from, unknown: [], spent: 0n };

@@ -46,7 +46,7 @@ export class ClusterCatalog {
    * found and have remembered. One page at a time decides, so that tabs which are opened together end up in one cluster.
    * A founder keeps the others waiting until it has founded.
    */
-  async withOwnCluster<T>(open: (secret: string, found: boolean) => Promise<T>): Promise<T> {
+  async withOwnCluster<T>(open: (secret: string, bootstrap: boolean) => Promise<T>): Promise<T> {
     return navigator.locks.request(this.#lock, async () => {
       const known = await this.#mostRecent();
       return open(known ?? createSecret(), known === null);

@@ -49,7 +49,7 @@ export interface LockManager {
 
 type Wish = Omit<LockWish, 'owner'>;
 
-export interface LockPorts {
+export interface LockDeps {
   /** Checks the name, and throws where no node runs. */
   check(name: unknown): void;
   /** Asks this tab's node. The port carries its answers. */
@@ -69,7 +69,7 @@ interface Request {
 export class ClusterLocks implements LockManager {
   readonly #requests = new Set<Request>();
 
-  constructor(private readonly ports: LockPorts) {}
+  constructor(private readonly deps: LockDeps) {}
 
   async request<T>(
     name: string,
@@ -81,14 +81,14 @@ export class ClusterLocks implements LockManager {
       ((lock: Lock | null) => T) | undefined;
     if (typeof callback !== 'function') throw invalid('locks: expected a function that runs with the lock');
     const wish = wishOf(options);
-    this.ports.check(name);
+    this.deps.check(name);
     options.signal?.throwIfAborted();
     return this.#hold(name, wish, options.signal, callback);
   }
 
   async query(): ReturnType<LockManager['query']> {
-    const result = await this.ports.query();
-    if (result.outcome !== 'ok') throw this.ports.errorOf(result);
+    const result = await this.deps.query();
+    if (result.outcome !== 'ok') throw this.deps.errorOf(result);
     const all = result.queues.flatMap(([name, queue]) => queue.map((request) => ({ name, ...request })));
     const infoOf = ({ name, mode, owner }: (typeof all)[number]): LockInfo => ({
       ...{ name, mode, clientId: String(owner) },
@@ -154,7 +154,7 @@ export class ClusterLocks implements LockManager {
           }
           case 'failed':
             end();
-            reject(this.ports.errorOf(message.failure));
+            reject(this.deps.errorOf(message.failure));
         }
       };
       const request: Request = { name, wish, onMessage, port: null, isHeld: false };
@@ -168,7 +168,7 @@ export class ClusterLocks implements LockManager {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = ({ data }: MessageEvent<LockMessage>) => request.onMessage(data);
     request.port = port1;
-    this.ports.ask(request.name, request.wish, port2);
+    this.deps.ask(request.name, request.wish, port2);
   }
 }
 

@@ -36,7 +36,7 @@ export interface DataRun {
   readonly operations: OperationCalls;
 }
 
-export interface DataPorts<V> {
+export interface DataDeps<V> {
   readonly codec: Codec<V>;
   readonly keyBytes: number;
   readonly requestTimeoutMs: number;
@@ -52,24 +52,24 @@ export class SharedData<V> implements Shared<V> {
   #watched: DataRun | null = null;
   readonly locks = new ClusterLocks({
     check: (name) => {
-      check(checkKey(name, this.ports.keyBytes));
-      this.ports.run();
+      check(checkKey(name, this.deps.keyBytes));
+      this.deps.run();
     },
     ask: (name, wish, port) => {
       // A node that ends says nothing more; the next one is asked again.
-      this.ports
+      this.deps
         .run()
-        .node.lock(name, wish, this.ports.requestTimeoutMs, transfer(port, [port]))
+        .node.lock(name, wish, this.deps.requestTimeoutMs, transfer(port, [port]))
         .catch(nullIfGone);
     },
-    query: () => this.ports.run().node.locks(),
-    errorOf: (failure) => this.ports.errorOf(failure),
+    query: () => this.deps.run().node.locks(),
+    errorOf: (failure) => this.deps.errorOf(failure),
   });
 
-  constructor(private readonly ports: DataPorts<V>) {}
+  constructor(private readonly deps: DataDeps<V>) {}
 
   async get(key: string, options?: ReadOptions): Promise<Entry<V> | null> {
-    check(checkKey(key, this.ports.keyBytes) ?? checkOptions(options, ['consistency', 'timeoutMs']));
+    check(checkKey(key, this.deps.keyBytes) ?? checkOptions(options, ['consistency', 'timeoutMs']));
     const [entry] = await this.#read([key], options);
     return entry ?? null;
   }
@@ -84,9 +84,9 @@ export class SharedData<V> implements Shared<V> {
     if (!['linearizable', 'local'].includes(consistency))
       throw invalid('consistency: expected "linearizable" or "local"');
     const timeoutMs = this.#timeoutOf(options);
-    const result = await this.ports.run().operations.call({ method: 'items', of, consistency }, timeoutMs);
+    const result = await this.deps.run().operations.call({ method: 'items', of, consistency }, timeoutMs);
     // A read changes nothing, so there is nothing that may have happened.
-    if (result.outcome !== 'ok') throw this.ports.errorOf({ ...result, outcome: 'failed' });
+    if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
     return result.items.map((item) => ({ ...item, value: this.#decode(item.key, item.value) }));
   }
 
@@ -104,9 +104,9 @@ export class SharedData<V> implements Shared<V> {
 
   async transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
-    const asked = instructionsOf(transaction, this.ports.codec);
+    const asked = instructionsOf(transaction, this.deps.codec);
     const timeoutMs = this.#timeoutOf(options);
-    const { operations } = this.ports.run();
+    const { operations } = this.deps.run();
     const command = encodeTransaction(
       needsOwner(asked) ? ownedBy(asked, await this.#owner(timeoutMs)) : asked,
     );
@@ -114,14 +114,14 @@ export class SharedData<V> implements Shared<V> {
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
-    throw this.ports.errorOf(result);
+    throw this.deps.errorOf(result);
   }
 
   /** The session with which this tab's keys go. */
   async #owner(timeoutMs: number): Promise<number> {
-    const opened = await this.ports.run().node.lease(timeoutMs);
+    const opened = await this.deps.run().node.lease(timeoutMs);
     // Without it, the transaction was not even sent.
-    if (opened.outcome !== 'ok') throw this.ports.errorOf({ ...opened, outcome: 'failed' });
+    if (opened.outcome !== 'ok') throw this.deps.errorOf({ ...opened, outcome: 'failed' });
     return opened.session;
   }
 
@@ -132,9 +132,9 @@ export class SharedData<V> implements Shared<V> {
     if (from !== undefined && !(Number.isSafeInteger(from) && from > 0))
       throw invalid(`from: expected a revision, received ${String(from)}`);
     const signal = options?.signal;
-    if (typeof prefix !== 'string') check(checkKey(key, this.ports.keyBytes));
+    if (typeof prefix !== 'string') check(checkKey(key, this.deps.keyBytes));
     else if (key !== undefined) throw invalid('watch: expected a key or a prefix, not both');
-    this.ports.run();
+    this.deps.run();
     const end = (): void => watch.end(null);
     const keys = typeof prefix === 'string' ? { prefix } : { key: String(key) };
     const onEnd = (): void => {
@@ -175,14 +175,14 @@ export class SharedData<V> implements Shared<V> {
   }
 
   #timeoutOf(options: CallOptions | undefined): number {
-    const timeoutMs = options?.timeoutMs ?? this.ports.requestTimeoutMs;
+    const timeoutMs = options?.timeoutMs ?? this.deps.requestTimeoutMs;
     if (typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS) return timeoutMs;
     throw invalid(`timeoutMs: expected a number above 0, at most ${MAX_TIMEOUT_MS}`);
   }
 
   #decode(key: string, text: string): V {
     try {
-      return this.ports.codec.decode(text);
+      return this.deps.codec.decode(text);
     } catch (error) {
       const message = `The codec cannot decode the value of the key "${key}": ${messageOf(error)}`;
       throw new ClusterError('undecodable', 'failed', message, { cause: error });

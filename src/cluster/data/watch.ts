@@ -1,8 +1,8 @@
-import type { Change } from '../../core/kv/history.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
 import type { WatchAnswer, WatchMessage, WatchScope } from '../../node/contract.ts';
 
 /** What has become of a key, as texts. A null value: it does not exist. `previous` is known only of what was seen. */
-export type TextChange = Change;
+export type TextChange = StoredChange;
 
 /** Asks a node to tell `port` what happens to some keys. */
 export type Follow = (scope: WatchScope, port: MessagePort, isResumed: boolean) => void;

@@ -8,7 +8,7 @@ const GATHERING_MS = 1000;
 
 export type PagesMessage = Extract<ControlMessage, { type: 'pages' }>;
 
-export interface AnnouncerPorts {
+export interface AnnouncerDeps {
   /** The pages with an open connection. */
   connected(): readonly Pick<Remote, 'page' | 'memberId' | 'reads' | 'send'>[];
   /** Whether this tab's node hears the member. */
@@ -21,11 +21,11 @@ export class Announcer {
   readonly #told = new Map<string, string>();
   #timer: ReturnType<typeof setTimeout> | null = null;
 
-  constructor(private readonly ports: AnnouncerPorts) {}
+  constructor(private readonly deps: AnnouncerDeps) {}
 
   /** The connections, or who is heard, may have changed. A new page learns of the others at once. */
   announce(newPage?: string): void {
-    const connected = this.ports.connected();
+    const connected = this.deps.connected();
     if (connected.length <= FEW_TABS) {
       for (const { page } of connected) this.#tell(page);
       return;
@@ -33,7 +33,7 @@ export class Announcer {
     if (newPage !== undefined) this.#tell(newPage);
     this.#timer ??= setTimeout(() => {
       this.#timer = null;
-      for (const { page } of this.ports.connected()) this.#tell(page);
+      for (const { page } of this.deps.connected()) this.#tell(page);
     }, GATHERING_MS);
   }
 
@@ -47,7 +47,7 @@ export class Announcer {
   }
 
   #tell(page: string): void {
-    const connected = this.ports.connected();
+    const connected = this.deps.connected();
     const receiver = connected.find((other) => other.page === page);
     if (receiver?.reads('pages') !== true) return;
     const others = connected.filter((other) => other.page !== page).slice(0, MAX_PAGES);
@@ -55,7 +55,7 @@ export class Announcer {
       type: 'pages',
       pages: others.map((other) => other.page),
       members: others.map(({ memberId }) => memberId),
-      unheard: others.filter(({ memberId }) => !this.ports.hears(memberId)).map((other) => other.page),
+      unheard: others.filter(({ memberId }) => !this.deps.hears(memberId)).map((other) => other.page),
     };
     const news = JSON.stringify(message);
     if (this.#told.get(page) === news) return;

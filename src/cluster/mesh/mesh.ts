@@ -16,7 +16,7 @@ import { Remote, type LinkHost, type LinkState, type RemoteContext } from './rem
 import { seal, unseal, type ClusterKeys } from './secret.ts';
 import { SignalingClient, type SignalingState } from './signaling-client.ts';
 import { Switchboard, type Acquaintance } from './switchboard.ts';
-import type { KnownMember, Place } from './topology.ts';
+import type { KnownMember, ObserverPlace } from './topology.ts';
 
 export interface MeshOptions {
   readonly keys: ClusterKeys;
@@ -192,7 +192,7 @@ export class Mesh {
   }
 
   /** What this tab's node says of the members. */
-  setMembers(members: readonly KnownMember[], place: Place): void {
+  setMembers(members: readonly KnownMember[], place: ObserverPlace): void {
     if (this.#neighbourhood.setMembers(members, place)) this.#switchboard.update();
   }
 

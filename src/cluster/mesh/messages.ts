@@ -1,7 +1,7 @@
 import type { SignalData } from 'simple-peer';
 import * as v from 'valibot';
 import { FIRST_LEVEL, LEVEL } from '../../core/level.ts';
-import type { Reads } from '../../node/contract.ts';
+import type { Capabilities } from '../../node/contract.ts';
 import { FRAME_VERSIONS } from '../../transport/framing.ts';
 
 /**
@@ -71,9 +71,9 @@ const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) =>
 export const READS: readonly ControlMessage['type'][] = ['part', 'pages', 'unknown', 'forward', 'spare'];
 
 /** What the node of a page reads that does not say so. It is of dc71417, or only a little later. */
-export const FIRST_READS: Reads = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };
+export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };
 /** What this page's node reads. */
-export const OWN_READS: Reads = { level: LEVEL, frames: FRAME_VERSIONS.newest, observers: true };
+export const OWN_READS: Capabilities = { level: LEVEL, frames: FRAME_VERSIONS.newest, observers: true };
 
 const SignalSchema = v.variant('type', [
   /** A part of one WebRTC handshake. The dialling side chooses the id `attempt`. */

@@ -1,6 +1,6 @@
 import type { Remote } from './remote.ts';
 import { SpareLinks } from './spare-links.ts';
-import { Topology, type KnownMember, type Place } from './topology.ts';
+import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
 
 /** A browser sets no more than one timer a second in a hidden page. */
 const MIN_REVIEW_MS = 1000;
@@ -11,7 +11,7 @@ export type Neighbour = Pick<
   'page' | 'isConnected' | 'isIdle' | 'reach' | 'reads' | 'send' | 'hangUp'
 >;
 
-export interface NeighbourhoodPorts {
+export interface NeighbourhoodDeps {
   /** All other pages that are known. */
   remotes(): Iterable<Neighbour>;
   /** The member that a page runs. Null: not known yet. */
@@ -31,7 +31,7 @@ export class Neighbourhood {
   constructor(
     private readonly self: string,
     options: { readonly memberId: string; readonly isSmall: boolean },
-    private readonly ports: NeighbourhoodPorts,
+    private readonly deps: NeighbourhoodDeps,
   ) {
     this.#topology = new Topology(options.memberId, options.isSmall);
   }
@@ -42,7 +42,7 @@ export class Neighbourhood {
   }
 
   /** Returns whether the members, those that the node hears, or its own place are others than before. */
-  setMembers(members: readonly KnownMember[], place?: Place): boolean {
+  setMembers(members: readonly KnownMember[], place?: ObserverPlace): boolean {
     const isNews = this.#topology.setMembers(members, place);
     if (isNews) this.review();
     return isNews;
@@ -54,8 +54,8 @@ export class Neighbourhood {
   }
 
   needs(page: string, isConnected: boolean): boolean {
-    const memberId = this.ports.memberOf(page);
-    return this.#topology.needs({ page, memberId, isConnected }, this.ports.isAnnounced(), performance.now());
+    const memberId = this.deps.memberOf(page);
+    return this.#topology.needs({ page, memberId, isConnected }, this.deps.isAnnounced(), performance.now());
   }
 
   /** The page has appeared, perhaps again. */
@@ -70,7 +70,7 @@ export class Neighbourhood {
     if (this.#isClosed) return;
     this.#observe();
     const now = performance.now();
-    for (const remote of this.ports.remotes()) {
+    for (const remote of this.deps.remotes()) {
       const { page, isConnected } = remote;
       const isNeeded = this.needs(page, isConnected);
       if (isNeeded && remote.isIdle) remote.reach(0, !this.#topology.isFull);
@@ -78,7 +78,7 @@ export class Neighbourhood {
         remote.send({ type: 'spare', isSpare: !isNeeded });
     }
     const due = this.#spare.takeDue(now);
-    for (const remote of [...this.ports.remotes()])
+    for (const remote of [...this.deps.remotes()])
       if (due.includes(remote.page) && this.self > remote.page) remote.hangUp();
     this.#plan(now);
   }
@@ -96,9 +96,9 @@ export class Neighbourhood {
   }
 
   #observe(): void {
-    const pages = [...this.ports.remotes()].map((remote) => {
+    const pages = [...this.deps.remotes()].map((remote) => {
       const { page, isConnected } = remote;
-      const memberId = this.ports.memberOf(page);
+      const memberId = this.deps.memberOf(page);
       return { page, memberId, isConnected, passesOn: remote.reads('pages') };
     });
     this.#topology.observe(pages, performance.now());

@@ -1,5 +1,5 @@
 import { createId } from '../../runtime/base64url.ts';
-import type { Reads } from '../../node/contract.ts';
+import type { Capabilities } from '../../node/contract.ts';
 import { hasWebRtc } from '../browser/needs.ts';
 import { Connection, type AddChannel } from './connection.ts';
 import { ControlSender } from './control-sender.ts';
@@ -20,7 +20,7 @@ export interface LinkHost {
   addLocal(link: string, self: string, page: string): void;
   removeLink(link: string): void;
   /** The page at the other end has said what its node reads. */
-  setReads(link: string, reads: Reads): void;
+  setReads(link: string, reads: Capabilities): void;
   /** Asks the member at the other end for an answer. If nothing comes soon, the worker reports the link as silent. */
   probeLink(link: string): void;
 }

@@ -13,7 +13,7 @@ export interface Acquaintance {
 
 type ForwardMessage = Extract<ControlMessage, { type: 'forward' }>;
 
-export interface SwitchboardPorts {
+export interface SwitchboardDeps {
   remote(page: string): Remote | undefined;
   /** The pages with an open connection. */
   connected(): readonly Remote[];
@@ -34,11 +34,11 @@ export class Switchboard {
 
   constructor(
     private readonly self: string,
-    private readonly ports: SwitchboardPorts,
+    private readonly deps: SwitchboardDeps,
   ) {
     this.#announcer = new Announcer({
-      connected: () => ports.connected(),
-      hears: (memberId) => ports.hears(memberId),
+      connected: () => deps.connected(),
+      hears: (memberId) => deps.hears(memberId),
     });
   }
 
@@ -78,7 +78,7 @@ export class Switchboard {
 
   /** The member that a page runs. Null: not known yet. */
   memberOf(page: string): string | null {
-    return this.ports.remote(page)?.memberId ?? this.introductions.memberOf(page);
+    return this.deps.remote(page)?.memberId ?? this.introductions.memberOf(page);
   }
 
   acquaintances(): readonly Acquaintance[] {
@@ -88,8 +88,8 @@ export class Switchboard {
   /** Whether another node hears a member to which this one needs no link. */
   isHeardByOthers(memberId: string): boolean {
     const { page } = this.acquaintances().find((other) => other.memberId === memberId) ?? {};
-    if (page === undefined || this.ports.needs(page)) return false;
-    const isHeard = (by: string): boolean => this.ports.hears(this.memberOf(by));
+    if (page === undefined || this.deps.needs(page)) return false;
+    const isHeard = (by: string): boolean => this.deps.hears(this.memberOf(by));
     return this.introductions.hearersOf(memberId).some(isHeard);
   }
 
@@ -102,21 +102,21 @@ export class Switchboard {
   /** Passes messages on over one hop only: this one is for this page, or comes from its original sender. */
   onForward(by: string, { from, to, message }: ForwardMessage): void {
     if (to === this.self) {
-      if (this.introductions.introducersOf(from).includes(by)) this.ports.onMessage(from, message);
+      if (this.introductions.introducersOf(from).includes(by)) this.deps.onMessage(from, message);
       return;
     }
-    const remote = this.ports.remote(to);
+    const remote = this.deps.remote(to);
     if (from === by && remote?.isConnected === true && remote.reads('forward'))
       remote.send({ type: 'forward', from, to, message });
   }
 
   #findAcquaintances(): Acquaintance[] {
-    const direct = this.ports.connected().map(({ page }) => page);
+    const direct = this.deps.connected().map(({ page }) => page);
     const others = this.introductions
       .pages()
       .filter((page) => page !== this.self && !direct.includes(page) && this.#forwarders(page).length > 0);
     return [...direct, ...others].map((page) => {
-      return { page, memberId: this.memberOf(page), isLocal: this.ports.remote(page)?.isLocal ?? false };
+      return { page, memberId: this.memberOf(page), isLocal: this.deps.remote(page)?.isLocal ?? false };
     });
   }
 
@@ -125,10 +125,10 @@ export class Switchboard {
    * does not know who is gone.
    */
   #forwarders(page: string): Remote[] {
-    if (this.ports.needs(page)) return [];
-    const introducers = this.introductions.introducersOf(page).map((by) => this.ports.remote(by));
+    if (this.deps.needs(page)) return [];
+    const introducers = this.introductions.introducersOf(page).map((by) => this.deps.remote(by));
     return introducers.flatMap((by) =>
-      by?.isConnected === true && by.reads('forward') && this.ports.hears(by.memberId) ? by : [],
+      by?.isConnected === true && by.reads('forward') && this.deps.hears(by.memberId) ? by : [],
     );
   }
 }

@@ -13,7 +13,7 @@ export interface KnownMember {
 }
 
 /** What the node says of its own place. */
-export interface Place {
+export interface ObserverPlace {
   /** The cluster has as many members as it can have. Those who come now become observers. */
   readonly isFull: boolean;
   /** The member or observer from which this observer gets everything. Null: it is no observer. */
@@ -22,7 +22,7 @@ export interface Place {
   readonly isRefused: boolean;
 }
 
-const WITH_ROOM: Place = { isFull: false, parent: null, isRefused: false };
+const WITH_ROOM: ObserverPlace = { isFull: false, parent: null, isRefused: false };
 
 /** So many links besides that to its parent does an observer keep, in case the parent goes. */
 const SPARE_PARENTS = 2;

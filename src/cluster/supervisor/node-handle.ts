@@ -2,7 +2,7 @@ import { transfer, proxy, wrap, type Remote } from 'comlink';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { LinkCommand, LinkEvent, NodeApi, NodeNotice, NodeStatus } from '../../node/contract.ts';
-import type { ClusterSeed } from '../../node/bootstrap-state.ts';
+import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import { relay } from '../../transport/port.ts';
 import type { IceServers } from '../mesh/ice-servers.ts';
 import { lastLeader, rememberLeader } from './last-leader.ts';
@@ -34,9 +34,9 @@ export interface MemberOptions<C extends NodeConfig> {
   /** Run no other member than the preferred one. */
   readonly isSameMember: boolean;
   /** Found the cluster: this member is its first voter. */
-  readonly found: boolean;
+  readonly bootstrap: boolean;
   /** What a new cluster starts with. Null: nothing. */
-  readonly seed: ClusterSeed | null;
+  readonly initialState: BootstrapState | null;
   readonly nodeWorker: NodeWorker;
   /** Absent: pages say no more to each other than their connections need. */
   readonly talk?: PageTalk;
@@ -86,7 +86,7 @@ export interface PageTalk {
 const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
-const SEED_TIMEOUT_MS = 30_000;
+const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to give up its keys and locks. */
 const LEAVE_TIMEOUT_MS = 1000;
 
@@ -94,7 +94,7 @@ const LEAVE_TIMEOUT_MS = 1000;
  * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
  * connections to other tabs. A restart ends one run and begins another.
  */
-export class LocalMember<S extends NodeStatus, C extends NodeConfig> {
+export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
   status: S | null = null;
   signaling: SignalingState = { state: 'connecting', detail: null };
@@ -170,7 +170,7 @@ export class LocalMember<S extends NodeStatus, C extends NodeConfig> {
    * longer than a `Remote` waits, they are dialled anew.
    */
   async #startNode(): Promise<string | null> {
-    const { keys, config, preferredMember, isSameMember, found, seed } = this.options;
+    const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
     const claiming = this.node
       .claim({
         ...{ clusterId: keys.clusterId, preferredMember, isSameMember, storage: config.storage.kind },
@@ -181,15 +181,18 @@ export class LocalMember<S extends NodeStatus, C extends NodeConfig> {
         if (memberId !== null && !this.#isClosed) this.#openMesh(memberId);
         return memberId;
       });
-    const [memberId, started] = await Promise.all([claiming, this.node.start({ found, seed, config })]);
+    const [memberId, started] = await Promise.all([
+      claiming,
+      this.node.start({ bootstrap, initialState, config }),
+    ]);
     if (started.outcome === 'started') return memberId;
     this.#onNodeStopped(started.reason, started.canRestart);
     return null;
   }
 
   /** What this member holds, for a new cluster. Null: nothing, or its node does not answer. */
-  async seed(): Promise<ClusterSeed | null> {
-    return this.within(SEED_TIMEOUT_MS, this.node.seed().catch(nullIfGone));
+  async bootstrapState(): Promise<BootstrapState | null> {
+    return this.within(COPY_TIMEOUT_MS, this.node.bootstrapState().catch(nullIfGone));
   }
 
   peers(): PeerView[] {

@@ -1,12 +1,12 @@
 import { messageOf } from '../../core/error-text.ts';
 import type { NodeNotice } from '../../node/contract.ts';
-import type { ClusterSeed } from '../../node/bootstrap-state.ts';
+import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import type { ClusterCatalog } from '../browser/catalog.ts';
 import type { NodeStop, StopView } from './node-handle.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../mesh/secret.ts';
 import { ATTEMPTS, Recovery } from './recovery.ts';
 
-/** One run of this tab's member: `LocalMember`, or what the lab makes of it. */
+/** One run of this tab's member: `NodeHandle`, or what the lab makes of it. */
 export interface MemberRun {
   readonly memberId: string | null;
   readonly hasNode: boolean;
@@ -14,7 +14,7 @@ export interface MemberRun {
   /** Resolves with the member's id once its node runs. Null: it cannot run. */
   start(): Promise<string | null>;
   /** What the member holds, for a new cluster. Null: nothing. */
-  seed(): Promise<ClusterSeed | null>;
+  bootstrapState(): Promise<BootstrapState | null>;
   /** Null: done. Otherwise, why the storage was not wiped. */
   end(wipe: boolean): Promise<string | null>;
 }
@@ -23,8 +23,8 @@ export interface RunOptions {
   readonly keys: ClusterKeys;
   readonly preferredMember: string | null;
   readonly isSameMember: boolean;
-  readonly found: boolean;
-  readonly seed: ClusterSeed | null;
+  readonly bootstrap: boolean;
+  readonly initialState: BootstrapState | null;
   /** The run must call these. */
   readonly onJoined: () => void;
   readonly onObsolete: () => void;
@@ -34,7 +34,7 @@ export interface RunOptions {
 /** Where a tab notes which member it runs, so that it finds it again after a reload: `sessionStorage` fits. */
 export type MemberMemory = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
 
-export interface MembershipPorts<R extends MemberRun> {
+export interface SupervisorDeps<R extends MemberRun> {
   readonly app: string | null;
   readonly catalog: ClusterCatalog;
   readonly memory: MemberMemory;
@@ -53,13 +53,13 @@ export interface MembershipPorts<R extends MemberRun> {
  * moves to another cluster. One such change follows the other. A node that has stopped for a reason that may pass starts
  * again by itself.
  */
-export class Membership<R extends MemberRun> {
+export class Supervisor<R extends MemberRun> {
   run: R | null = null;
   /** When the newest run began (`performance.now`). */
   startedAt = 0;
   #remembering: Promise<void> | null = null;
   /** What the cluster that this tab founds starts with. */
-  #seed: ClusterSeed | null = null;
+  #initialState: BootstrapState | null = null;
   #obsolete: R | null = null;
   readonly #recovery = new Recovery();
   /** The tab's member has run. Until then, whoever starts it learns why it cannot run. */
@@ -71,11 +71,11 @@ export class Membership<R extends MemberRun> {
   #changes = 0;
   isClosed = false;
 
-  /** `isToFound`: nobody has founded this cluster yet, and this tab's node is to. */
+  /** `bootstrap`: nobody has founded this cluster yet, and this tab's node is to. */
   constructor(
-    private readonly ports: MembershipPorts<R>,
+    private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
-    private isToFound: boolean,
+    private bootstrap: boolean,
   ) {}
 
   /**
@@ -88,13 +88,19 @@ export class Membership<R extends MemberRun> {
 
   /** False: the node cannot run. */
   async #start(isSameMember: boolean): Promise<boolean> {
-    const { keys, ports } = this;
-    const found = this.isToFound;
-    const seed = this.#seed;
-    if (!found) ports.onNamed(keys.secret);
+    const { keys, deps } = this;
+    const bootstrap = this.bootstrap;
+    const initialState = this.#initialState;
+    if (!bootstrap) deps.onNamed(keys.secret);
     this.startedAt = performance.now();
-    const run: R = ports.createRun({
-      ...{ keys, found, seed, isSameMember, preferredMember: ports.memory.getItem(ports.memoryKey) },
+    const run: R = deps.createRun({
+      ...{
+        keys,
+        bootstrap,
+        initialState,
+        isSameMember,
+        preferredMember: deps.memory.getItem(deps.memoryKey),
+      },
       onJoined: () => {
         if (run === this.run) this.#onJoined();
       },
@@ -102,17 +108,17 @@ export class Membership<R extends MemberRun> {
       onStopped: (stop) => this.#onStopped(run, stop),
     });
     this.run = run;
-    ports.onStarted?.();
-    ports.onChange();
+    deps.onStarted?.();
+    deps.onChange();
     const memberId = await run.start();
-    ports.onChange();
+    deps.onChange();
     if (memberId === null) return false;
     this.#hasRun = true;
-    ports.memory.setItem(ports.memoryKey, memberId);
-    if (!found) return true;
-    this.isToFound = false;
-    this.#seed = null;
-    ports.onNamed(keys.secret);
+    deps.memory.setItem(deps.memoryKey, memberId);
+    if (!bootstrap) return true;
+    this.bootstrap = false;
+    this.#initialState = null;
+    deps.onNamed(keys.secret);
     await this.#remember();
     return true;
   }
@@ -153,27 +159,27 @@ export class Membership<R extends MemberRun> {
     await this.#change(async () => {
       if (keys !== this.keys) return;
       const former = this.run;
-      const seed = (await former?.seed()) ?? null;
-      if (former === null || seed === null)
+      const initialState = (await former?.bootstrapState()) ?? null;
+      if (former === null || initialState === null)
         throw new Error('This tab holds no data to start from, or its node does not answer.');
       await former.end(false);
-      if (await this.#found(seed)) return;
+      if (await this.#found(initialState)) return;
       const reason = this.run?.stoppedReason ?? 'its node did not start.';
       await this.run?.end(true);
       this.keys = keys;
-      this.isToFound = false;
-      this.#seed = null;
-      if (former.memberId !== null) this.ports.memory.setItem(this.ports.memoryKey, former.memberId);
+      this.bootstrap = false;
+      this.#initialState = null;
+      if (former.memberId !== null) this.deps.memory.setItem(this.deps.memoryKey, former.memberId);
       await this.#start(false);
       throw new Error(`The new cluster could not be founded: ${reason}`);
     });
   }
 
   /** False: the new cluster's first member cannot run. */
-  async #found(seed: ClusterSeed | null): Promise<boolean> {
-    this.keys = await deriveKeys(createSecret(), this.ports.app);
-    this.isToFound = true;
-    this.#seed = seed;
+  async #found(initialState: BootstrapState | null): Promise<boolean> {
+    this.keys = await deriveKeys(createSecret(), this.deps.app);
+    this.bootstrap = true;
+    this.#initialState = initialState;
     this.#remembering = null;
     this.#forgetMember();
     return this.#start(false);
@@ -195,7 +201,7 @@ export class Membership<R extends MemberRun> {
     this.#changes += 1;
     const result = this.#changing.then(change).finally(() => {
       this.#changes -= 1;
-      this.ports.onChange();
+      this.deps.onChange();
     });
     this.#changing = result.catch(() => undefined); // the caller is told through `result`
     await result;
@@ -215,7 +221,7 @@ export class Membership<R extends MemberRun> {
   }
 
   #forgetMember(): void {
-    this.ports.memory.removeItem(this.ports.memoryKey);
+    this.deps.memory.removeItem(this.deps.memoryKey);
     this.#hasRun = false;
   }
 
@@ -238,7 +244,7 @@ export class Membership<R extends MemberRun> {
       ? 'This tab’s node starts again by itself.'
       : `This tab’s node was started again ${ATTEMPTS} times, and stopped each time. ${advice}`;
     const text = `${reason} ${outlook}`;
-    this.ports.onNotice({ level: isRestarting ? 'warning' : 'error', text });
+    this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
     return { reason: text, isRestarting };
   }
 
@@ -247,33 +253,32 @@ export class Membership<R extends MemberRun> {
     this.#change(async () => {
       if (run !== this.run) return; // somebody else has restarted it
       await run.end(false);
-      if (await this.#start(true))
-        this.ports.onNotice({ level: 'info', text: 'This tab’s node runs again.' });
-    }).catch((error: unknown) => this.ports.onNotice({ level: 'error', text: messageOf(error) }));
+      if (await this.#start(true)) this.deps.onNotice({ level: 'info', text: 'This tab’s node runs again.' });
+    }).catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
   }
 
   /** The cluster has removed the stored member: this tab joins as a new one. */
   #replaceObsolete(run: R): void {
     if (run !== this.run || run === this.#obsolete) return;
     this.#obsolete = run;
-    this.ports.onNotice({
+    this.deps.onNotice({
       level: 'info',
       text: 'The member stored here was removed earlier; this tab joins as a new one.',
     });
     this.restart(true).catch((error: unknown) =>
-      this.ports.onNotice({ level: 'error', text: messageOf(error) }),
+      this.deps.onNotice({ level: 'error', text: messageOf(error) }),
     );
   }
 
   /** Once for each cluster. */
   async #remember(): Promise<void> {
-    await (this.#remembering ??= this.ports.catalog.remember(this.keys.secret));
+    await (this.#remembering ??= this.deps.catalog.remember(this.keys.secret));
   }
 
   #onJoined(): void {
     this.#remember().catch((error: unknown) => {
       const text = `This browser does not remember the cluster for tabs to come: ${messageOf(error)}`;
-      this.ports.onNotice({ level: 'warning', text });
+      this.deps.onNotice({ level: 'warning', text });
     });
   }
 }

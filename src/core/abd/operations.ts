@@ -33,7 +33,7 @@ export interface OperationsImage {
 
 type Outgoing = Omit<RegisterQuery, 'from' | 'to'> | Omit<RegisterStore, 'from' | 'to'>;
 
-interface Ports {
+interface Deps {
   send(to: MemberId, message: Outgoing): void;
   reply(request: RequestId, result: RegisterResult): void;
 }
@@ -48,7 +48,7 @@ export class Operations {
   constructor(
     private readonly options: RegisterOptions,
     private readonly rules: RegisterRules,
-    private readonly ports: Ports,
+    private readonly deps: Deps,
   ) {}
 
   get count(): number {
@@ -68,7 +68,7 @@ export class Operations {
   begin(request: RequestId, operation: RegisterOperation): void {
     if (this.#underWay.size >= this.options.maxOperations) {
       const reason = `This node already has ${this.options.maxOperations} operations in progress. Try again later.`;
-      this.ports.reply(request, { outcome: 'failed', code: 'overloaded', reason });
+      this.deps.reply(request, { outcome: 'failed', code: 'overloaded', reason });
       return;
     }
     const started: UnderWay = {
@@ -141,8 +141,8 @@ export class Operations {
     for (const replica of this.#replicas) {
       if (answers.has(replica)) continue;
       const asked = { epoch, operation: request };
-      if (stored === null) this.ports.send(replica, { type: 'registerQuery', ...asked, key });
-      else this.ports.send(replica, { type: 'registerStore', ...asked, register: { key, ...stored } });
+      if (stored === null) this.deps.send(replica, { type: 'registerQuery', ...asked, key });
+      else this.deps.send(replica, { type: 'registerStore', ...asked, register: { key, ...stored } });
     }
   }
 
@@ -176,6 +176,6 @@ export class Operations {
 
   #finish({ request }: UnderWay, result: RegisterResult): void {
     this.#underWay.delete(request);
-    this.ports.reply(request, result);
+    this.deps.reply(request, result);
   }
 }

@@ -2,7 +2,7 @@ import { DecodeError, type Reader, type Writer } from '../bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** One key, as one entry of the log has changed it. A null value: the key did not exist. */
-export interface Change {
+export interface StoredChange {
   /** The index of the entry. */
   readonly revision: number;
   readonly key: string;
@@ -46,7 +46,7 @@ export class History {
   }
 
   /** All changes from `revision` on, in the order of the log. Null: some of them are forgotten. */
-  from(revision: number): readonly Change[] | null {
+  from(revision: number): readonly StoredChange[] | null {
     if (revision <= this.#forgotten) return null;
     let [low, high] = [this.#first, this.#end];
     while (low < high) {
@@ -89,7 +89,7 @@ export class History {
     }
   }
 
-  #changeAt(number: number): Change {
+  #changeAt(number: number): StoredChange {
     const at = number % MAX_CHANGES;
     return {
       revision: this.#revisions[at] ?? 0,

@@ -1,7 +1,7 @@
 import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
 import { COORDINATION_LEVEL, judgeUndecodable } from '../level.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
-import { History, type Change } from './history.ts';
+import { History, type StoredChange } from './history.ts';
 import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
@@ -170,7 +170,7 @@ export class KeyValueMachine {
   }
 
   /** All changes from `revision` on, in the order of the log. Null: some of them are no longer known. */
-  changesFrom(revision: number): readonly Change[] | null {
+  changesFrom(revision: number): readonly StoredChange[] | null {
     return this.#history.from(revision);
   }
 

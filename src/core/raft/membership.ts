@@ -26,11 +26,11 @@ import { dueChanges, longestAway } from './upkeep.ts';
 /** A refusal counts until this many join requests have had no answer. */
 const LATELY = 4;
 
-export type Change =
+export type ChangeResult =
   { readonly ok: true; readonly index: number } | { readonly ok: false; readonly reason: string };
 
 /** Appends the configuration that results from `changes`, if the leader may change it now. */
-export function changeConfiguration(raft: Raft, changes: readonly ConfigurationChange[]): Change {
+export function changeConfiguration(raft: Raft, changes: readonly ConfigurationChange[]): ChangeResult {
   const { configuration } = configurationInForce(raft);
   if (!mayChange(raft) || configuration.outgoing !== null) {
     return { ok: false, reason: 'another change is in progress; try again in a moment' };

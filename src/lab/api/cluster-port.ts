@@ -9,7 +9,7 @@ import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
 
-export interface PageClusterPorts {
+export interface PageClusterDeps {
   readonly api: Pick<Tabraft, 'raft' | 'abd' | 'ping' | 'node' | 'trace'>;
   status(): Promise<Status>;
   members(): readonly RemoteMember[];
@@ -28,7 +28,7 @@ export interface PageClusterPorts {
 
 /** Runs a call on this tab's own `window.tabraft`, and rejects if that rejects. */
 export async function invoke(
-  api: PageClusterPorts['api'],
+  api: PageClusterDeps['api'],
   method: CallMethod,
   args: readonly unknown[],
 ): Promise<CallAnswer> {
@@ -44,29 +44,29 @@ export async function invoke(
 }
 
 /** The cluster as one of its tabs sees it. Calls to other members go over the control channels. */
-export function createClusterPort(ports: PageClusterPorts): ClusterPort {
+export function createClusterPort(deps: PageClusterDeps): ClusterPort {
   return {
-    status: () => ports.status(),
+    status: () => deps.status(),
     async call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> {
       if (!CALL_METHODS.includes(method)) throw new TypeError(`There is no call ${method}.`);
-      if (member === ports.ownName()) return invoke(ports.api, method, args);
-      const found = ports.members().find(({ name }) => name === member);
+      if (member === deps.ownName()) return invoke(deps.api, method, args);
+      const found = deps.members().find(({ name }) => name === member);
       if (found === undefined) return unreached(`There is no member "${member}".`);
-      return valueOf(await ports.call(found, method, args, timeoutOf(args, OTHERWISE_MS) + GRACE_MS));
+      return valueOf(await deps.call(found, method, args, timeoutOf(args, OTHERWISE_MS) + GRACE_MS));
     },
-    setRules: (rules) => ports.setRules(rules),
+    setRules: (rules) => deps.setRules(rules),
     async clearRules(ids) {
-      await ports.clearRules(ids);
+      await deps.clearRules(ids);
     },
-    links: () => ports.links(),
+    links: () => deps.links(),
     async act(action: MemberAction, member: string): Promise<void> {
-      if (!(action in ports.api.node)) throw new TypeError(`A tab cannot do this: ${action}.`);
+      if (!(action in deps.api.node)) throw new TypeError(`A tab cannot do this: ${action}.`);
       const stranger = strangerAmong(
         [member],
-        ports.members().map(({ name }) => name),
+        deps.members().map(({ name }) => name),
       );
       if (stranger !== null) throw new TypeError(stranger);
-      await ports.api.node[action as keyof Tabraft['node']](member);
+      await deps.api.node[action as keyof Tabraft['node']](member);
     },
   };
 }

@@ -3,19 +3,19 @@ import type { PageConfig } from '../../config/schema.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Tests } from '../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft } from '../api.ts';
-import { NO_NODE, type LabMember } from '../lab-handle.ts';
+import { NO_NODE, type LabHandle } from '../lab-handle.ts';
 import type { CallOutcome } from '../tabs/remote-nodes.ts';
 import { createClusterPort } from './cluster-port.ts';
 import { createNodeActions, running } from './node-actions.ts';
 import { createOperations } from './operations.ts';
-import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyPorts } from './ready.ts';
+import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
 import { createShared } from './shared.ts';
 import { createTrace } from './trace.ts';
 
-export interface ApiPorts extends Pick<ReadyPorts, 'view' | 'startedAt' | 'onChange'> {
+export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'onChange'> {
   readonly config: PageConfig;
   /** Null: no member was started yet. */
-  member(): LabMember | null;
+  member(): LabHandle | null;
   status(): Status;
   clusterId(): string;
   restart(wipe: boolean): Promise<void>;
@@ -29,21 +29,21 @@ export interface ApiPorts extends Pick<ReadyPorts, 'view' | 'startedAt' | 'onCha
 const NOTHING_SENT: CallOutcome = { kind: 'unsent', reason: NO_NODE };
 
 /** `window.tabraft`, as docs/lab-api.md describes it. */
-export function createApi(ports: ApiPorts): Tabraft {
-  const { config } = ports;
-  const member = (): LabMember | null => ports.member();
+export function createApi(deps: ApiDeps): Tabraft {
+  const { config } = deps;
+  const member = (): LabHandle | null => deps.member();
   /** A node has started once it has sent its first report. */
-  const started = (): LabMember | null => {
+  const started = (): LabHandle | null => {
     const found = member();
-    return found?.stoppedReason === null && found.snapshot !== null ? found : null;
+    return found?.stoppedReason === null && found.status !== null ? found : null;
   };
-  const status = (): Promise<Status> => freshStatus(ports);
+  const status = (): Promise<Status> => freshStatus(deps);
   return {
     ...createOperations({
       config,
       node: () => started()?.node ?? null,
       operations: () => started()?.operations ?? null,
-      snapshot: () => member()?.snapshot ?? null,
+      snapshot: () => member()?.status ?? null,
       rules: () => member()?.rules() ?? [],
       setRules: async (rules) => present(member()).setRules(rules),
       links: () => freshLinks(member()),
@@ -51,68 +51,68 @@ export function createApi(ports: ApiPorts): Tabraft {
       between: (name) => member()?.between(name) ?? null,
       call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
     }),
-    ready: (timeoutMs) => untilReady({ ...ports, status }, timeoutMs ?? DEFAULT_READY_TIMEOUT_MS),
+    ready: (timeoutMs) => untilReady({ ...deps, status }, timeoutMs ?? DEFAULT_READY_TIMEOUT_MS),
     status,
     startAnew: async () => {
       const current = running(member());
       await current.refresh();
-      const refusal = ports.isTesting()
+      const refusal = deps.isTesting()
         ? 'A test or a lesson runs. It may be why a majority is missing, so end it first.'
-        : whyNotStartAnew(current.snapshot);
+        : whyNotStartAnew(current.status);
       if (refusal !== null) throw new Error(refusal);
-      await ports.startAnew();
+      await deps.startAnew();
     },
-    cluster: createShared({ ...ports, started }),
-    node: createNodeActions(ports),
+    cluster: createShared({ ...deps, started }),
+    node: createNodeActions(deps),
     trace: createTrace({
       node: () => running(member()).node,
-      self: () => member()?.snapshot?.memberId ?? '',
+      self: () => member()?.status?.memberId ?? '',
       lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? 0,
       firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
       others: () => {
-        const { memberId = '', members = [] } = member()?.snapshot ?? {};
+        const { memberId = '', members = [] } = member()?.status ?? {};
         return members.filter(({ id }) => id !== memberId);
       },
       call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
-      onWarning: (text) => ports.onWarning(text),
+      onWarning: (text) => deps.onWarning(text),
     }),
     tests: {
-      list: () => ports.tests().api.list(),
-      run: (name, options) => ports.tests().api.run(name, options),
-      cancel: () => ports.tests().api.cancel(),
-      history: () => ports.tests().api.history(),
+      list: () => deps.tests().api.list(),
+      run: (name, options) => deps.tests().api.run(name, options),
+      cancel: () => deps.tests().api.cancel(),
+      history: () => deps.tests().api.history(),
     },
   };
 }
 
 /** The cluster for tests and lessons. They reach every member by its name, from this tab. */
-export function createPort(ports: ApiPorts, api: Tabraft): ClusterPort {
+export function createPort(deps: ApiDeps, api: Tabraft): ClusterPort {
   return createClusterPort({
     api,
-    status: () => freshStatus(ports),
-    members: () => ports.member()?.snapshot?.members ?? [],
-    ownName: () => ports.member()?.snapshot?.name ?? null,
-    call: async (...call) => ports.member()?.call(...call) ?? NOTHING_SENT,
-    setRules: async (rules) => present(ports.member()).setRules(rules),
-    clearRules: async (ids) => present(ports.member()).clearRules(ids),
-    links: () => freshLinks(ports.member()),
+    status: () => freshStatus(deps),
+    members: () => deps.member()?.status?.members ?? [],
+    ownName: () => deps.member()?.status?.name ?? null,
+    call: async (...call) => deps.member()?.call(...call) ?? NOTHING_SENT,
+    setRules: async (rules) => present(deps.member()).setRules(rules),
+    clearRules: async (ids) => present(deps.member()).clearRules(ids),
+    links: () => freshLinks(deps.member()),
   });
 }
 
 /** Throws without a member. Fault rules belong to the page, so they remain while its node is crashed or stopped. */
-function present(member: LabMember | null): LabMember {
+function present(member: LabHandle | null): LabHandle {
   if (member === null) throw new Error(NO_NODE);
   return member;
 }
 
 /** Returns the status after a new report from the node. */
-async function freshStatus(ports: ApiPorts): Promise<Status> {
-  await ports.member()?.refresh();
-  return ports.status();
+async function freshStatus(deps: ApiDeps): Promise<Status> {
+  await deps.member()?.refresh();
+  return deps.status();
 }
 
 /** Returns the counts after new reports from all nodes. */
-async function freshLinks(member: LabMember | null): Promise<LinkCounters[]> {
+async function freshLinks(member: LabHandle | null): Promise<LinkCounters[]> {
   await Promise.all([member?.refresh(), member?.refreshOthers()]);
   return member?.links() ?? [];
 }

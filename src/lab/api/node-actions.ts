@@ -1,10 +1,10 @@
 import { strangerAmong } from '../../faults/rules.ts';
 import type { NodeAction, Tabraft } from '../api.ts';
-import { NO_NODE, type LabMember } from '../lab-handle.ts';
+import { NO_NODE, type LabHandle } from '../lab-handle.ts';
 
-export interface NodeActionPorts {
+export interface NodeActionDeps {
   /** Null: no member was started yet. */
-  readonly member: () => LabMember | null;
+  readonly member: () => LabHandle | null;
   readonly restart: (wipe: boolean) => Promise<void>;
 }
 
@@ -12,8 +12,8 @@ export interface NodeActionPorts {
  * The part of `window.tabraft` that stops and starts nodes. It acts on this tab's node, or asks the page of another
  * one.
  */
-export function createNodeActions(ports: NodeActionPorts): Tabraft['node'] {
-  const act = (action: NodeAction, name: string | undefined): Promise<void> => actOn(ports, action, name);
+export function createNodeActions(deps: NodeActionDeps): Tabraft['node'] {
+  const act = (action: NodeAction, name: string | undefined): Promise<void> => actOn(deps, action, name);
   return {
     pause: (name) => act('pause', name),
     resume: (name) => act('resume', name),
@@ -25,16 +25,16 @@ export function createNodeActions(ports: NodeActionPorts): Tabraft['node'] {
 }
 
 /** Returns the member. Throws if there is none, or if its node has stopped. */
-export function running(member: LabMember | null): LabMember {
+export function running(member: LabHandle | null): LabHandle {
   if (member?.stoppedReason !== null) throw new Error(NO_NODE);
   return member;
 }
 
-async function actOn(ports: NodeActionPorts, action: NodeAction, name: string | undefined): Promise<void> {
-  const member = ports.member();
-  const snapshot = member?.snapshot ?? null;
+async function actOn(deps: NodeActionDeps, action: NodeAction, name: string | undefined): Promise<void> {
+  const member = deps.member();
+  const snapshot = member?.status ?? null;
   if (name === undefined || name === snapshot?.name) {
-    await actHere(ports, action);
+    await actHere(deps, action);
     return;
   }
   const members = snapshot?.members ?? [];
@@ -46,7 +46,7 @@ async function actOn(ports: NodeActionPorts, action: NodeAction, name: string | 
   for (const each of members) if (each.name === name) await member?.act(each, action);
 }
 
-async function actHere({ member, restart }: NodeActionPorts, action: NodeAction): Promise<void> {
+async function actHere({ member, restart }: NodeActionDeps, action: NodeAction): Promise<void> {
   switch (action) {
     case 'pause':
       await running(member()).node.pause();

@@ -16,9 +16,14 @@ import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { createRandom, nextInteger } from '../../core/random.ts';
 import { strangerAmong } from '../../faults/rules.ts';
 import type { CallOf, OperationName, ResultOf } from '../../node/contract.ts';
-import type { LabNodeApi, NodeSnapshot } from '../node/contract.ts';
+import type { LabNodeApi, LabStatus } from '../node/contract.ts';
 import { NodeGone } from '../../cluster/supervisor/node-calls.ts';
-import { ENDED, SILENT, WORKER_GRACE_MS, type OperationCalls } from '../../cluster/supervisor/operation-calls.ts';
+import {
+  ENDED,
+  SILENT,
+  WORKER_GRACE_MS,
+  type OperationCalls,
+} from '../../cluster/supervisor/operation-calls.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
@@ -29,11 +34,11 @@ const MAX_TIMEOUT_MS = 3_600_000;
 const LONGEST_SNAPSHOT_MS = 600_000;
 
 /** The parts of the page that the operations use. Null: no node is running. */
-export interface OperationPorts {
+export interface OperationDeps {
   readonly config: PageConfig;
   node(): Remote<LabNodeApi> | null;
   operations(): OperationCalls | null;
-  snapshot(): NodeSnapshot | null;
+  snapshot(): LabStatus | null;
   rules(): FaultRule[];
   setRules(rules: readonly FaultRule[]): Promise<void>;
   clearRules(ids?: readonly string[]): Promise<string[]>;
@@ -58,8 +63,8 @@ const NOT_RUNNING: Failure = {
 };
 
 /** The part of `window.tabraft` that works with data. It validates the arguments, and every call gets an answer. */
-export function createOperations(ports: OperationPorts): Pick<Tabraft, 'raft' | 'abd' | 'faults' | 'ping'> {
-  const { timing } = ports.config;
+export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'abd' | 'faults' | 'ping'> {
+  const { timing } = deps.config;
 
   function timeoutOf(options: Timeout): number {
     const timeoutMs = options?.timeoutMs ?? timing.requestTimeoutMs;
@@ -73,7 +78,7 @@ export function createOperations(ports: OperationPorts): Pick<Tabraft, 'raft' | 
     timeoutMs: number,
     call: (node: Remote<LabNodeApi>) => Promise<T | Failure>,
   ): Promise<T | Failure> {
-    const node = ports.node();
+    const node = deps.node();
     if (node === null) return NOT_RUNNING;
     return Promise.race([call(node).catch(endedIfGone), silence(timeoutMs + WORKER_GRACE_MS)]);
   }
@@ -86,16 +91,16 @@ export function createOperations(ports: OperationPorts): Pick<Tabraft, 'raft' | 
   }
 
   const pingFrom = (member: RemoteMember, name: string): Promise<CallOutcome> =>
-    ports.call(member, 'ping', [name], timing.requestTimeoutMs + WORKER_GRACE_MS);
+    deps.call(member, 'ping', [name], timing.requestTimeoutMs + WORKER_GRACE_MS);
 
   const operate: Operate = (call, timeoutMs) =>
-    ports.operations()?.call(call, timeoutMs) ?? Promise.resolve(NOT_RUNNING);
+    deps.operations()?.call(call, timeoutMs) ?? Promise.resolve(NOT_RUNNING);
 
   return {
-    raft: createRaft(ports, timeoutOf, withNode, operate),
-    abd: createAbd(ports.config, timeoutOf, operate),
-    faults: createFaults(ports),
-    ping: (name) => pingMember({ ping, between: (member) => ports.between(member), pingFrom }, name),
+    raft: createRaft(deps, timeoutOf, withNode, operate),
+    abd: createAbd(deps.config, timeoutOf, operate),
+    faults: createFaults(deps),
+    ping: (name) => pingMember({ ping, between: (member) => deps.between(member), pingFrom }, name),
   };
 }
 
@@ -110,12 +115,12 @@ type Operate = <M extends OperationName>(
 ) => Promise<ResultOf<M> | Failure>;
 
 function createRaft(
-  ports: OperationPorts,
+  deps: OperationDeps,
   timeoutOf: (options: Timeout) => number,
   withNode: WithNode,
   operate: Operate,
 ): Tabraft['raft'] {
-  const { limits, timing } = ports.config;
+  const { limits, timing } = deps.config;
 
   async function transact(instructions: Instruction[], options: WriteOptions): Promise<WriteResult> {
     const timeoutMs = timeoutOf(options);
@@ -166,7 +171,7 @@ function createRaft(
       const { states, commitIndex, lastIndex } = result;
       return { states, commitIndex, lastIndex };
     },
-    log: (range) => readLog(ports, range ?? {}),
+    log: (range) => readLog(deps, range ?? {}),
     removeMember: (name) => change('remove', name),
     promote: (name) => change('promote', name),
     transferLeadership: (name) => change('transfer', name),
@@ -205,25 +210,25 @@ function createAbd(
 }
 
 async function readLog(
-  ports: OperationPorts,
+  deps: OperationDeps,
   { from = 1, to = Number.MAX_SAFE_INTEGER }: { from?: number; to?: number },
 ): Promise<LogEntryView[]> {
-  const node = ports.node();
+  const node = deps.node();
   if (node === null) throw new Error(NOT_RUNNING.reason);
   if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1) {
     throw new TypeError('log: expected `from` and `to` to be indexes, from 1 on');
   }
-  return node.log(from, Math.min(to, from + ports.config.limits.logPageEntries - 1));
+  return node.log(from, Math.min(to, from + deps.config.limits.logPageEntries - 1));
 }
 
-function createFaults(ports: OperationPorts): Tabraft['faults'] {
+function createFaults(deps: OperationDeps): Tabraft['faults'] {
   const setAll = async (rules: readonly FaultRule[]): Promise<void> => {
-    const kept = ports.rules().filter((rule) => !rules.some(({ id }) => id === rule.id));
+    const kept = deps.rules().filter((rule) => !rules.some(({ id }) => id === rule.id));
     if (kept.length + rules.length > MAX_RULES)
       throw new RangeError(`There are ${MAX_RULES} fault rules already.`);
-    await ports.setRules(rules);
+    await deps.setRules(rules);
   };
-  const members = (): string[] => ports.snapshot()?.members.map((member) => member.name) ?? [];
+  const members = (): string[] => deps.snapshot()?.members.map((member) => member.name) ?? [];
   return {
     async set(rule) {
       const checked = parseFaultRule(rule);
@@ -236,15 +241,15 @@ function createFaults(ports: OperationPorts): Tabraft['faults'] {
     async clear(ids: unknown) {
       if (ids !== undefined && !(Array.isArray(ids) && ids.every((one) => typeof one === 'string')))
         throw new TypeError('clear: expected a list of ids, or nothing');
-      return ports.clearRules(ids);
+      return deps.clearRules(ids);
     },
-    list: () => Promise.resolve(ports.rules()),
-    links: () => ports.links(),
+    list: () => Promise.resolve(deps.rules()),
+    links: () => deps.links(),
     async preset(name, ...names) {
       const { presetRules } = await import('../../faults/presets.ts');
       const rules = presetRules(name, { names, members: members() });
       if (typeof rules === 'string') throw new TypeError(rules);
-      if (name === 'swizzle') await swizzle(ports, rules);
+      if (name === 'swizzle') await swizzle(deps, rules);
       else await setAll(rules);
       return rules.map(({ id }) => id);
     },
@@ -257,19 +262,19 @@ const SWIZZLE_STEP_MS = 500;
  * Clogs one member after the other with its two rules, then frees them in random order. A caller may free a member
  * earlier by clearing its rules. Clearing all of them ends the swizzle.
  */
-async function swizzle(ports: OperationPorts, rules: readonly FaultRule[]): Promise<void> {
-  const random = createRandom(ports.config.proxy.seed);
+async function swizzle(deps: OperationDeps, rules: readonly FaultRule[]): Promise<void> {
+  const random = createRandom(deps.config.proxy.seed);
   const clogs = Array.from({ length: rules.length / 2 }, (_, at) => rules.slice(2 * at, 2 * at + 2));
-  const isSet = ({ id }: FaultRule): boolean => ports.rules().some((rule) => rule.id === id);
+  const isSet = ({ id }: FaultRule): boolean => deps.rules().some((rule) => rule.id === id);
   const pause = async (): Promise<void> => new Promise((resolve) => setTimeout(resolve, SWIZZLE_STEP_MS));
   for (const [done, clog] of clogs.entries()) {
     if (done > 0 && !clogs.slice(0, done).flat().some(isSet)) return;
-    await ports.setRules(clog);
+    await deps.setRules(clog);
     await pause();
   }
   while (clogs.length > 0) {
     const [clog = []] = clogs.splice(nextInteger(random, 0, clogs.length - 1), 1);
-    await ports.clearRules(clog.filter(isSet).map(({ id }) => id));
+    await deps.clearRules(clog.filter(isSet).map(({ id }) => id));
     await pause();
   }
 }

@@ -1,7 +1,7 @@
 import type { PingResult } from '../api.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
-export interface PingPorts {
+export interface PingDeps {
   /** Sends a ping from this tab's node. */
   ping(name: string): Promise<PingResult>;
   /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
@@ -11,10 +11,10 @@ export interface PingPorts {
 }
 
 /** In a large cluster, learners are linked only to voters. A ping between two of them is one to a voter and one from it. */
-export async function pingMember(ports: PingPorts, name: string): Promise<PingResult> {
-  const voter = ports.between(name);
-  if (voter === null) return ports.ping(name);
-  const [near, far] = await Promise.all([ports.ping(voter.name), ports.pingFrom(voter, name)]);
+export async function pingMember(deps: PingDeps, name: string): Promise<PingResult> {
+  const voter = deps.between(name);
+  if (voter === null) return deps.ping(name);
+  const [near, far] = await Promise.all([deps.ping(voter.name), deps.pingFrom(voter, name)]);
   if (!near.ok) return near;
   if (far.kind !== 'answered') return { ok: false, reason: far.reason };
   const answer = far.answer as PingResult;

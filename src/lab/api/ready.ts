@@ -7,7 +7,7 @@ export const DEFAULT_READY_TIMEOUT_MS = 30_000;
 const LINK_GRACE_MS = 3000;
 const CHECK_PERIOD_MS = 50;
 
-export interface ReadyPorts {
+export interface ReadyDeps {
   /** The newest view. The rendered one may still show the previous run. */
   view(): PageView;
   status(): Promise<Status>;
@@ -21,14 +21,14 @@ export interface ReadyPorts {
  * Resolves once the tab has joined, knows a leader and has no connecting links. A learner that is about to become a voter
  * is ready once it is one.
  */
-export async function untilReady(ports: ReadyPorts, timeoutMs: number): Promise<Status> {
+export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<Status> {
   const deadline = performance.now() + timeoutMs;
   return new Promise((resolve, reject) => {
     const check = (): void => {
-      const view = ports.view();
-      if (isReady(view, ports.startedAt())) {
+      const view = deps.view();
+      if (isReady(view, deps.startedAt())) {
         finish();
-        resolve(ports.status());
+        resolve(deps.status());
       } else if (performance.now() >= deadline) {
         finish();
         const why = view.phaseDetail ?? `this node is ${view.phase}`;
@@ -36,7 +36,7 @@ export async function untilReady(ports: ReadyPorts, timeoutMs: number): Promise<
       }
     };
     const timer = setInterval(check, CHECK_PERIOD_MS);
-    const unsubscribe = ports.onChange(check);
+    const unsubscribe = deps.onChange(check);
     const finish = (): void => {
       clearInterval(timer);
       unsubscribe();

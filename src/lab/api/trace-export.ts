@@ -12,7 +12,7 @@ const SCOPES = ['node', 'cluster'];
  */
 const MARGIN_MS = 5000;
 
-export interface TracePorts {
+export interface TraceDeps {
   /** Throws if this tab runs no node. */
   node(): Remote<LabNodeApi>;
   /** The id of the member that this tab runs. */
@@ -37,7 +37,7 @@ type PageOf = (after: number) => Promise<TracePage>;
 
 /** Implements `tabraft.trace.export`. `ownPage` reads this tab's node. This module is loaded on demand. */
 export async function exportTraces(
-  ports: TracePorts,
+  deps: TraceDeps,
   ownPage: PageOf,
   ...[format, scope = 'node', span = EVER]: Parameters<Tabraft['trace']['export']>
 ): Promise<string> {
@@ -46,21 +46,21 @@ export async function exportTraces(
   if (!(span.from <= span.to)) throw new TypeError('span: expected { from, to }, where from is not after to');
   const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
     pagesFrom(
-      ports.lastBefore(memberId, span.from - MARGIN_MS),
-      ports.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
+      deps.lastBefore(memberId, span.from - MARGIN_MS),
+      deps.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
       pageOf,
     );
-  const others = scope === 'node' ? [] : ports.others();
+  const others = scope === 'node' ? [] : deps.others();
   const texts = await Promise.all([
-    read(ports.self(), ownPage),
+    read(deps.self(), ownPage),
     ...others.map((member) =>
-      read(member.id, async (after) => remotePage(ports, member, after)).catch((error: unknown) => {
-        ports.onWarning(`The trace of ${member.name} is missing from the export: ${String(error)}`);
+      read(member.id, async (after) => remotePage(deps, member, after)).catch((error: unknown) => {
+        deps.onWarning(`The trace of ${member.name} is missing from the export: ${String(error)}`);
         return '';
       }),
     ),
   ]);
-  return exportTrace(texts, format, span, ports.firstAfter(ports.self(), span.from));
+  return exportTrace(texts, format, span, deps.firstAfter(deps.self(), span.from));
 }
 
 /**
@@ -77,8 +77,8 @@ async function pagesFrom(first: number, until: number, pageOf: PageOf): Promise<
   return pages.join('');
 }
 
-async function remotePage(ports: TracePorts, member: RemoteMember, after: number): Promise<TracePage> {
-  const outcome = await ports.call(member, 'trace.page', [after], PAGE_TIMEOUT_MS);
+async function remotePage(deps: TraceDeps, member: RemoteMember, after: number): Promise<TracePage> {
+  const outcome = await deps.call(member, 'trace.page', [after], PAGE_TIMEOUT_MS);
   if (outcome.kind !== 'answered') throw new Error(outcome.reason);
   const { answer } = outcome;
   if (answer === null || !('lines' in answer)) throw new Error('the answer is not a page of a trace');

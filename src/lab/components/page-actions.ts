@@ -13,7 +13,7 @@ import * as text from '../texts/page-actions.ts';
 
 const GOOD_NEWS_MS = 8000;
 
-interface ActionPorts {
+interface ActionDeps {
   controller(): PageController | null;
   /** Whether the person wants it. */
   ask(question: Confirmation): Promise<boolean>;
@@ -31,7 +31,7 @@ export class PageActions implements ReactiveController {
   constructor(
     private readonly host: ReactiveControllerHost,
     private readonly locks: LockRequests,
-    private readonly ports: ActionPorts,
+    private readonly deps: ActionDeps,
   ) {
     this.operations = new OperationRecords(host);
     host.addController(this);
@@ -49,7 +49,7 @@ export class PageActions implements ReactiveController {
   }
 
   get #controller(): PageController | null {
-    return this.ports.controller();
+    return this.deps.controller();
   }
 
   run(action: Action): void {
@@ -158,7 +158,7 @@ export class PageActions implements ReactiveController {
   async #isConfirmed(command: Command): Promise<boolean> {
     if (!isAsked(command)) return true;
     const { confirmationOf } = await import('./later.ts');
-    return this.ports.ask(confirmationOf(command));
+    return this.deps.ask(confirmationOf(command));
   }
 }
 

@@ -17,7 +17,7 @@ const MAX_DURATION_MS = 3_600_000;
 /** A cancelled test heals what it broke. If it takes longer than this, the page stops it. */
 const CANCEL_TIMEOUT_MS = 15_000;
 
-export interface TestsPorts {
+export interface TestsDeps {
   readonly port: ClusterPort;
   /** The ids of the fault rules in force. */
   ruleIds(): readonly string[];
@@ -40,7 +40,7 @@ export class Tests {
   #abandon: ((error: Error) => void) | null = null;
   #history: readonly HistoryEvent[] = [];
 
-  constructor(private readonly ports: TestsPorts) {}
+  constructor(private readonly deps: TestsDeps) {}
 
   get underWay(): string | null {
     return this.#running === null ? null : (this.view?.name ?? null);
@@ -60,10 +60,10 @@ export class Tests {
     const test = findTest(name, algorithm);
     if (typeof test === 'string') throw new TypeError(test);
     const checked = checkOptions(options, algorithm);
-    const [other] = this.ports.testers();
+    const [other] = this.deps.testers();
     if (this.underWay !== null)
       throw new Error(`The test ${this.underWay} is under way: wait for its end, or cancel it.`);
-    if (this.ports.lessonUnderWay() !== null)
+    if (this.deps.lessonUnderWay() !== null)
       throw new Error('A lesson is under way: play it to its end, or leave it.');
     if (other !== undefined)
       throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
@@ -75,7 +75,7 @@ export class Tests {
     });
     const running = this.#run(test, checked);
     this.#running = running;
-    this.ports.onUnderWay();
+    this.deps.onUnderWay();
     try {
       const { report, history, historyBegin, openWrites, check } = await running;
       this.#history = history;
@@ -87,7 +87,7 @@ export class Tests {
       throw error;
     } finally {
       this.#running = null;
-      this.ports.onUnderWay();
+      this.deps.onUnderWay();
     }
   }
 
@@ -104,8 +104,8 @@ export class Tests {
 
   /** Clears the fault rules of a test whose tab closed in the middle. Otherwise they would stay for ever. */
   async heal(): Promise<void> {
-    const ids = this.ports.ruleIds().filter((id) => id.startsWith(RULE_PREFIX));
-    if (ids.length > 0 && this.underWay === null) await this.ports.port.clearRules(ids);
+    const ids = this.deps.ruleIds().filter((id) => id.startsWith(RULE_PREFIX));
+    if (ids.length > 0 && this.underWay === null) await this.deps.port.clearRules(ids);
   }
 
   async #run(test: Exclude<ReturnType<typeof findTest>, string>, options: TestOptions): Promise<TestResult> {
@@ -130,7 +130,7 @@ export class Tests {
         { name, voters },
         options,
         ACTIONS,
-        Comlink.proxy(this.ports.port),
+        Comlink.proxy(this.deps.port),
         Comlink.proxy(listener),
       );
       return await Promise.race([running, abandoned]);
@@ -150,7 +150,7 @@ export class Tests {
 
   #show(view: TestView): void {
     this.view = view;
-    this.ports.onChange();
+    this.deps.onChange();
   }
 
   #change(change: Partial<TestView>): void {

@@ -9,7 +9,7 @@ import {
   TestFailure,
   TestRun,
   type TestOptions,
-  type TestRunPorts,
+  type TestRunDeps,
 } from './test-run.ts';
 import type { TestName } from './tests/catalog.ts';
 import { RUNS } from './tests/runs.ts';
@@ -31,16 +31,16 @@ const CHECK_LIMIT_MS = 60_000;
 export async function runTest(
   { name, voters }: { readonly name: TestName; readonly voters: number },
   options: TestOptions,
-  ports: Omit<TestRunPorts, 'random'>,
+  deps: Omit<TestRunDeps, 'random'>,
 ): Promise<TestResult> {
   const start = performance.now();
   const steps: string[] = [];
   const run = new TestRun(options, {
-    ...ports,
+    ...deps,
     random: createRandom(options.seed),
     onStep: (text) => {
       steps.push(text);
-      ports.onStep(text);
+      deps.onStep(text);
     },
   });
   let error = await failureOf(async () => {

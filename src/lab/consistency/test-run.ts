@@ -34,7 +34,7 @@ export interface Progress {
   readonly text: string;
 }
 
-export interface TestRunPorts {
+export interface TestRunDeps {
   readonly port: ClusterPort;
   /** What `port.act` can do. */
   readonly actions: readonly MemberAction[];
@@ -74,21 +74,21 @@ export class TestRun {
 
   constructor(
     readonly options: TestOptions,
-    private readonly ports: TestRunPorts,
+    private readonly deps: TestRunDeps,
   ) {
-    this.cluster = new Cluster(ports.port);
+    this.cluster = new Cluster(deps.port);
   }
 
   get random(): Random {
-    return this.ports.random;
+    return this.deps.random;
   }
 
   get signal(): AbortSignal {
-    return this.ports.signal;
+    return this.deps.signal;
   }
 
   get actions(): readonly MemberAction[] {
-    return this.ports.actions;
+    return this.deps.actions;
   }
 
   get operations(): number {
@@ -100,12 +100,12 @@ export class TestRun {
   }
 
   step(text: string): void {
-    this.ports.onStep(text);
+    this.deps.onStep(text);
   }
 
   progress(fraction: number, text: string): void {
     this.#fraction = Math.max(this.#fraction, Math.min(1, fraction));
-    this.ports.onProgress({ fraction: this.#fraction, text });
+    this.deps.onProgress({ fraction: this.#fraction, text });
   }
 
   key(name: string): string {
@@ -185,7 +185,7 @@ export class TestRun {
   async #missing(voters: number): Promise<string | null> {
     let status;
     try {
-      status = await this.ports.port.status();
+      status = await this.deps.port.status();
     } catch (error) {
       return messageOf(error);
     }
@@ -195,15 +195,15 @@ export class TestRun {
   }
 
   async leader(): Promise<string | null> {
-    return (await this.ports.port.status()).leader;
+    return (await this.deps.port.status()).leader;
   }
 
   async links(): ReturnType<ClusterPort['links']> {
-    return this.ports.port.links();
+    return this.deps.port.links();
   }
 
   async act(action: MemberAction, member: string): Promise<void> {
-    await this.ports.port.act(action, member);
+    await this.deps.port.act(action, member);
   }
 
   /**
@@ -244,12 +244,12 @@ export class TestRun {
     const ids = own.map(({ id }) => id);
     // Remember them before they are in force, so that rules that were set only in part are cleared too.
     this.#rules = [...new Set([...this.#rules, ...ids])];
-    await this.ports.port.setRules(own);
+    await this.deps.port.setRules(own);
     return ids;
   }
 
   async clearRules(ids: readonly string[] = this.#rules): Promise<void> {
-    await this.ports.port.clearRules(ids);
+    await this.deps.port.clearRules(ids);
     this.#rules = this.#rules.filter((id) => !ids.includes(id));
   }
 

@@ -1,12 +1,12 @@
 import { messageOf } from '../../core/error-text.ts';
 import { isOfLesson } from './rule-prefix.ts';
 import type { LessonRun } from './run.ts';
-import type { StagePorts } from './stage.ts';
+import type { StageDeps } from './stage.ts';
 import type { LessonAct, LessonView, PageView } from '../view.ts';
 import * as text from '../texts/lessons/player.ts';
 
-export interface LessonsPorts {
-  readonly stage: StagePorts;
+export interface LessonsDeps {
+  readonly stage: StageDeps;
   view(): PageView;
   /** The names of other members whose tabs run a test or a lesson. */
   testers(): readonly string[];
@@ -24,7 +24,7 @@ export class Lessons {
   #run: LessonRun | null = null;
   #isBusy = false;
 
-  constructor(private readonly ports: LessonsPorts) {
+  constructor(private readonly deps: LessonsDeps) {
     // Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped.
     addEventListener('pagehide', () => void this.#run?.stage.heal());
   }
@@ -51,8 +51,8 @@ export class Lessons {
 
   /** Clears the fault rules of a lesson whose tab closed in the middle. Otherwise they would stay for ever. */
   async heal(): Promise<void> {
-    const ids = this.ports.ruleIds().filter((id) => isOfLesson({ id }));
-    if (ids.length > 0 && this.#run === null) await this.ports.stage.port.clearRules(ids);
+    const ids = this.deps.ruleIds().filter((id) => isOfLesson({ id }));
+    if (ids.length > 0 && this.#run === null) await this.deps.stage.port.clearRules(ids);
   }
 
   async #begin(name: string): Promise<void> {
@@ -65,7 +65,7 @@ export class Lessons {
     } finally {
       this.#isBusy = false;
       this.#run = null;
-      this.ports.onUnderWay();
+      this.deps.onUnderWay();
     }
   }
 
@@ -73,16 +73,16 @@ export class Lessons {
     // Load the code of the lessons only now.
     const { findScript, hindranceOf, LessonRun } = await import('./play.ts');
     const script = findScript(name);
-    const [other] = this.ports.testers();
+    const [other] = this.deps.testers();
     const hindrance =
-      other === undefined ? (hindranceOf(this.ports.view())?.text ?? null) : text.otherRuns(other);
+      other === undefined ? (hindranceOf(this.deps.view())?.text ?? null) : text.otherRuns(other);
     if (hindrance !== null) {
       this.#end(name, hindrance);
       return;
     }
-    const run = new LessonRun(name, this.ports.stage, (view) => this.#show(view));
+    const run = new LessonRun(name, this.deps.stage, (view) => this.#show(view));
     this.#run = run;
-    this.ports.onUnderWay();
+    this.deps.onUnderWay();
     await run.play(script);
   }
 
@@ -92,6 +92,6 @@ export class Lessons {
 
   #show(view: LessonView): void {
     this.view = view;
-    this.ports.onChange();
+    this.deps.onChange();
   }
 }

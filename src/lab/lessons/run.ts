@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/error-text.ts';
 import { pageTime } from '../page-time.ts';
 import type { LessonMoment, LessonView, Span } from '../view.ts';
-import { NotSeen, Stage, type StagePorts } from './stage.ts';
+import { NotSeen, Stage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
 
 /** The reader has left the lesson. */
@@ -49,11 +49,11 @@ export class LessonRun {
 
   constructor(
     readonly name: string,
-    ports: StagePorts,
+    deps: StageDeps,
     private readonly onView: (view: LessonView) => void,
   ) {
     this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
-    this.stage = new Stage(ports, {
+    this.stage = new Stage(deps, {
       signal: this.#end.signal,
       onAwait: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
       onEnd: (reason) => this.#end.abort(reason),

@@ -22,7 +22,7 @@ export interface Cast {
   readonly followers: readonly [string, string];
 }
 
-export interface StagePorts {
+export interface StageDeps {
   readonly port: ClusterPort;
   view(): PageView;
   /** Calls back after every change of the view. Returns a function that ends this. */
@@ -75,16 +75,16 @@ export class Stage {
   #unwatch: (() => void) | null = null;
 
   constructor(
-    private readonly ports: StagePorts,
+    private readonly deps: StageDeps,
     private readonly hooks: StageHooks,
   ) {}
 
-  get limits(): StagePorts['limits'] {
-    return this.ports.limits;
+  get limits(): StageDeps['limits'] {
+    return this.deps.limits;
   }
 
   get scene(): Scene {
-    return sceneOf(this.ports.view(), pageTime());
+    return sceneOf(this.deps.view(), pageTime());
   }
 
   get cast(): Cast {
@@ -123,7 +123,7 @@ export class Stage {
         const seen = describeScene(this.scene);
         end(() => reject(new NotSeen(text.inVain(limitMs, what, seen))));
       }, limitMs);
-      const unsubscribe = this.ports.subscribe(check);
+      const unsubscribe = this.deps.subscribe(check);
       signal?.addEventListener('abort', onAbort, { once: true });
       check();
     });
@@ -155,7 +155,7 @@ export class Stage {
   async handOver(name: string): Promise<void> {
     if (this.cast.leader === name) return;
     this.hooks.onAwait(text.toTakeOver(name));
-    const result = await this.ports.transferLeadership(name);
+    const result = await this.deps.transferLeadership(name);
     if (result.outcome !== 'ok') throw new NotSeen(text.noTakeOver(name, result.reason));
     await this.until(text.toLead(name), (scene) => (scene.status.leader === name ? isInOrder(scene) : null));
     this.#assign();
@@ -189,7 +189,7 @@ export class Stage {
     const own = rules.map((rule) => ({ ...rule, id: `${LESSON_RULE_PREFIX}${rule.id}` }));
     // Remember them before they are in force, so that rules that were set only in part are cleared too.
     this.#rules = [...this.#rules, ...own.map(({ id }) => id)];
-    await this.ports.port.setRules(own);
+    await this.deps.port.setRules(own);
   }
 
   /** Clears these rules, or all rules of the lesson. */
@@ -201,7 +201,7 @@ export class Stage {
   async #clearRules(ids: readonly string[]): Promise<void> {
     this.#rules = this.#rules.filter((id) => !ids.includes(id));
     for (const id of ids) this.#rulesSeen.delete(id);
-    await this.ports.port.clearRules(ids);
+    await this.deps.port.clearRules(ids);
   }
 
   async crash(name: string): Promise<void> {
@@ -222,20 +222,20 @@ export class Stage {
 
   async campaign(name: string): Promise<void> {
     this.hooks.signal.throwIfAborted();
-    await this.ports.port.act('campaign', name);
+    await this.deps.port.act('campaign', name);
   }
 
   async #break(name: string, action: NodeAction, back: NodeAction): Promise<void> {
     this.#begin();
-    this.#undo.set(name, () => this.ports.port.act(back, name));
-    await this.ports.port.act(action, name);
+    this.#undo.set(name, () => this.deps.port.act(back, name));
+    await this.deps.port.act(action, name);
   }
 
   /** Something is about to be broken. From now on the lesson has a time limit. */
   #begin(): void {
     this.hooks.signal.throwIfAborted();
     if (this.#patience !== null) return;
-    const { replaceVoterMs } = this.ports;
+    const { replaceVoterMs } = this.deps;
     const isReplaced = this.scene.learners > 0 && replaceVoterMs !== null;
     const limitMs = isReplaced ? Math.min(PATIENCE_MS, 0.8 * replaceVoterMs) : PATIENCE_MS;
     const reason = text.tooLong(limitMs, isReplaced);
@@ -245,8 +245,8 @@ export class Stage {
 
   /** Ends the lesson if somebody else clears one of its rules, because it shows nothing without them. */
   #watchRules(): () => void {
-    return this.ports.subscribe(() => {
-      const inForce = new Set(this.ports.view().rules.map(({ id }) => id));
+    return this.deps.subscribe(() => {
+      const inForce = new Set(this.deps.view().rules.map(({ id }) => id));
       if (this.#rules.some((id) => this.#rulesSeen.has(id) && !inForce.has(id)))
         this.hooks.onEnd(new NotSeen(text.rulesCleared));
       for (const id of this.#rules) if (inForce.has(id)) this.#rulesSeen.add(id);
@@ -293,7 +293,7 @@ export class Stage {
       method: 'raft.transact' | 'abd.put',
       args: readonly unknown[],
     ): Promise<boolean> => {
-      const result = await this.ports.port.call(this.cast.self, method, args).catch(() => null); // the caller reports that the key stays
+      const result = await this.deps.port.call(this.cast.self, method, args).catch(() => null); // the caller reports that the key stays
       return (result as WriteResult | null)?.outcome === 'ok';
     };
     const left = new Set<string>();
@@ -372,7 +372,7 @@ export class Stage {
   ): Promise<Timed<R>> {
     this.hooks.signal.throwIfAborted();
     const begun = performance.now();
-    const result = (await this.ports.port.call(at, method, args)) as R;
+    const result = (await this.deps.port.call(at, method, args)) as R;
     // The call never reached a node, so its result says nothing about an algorithm.
     if (result.outcome === 'failed' && result.code === 'unreachable')
       throw new NotSeen(text.notThere(at, result.reason));

@@ -48,7 +48,7 @@ export interface NodeDetail {
 }
 
 /** A node as the lab shows it. */
-export interface NodeSnapshot extends NodeStatus {
+export interface LabStatus extends NodeStatus {
   readonly traffic: readonly LinkTraffic[];
   readonly registers: RegisterStatus;
   readonly detail: NodeDetail;
@@ -67,7 +67,7 @@ export interface WatchedEvents {
 
 /** The state of the node after these events. */
 export interface Watched extends WatchedEvents {
-  readonly state: Pick<NodeSnapshot, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
+  readonly state: Pick<LabStatus, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
 }
 
 export interface StatesRow {
@@ -104,7 +104,7 @@ export interface StatesCapture {
   readonly lastIndex: number;
 }
 
-export interface LabNodeApi extends NodeApi<NodeSnapshot, PageConfig> {
+export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   /** Whether somebody looks at the page. Otherwise the worker does not report numbers that only increase. */
   setSeen(isSeen: boolean): void;
   /** May be called before the node runs, so that the rules apply from its first message on. */

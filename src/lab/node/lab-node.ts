@@ -10,13 +10,13 @@ import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/
 import type { FaultRule } from '../../faults/rule.ts';
 import type { KeyReadResult, NodeNotice, WatchScope } from '../../node/contract.ts';
 import type { NodeObserver } from '../../node/replica.ts';
-import type { HostedNode, HostedParts } from '../../node/worker-main.ts';
-import { Node, type NodeExtension } from '../../node/networked-replica.ts';
+import type { HostedReplica, HostedParts } from '../../node/worker-main.ts';
+import { NetworkedReplica, type NodeExtension } from '../../node/networked-replica.ts';
 import type { Follow } from '../../node/node-operations.ts';
 import { mixSeed } from '../../core/random.ts';
 import { withRegisters } from '../../node/registers.ts';
-import type { ClusterSeed } from '../../node/bootstrap-state.ts';
-import type { Room } from '../../node/space.ts';
+import type { BootstrapState } from '../../node/bootstrap-state.ts';
+import type { QuotaState } from '../../node/space.ts';
 import { systemClock, wallClock } from '../../runtime/clock.ts';
 import type { DriverEvent } from '../../runtime/driver.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../runtime/results.ts';
@@ -25,7 +25,7 @@ import { traceStamps } from '../../trace/stamps.ts';
 import type { Stamp, Tracer } from '../../trace/tracer.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 import { CapturedStates } from './captured-states.ts';
-import type { NodeSnapshot, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
+import type { LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
 import { detailOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { Instruments } from '../../instruments/instruments.ts';
@@ -44,19 +44,19 @@ export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> 
 }
 
 /** A node of the lab. People and tests can look into it, disturb it, pause it and control it. */
-export class LabNode implements HostedNode<NodeSnapshot> {
-  readonly #node: Node<Stamp>;
+export class LabNode implements HostedReplica<LabStatus> {
+  readonly #node: NetworkedReplica<Stamp>;
   readonly #captured = new CapturedStates(systemClock);
 
   static async start(parts: LabNodeParts): Promise<LabNode> {
     const plug = new Plug(parts, await parts.storage.loadRegisters());
-    return new LabNode(parts, plug, await Node.start(parts, plug));
+    return new LabNode(parts, plug, await NetworkedReplica.start(parts, plug));
   }
 
   private constructor(
     private readonly parts: LabNodeParts,
     private readonly plug: Plug,
-    node: Node<Stamp>,
+    node: NetworkedReplica<Stamp>,
   ) {
     this.#node = node;
     const { enabled, inputBytes } = parts.config.trace;
@@ -64,7 +64,7 @@ export class LabNode implements HostedNode<NodeSnapshot> {
       plug.instruments.record(node.core.registers?.registers ?? null, inputBytes);
   }
 
-  get operations(): Node['operations'] {
+  get operations(): NetworkedReplica['operations'] {
     return this.#node.operations;
   }
 
@@ -72,19 +72,19 @@ export class LabNode implements HostedNode<NodeSnapshot> {
     return this.#node.standing;
   }
 
-  seed(): ClusterSeed | null {
-    return this.#node.seed();
+  bootstrapState(): BootstrapState | null {
+    return this.#node.bootstrapState();
   }
 
   watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void {
     this.#node.watch(scope, port, isResumed);
   }
 
-  lease(timeoutMs: number): ReturnType<Node['lease']> {
+  lease(timeoutMs: number): ReturnType<NetworkedReplica['lease']> {
     return this.#node.lease(timeoutMs);
   }
 
-  lock(...asked: Parameters<Node['lock']>): void {
+  lock(...asked: Parameters<NetworkedReplica['lock']>): void {
     this.#node.lock(...asked);
   }
 
@@ -92,11 +92,11 @@ export class LabNode implements HostedNode<NodeSnapshot> {
     return this.#node.leave();
   }
 
-  locks(): ReturnType<Node['locks']> {
+  locks(): ReturnType<NetworkedReplica['locks']> {
     return this.#node.locks();
   }
 
-  status(): NodeSnapshot {
+  status(): LabStatus {
     const { raft, driver } = this.#node.core;
     const status = this.#node.status();
     return {
@@ -238,7 +238,7 @@ export class LabNode implements HostedNode<NodeSnapshot> {
     return this.#node.stateBytes;
   }
 
-  setRoom(room: Room): void {
+  setRoom(room: QuotaState): void {
     this.#node.setRoom(room);
   }
 

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/ids.ts';
 import type { FaultCount } from '../../faults/proxy.ts';
+import { ACT_OF } from '../../instruments/proxy-acts.ts';
 import type { LinkTraffic } from '../api.ts';
-import type { ProxyAct } from '../../trace/event.ts';
 
 type Counters = Record<Exclude<keyof LinkTraffic, 'peer'>, number>;
 
@@ -15,18 +15,6 @@ export const NO_TRAFFIC: Readonly<Counters> = {
   reordered: 0,
   lost: 0,
 };
-
-/** The event that a trace records for each count of the proxy. */
-export const ACT_OF = {
-  dropped: 'dropped',
-  delayed: 'delayed',
-  held: 'held',
-  duplicated: 'duplicated',
-  reordered: 'reordered',
-  'delay-overflow': 'lost',
-  'hold-overflow': 'lost',
-  unsent: 'lost',
-} as const satisfies Record<FaultCount, keyof Counters & ProxyAct>;
 
 /** Counts the messages that this node sent to and received from each member, and what its proxy did to them. */
 export class Traffic {

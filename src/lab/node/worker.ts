@@ -2,7 +2,7 @@ import { expose } from 'comlink';
 import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import { gistOf, NodeHost, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
+import { gistOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
 import type { Identity } from '../../node/stores.ts';
 import { after, wallClock } from '../../runtime/clock.ts';
 import { whyNoPrivateFiles } from '../../storage/private-files.ts';
@@ -12,12 +12,12 @@ import { countRun, deleteRunCount } from '../../trace/run-counter.ts';
 import { sample } from '../../trace/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../trace/store.ts';
 import { Tracer } from '../../trace/tracer.ts';
-import type { LabNodeApi, NodeSnapshot, Watched, WatchedEvents } from './contract.ts';
+import type { LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
 
 /** The lab's kind of node, with a trace beside its storage. */
-class LabKind implements NodeKind<LabNode, NodeSnapshot, PageConfig> {
+class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
   #tracer: Tracer | null = null;
   #rules: readonly FaultRule[] = [];
   #node: LabNode | null = null;
@@ -37,7 +37,7 @@ class LabKind implements NodeKind<LabNode, NodeSnapshot, PageConfig> {
     return this.#node;
   }
 
-  gist(snapshot: NodeSnapshot): unknown {
+  gist(snapshot: LabStatus): unknown {
     return [...gistOf(snapshot), snapshot.registers];
   }
 
@@ -99,7 +99,7 @@ async function openTraceStore({
 }
 
 const kind = new LabKind();
-const host = new NodeHost<LabNode, NodeSnapshot, PageConfig>(kind, true);
+const host = new WorkerMain<LabNode, LabStatus, PageConfig>(kind, true);
 
 function watchEvents(after: number, limit: number): Watched | null {
   const snapshot = host.status();

@@ -5,7 +5,7 @@ import { RollCall } from './roll-call.ts';
 /** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
 const CONFIRM_TIMEOUT_MS = 3000;
 
-export interface GossipPorts {
+export interface GossipDeps {
   readonly self: string;
   connectedPages(): readonly string[];
   /** Also those that `send` reaches through others. */
@@ -31,7 +31,7 @@ export class FaultGossip {
 
   constructor(
     initial: readonly FaultRule[],
-    private readonly ports: GossipPorts,
+    private readonly deps: GossipDeps,
   ) {
     for (const rule of initial) {
       this.#entries.set(rule.id, { id: rule.id, version: 0, author: '0'.repeat(16), rule });
@@ -55,7 +55,7 @@ export class FaultGossip {
   }
 
   greet(page: string): void {
-    this.ports.send(page, [...this.#entries.values()], this.#takeToken());
+    this.deps.send(page, [...this.#entries.values()], this.#takeToken());
   }
 
   async receive(page: string, entries: readonly RuleEntry[], token: number): Promise<void> {
@@ -66,7 +66,7 @@ export class FaultGossip {
     }
     // Earlier rules may still be on their way to the node.
     await this.#applied;
-    this.ports.confirm(page, token);
+    this.deps.confirm(page, token);
   }
 
   onConfirmed(page: string, token: number): void {
@@ -76,7 +76,7 @@ export class FaultGossip {
   async #write(changes: readonly { id: string; rule: FaultRule | null }[]): Promise<void> {
     if (changes.length === 0) return;
     const version = Math.max(0, ...[...this.#entries.values()].map((entry) => entry.version)) + 1;
-    const entries = changes.map(({ id, rule }) => ({ id, version, author: this.ports.self, rule }));
+    const entries = changes.map(({ id, rule }) => ({ id, version, author: this.deps.self, rule }));
     this.#merge(entries);
     this.#apply();
     await Promise.all([this.#applied, this.#spread(entries)]);
@@ -96,25 +96,25 @@ export class FaultGossip {
    * connected.
    */
   #passOn(from: string, news: readonly RuleEntry[]): void {
-    for (const page of this.ports.connectedPages()) {
-      if (page !== from) this.ports.send(page, news, this.#takeToken());
+    for (const page of this.deps.connectedPages()) {
+      if (page !== from) this.deps.send(page, news, this.#takeToken());
     }
   }
 
   #apply(): void {
-    this.#applied = this.ports.apply(this.rules());
+    this.#applied = this.deps.apply(this.rules());
     this.#applied.catch(() => undefined); // the caller that awaits it gets the error
   }
 
   async #spread(entries: readonly RuleEntry[]): Promise<void> {
-    const pages = this.ports.allPages();
+    const pages = this.deps.allPages();
     const token = this.#takeToken();
     const confirmed = new RollCall(pages, CONFIRM_TIMEOUT_MS);
     this.#unconfirmed.set(token, confirmed);
-    for (const page of pages) this.ports.send(page, entries, token);
+    for (const page of pages) this.deps.send(page, entries, token);
     const missing = await confirmed.missing;
     this.#unconfirmed.delete(token);
-    if (missing.length > 0) this.ports.onUnconfirmed(missing);
+    if (missing.length > 0) this.deps.onUnconfirmed(missing);
   }
 
   #isNewer(entry: RuleEntry): boolean {

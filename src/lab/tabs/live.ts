@@ -9,7 +9,7 @@ import type { parseTrace } from '../../trace/lines.ts';
 import { isFrequent } from '../../trace/sample.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import type { LiveNode, LiveView } from '../view.ts';
-import type { NodeSnapshot, Watched, WatchedEvents } from '../node/contract.ts';
+import type { LabStatus, Watched, WatchedEvents } from '../node/contract.ts';
 
 /** The time between two questions to the nodes. */
 const PERIOD_MS = 150;
@@ -30,9 +30,9 @@ type Watch = LabMessage & { type: 'watch' };
 /** An event, or a node whose log may have changed because some of its events were missed. */
 type News = TraceEvent | MemberId;
 
-export interface LivePorts {
+export interface LiveDeps {
   /** Null: this tab runs no node now. */
-  snapshot(): NodeSnapshot | null;
+  snapshot(): LabStatus | null;
   /** Asks this tab's node. Null: it does not answer. */
   watch(after: number, limit: number): Promise<Watched | null>;
   /** The other members that can be asked, and the pages that run them. */
@@ -72,7 +72,7 @@ export class LiveFeed {
   readonly #turns = new WatchTurns();
   #timer: ReturnType<typeof setInterval> | null = null;
 
-  constructor(private readonly ports: LivePorts) {}
+  constructor(private readonly deps: LiveDeps) {}
 
   get view(): LiveView {
     return {
@@ -119,11 +119,11 @@ export class LiveFeed {
 
   /** Another page watches this tab's node, and has its events up to `after`. */
   async onWatch(page: string, { after, askedAt }: Pick<Watch, 'after' | 'askedAt'>): Promise<void> {
-    const watched = await this.ports.watch(after, this.#limit);
-    if (watched === null || this.ports.snapshot() === null) return;
+    const watched = await this.deps.watch(after, this.#limit);
+    if (watched === null || this.deps.snapshot() === null) return;
     const { lines, untold } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
-    this.ports.send(page, {
+    this.deps.send(page, {
       ...{ type: 'live', role, term, leader, detail: mutable(detail), lines },
       ...{ skipped: watched.skipped + untold, after: watched.after, last: watched.last },
       ...{ askedAt, now: watched.now },
@@ -135,14 +135,14 @@ export class LiveFeed {
     // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
     if (this.#timer === null || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
-    if (problem !== null) this.ports.onRefused(problem);
+    if (problem !== null) this.deps.onRefused(problem);
     const node = { memberId, role, term, leader, detail, at: pageTime() };
     this.#take(node, { events, ...watched }, askedAt);
   }
 
   /** Forgets the nodes of all members but these, because they can no longer be heard. */
   keep(others: readonly string[]): void {
-    const own = this.ports.snapshot()?.memberId;
+    const own = this.deps.snapshot()?.memberId;
     for (const id of this.#nodes.keys()) {
       if (id === own || others.includes(id)) continue;
       this.#nodes.delete(id);
@@ -166,31 +166,31 @@ export class LiveFeed {
       for (const one of this.#unjudged) judge(invariants, one);
       this.#unjudged = [];
       this.#invariants = invariants;
-      this.ports.onChange();
+      this.deps.onChange();
     } catch (error) {
-      this.ports.onRefused(`a part of this page could not be loaded (${String(error)}); reload the page`);
+      this.deps.onRefused(`a part of this page could not be loaded (${String(error)}); reload the page`);
     } finally {
       this.#isLoading = false;
     }
   }
 
   #ask(): void {
-    const own = this.ports.snapshot();
+    const own = this.deps.snapshot();
     if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId);
     const voters = own?.members.filter(({ kind }) => kind === 'voter');
     // Without its node, this page does not know who votes.
     const isVoter = ({ memberId }: { memberId: string }): boolean =>
       voters?.some(({ id }) => id === memberId) ?? true;
-    for (const { page, memberId } of this.#turns.take(this.ports.others(), isVoter))
+    for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))
       if (this.#mayAsk(memberId))
-        this.ports.send(page, { type: 'watch', after: this.#takenOf(memberId), askedAt: pageTime() });
+        this.deps.send(page, { type: 'watch', after: this.#takenOf(memberId), askedAt: pageTime() });
   }
 
   async #askOwn(memberId: string): Promise<void> {
     const askedAt = pageTime();
-    const watched = await this.ports.watch(this.#takenOf(memberId), this.#limit);
+    const watched = await this.deps.watch(this.#takenOf(memberId), this.#limit);
     this.#asked.delete(memberId);
-    if (watched === null || this.ports.snapshot() === null || this.#timer === null) return;
+    if (watched === null || this.deps.snapshot() === null || this.#timer === null) return;
     this.#take({ memberId, ...watched.state, at: pageTime() }, watched, askedAt);
   }
 
@@ -205,7 +205,7 @@ export class LiveFeed {
    * The events that the page takes from one node. More members leave less for each: people could not follow more.
    */
   get #limit(): number {
-    const members = this.ports.snapshot()?.members.length ?? 1;
+    const members = this.deps.snapshot()?.members.length ?? 1;
     return Math.min(MAX_EVENTS_OF_ONE, Math.ceil(MAX_EVENTS / members));
   }
 
@@ -227,7 +227,7 @@ export class LiveFeed {
     if (this.#invariants === null) this.#unjudged = [...this.#unjudged, ...news].slice(-MAX_KEPT);
     else for (const one of news) judge(this.#invariants, one);
     for (const event of events) this.#newEvents.push(event);
-    this.ports.onChange();
+    this.deps.onChange();
   }
 }
 

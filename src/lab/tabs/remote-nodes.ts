@@ -4,7 +4,7 @@ import { MAX_PROBLEM_LENGTH, type CallAnswer, type CallMethod, type LabMessage }
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';
 import { isAsleep, type Sight } from './sight.ts';
-import type { NodeSnapshot } from '../node/contract.ts';
+import type { LabStatus } from '../node/contract.ts';
 import { NO_TRAFFIC } from '../node/traffic.ts';
 
 /** The time between two requests for reports. */
@@ -16,7 +16,7 @@ const ACT_TIMEOUT_MS = 10_000;
 
 export type NodeReport = Extract<LabMessage, { type: 'report' }>;
 
-export interface RemoteNodesPorts {
+export interface RemoteNodesDeps {
   connectedPages(): readonly string[];
   pageOf(memberId: string): string | null;
   send(page: string, message: LabMessage): boolean;
@@ -65,7 +65,7 @@ export class RemoteNodes {
   #told: NodeReport['state'] | null = null;
   #nextToken = 1;
 
-  constructor(private readonly ports: RemoteNodesPorts) {}
+  constructor(private readonly deps: RemoteNodesDeps) {}
 
   close(): void {
     this.setWatching(false);
@@ -81,22 +81,22 @@ export class RemoteNodes {
     if (isWatching === (this.#asking !== null)) return;
     if (this.#asking !== null) clearInterval(this.#asking);
     this.#asking = isWatching ? setInterval(() => this.#askSome(), ASK_PERIOD_MS) : null;
-    if (isWatching) this.#ask(this.ports.connectedPages());
+    if (isWatching) this.#ask(this.deps.connectedPages());
   }
 
   /** Numbers that merely increase can wait. Pages tell news by themselves. */
   #askSome(): void {
-    this.#ask(this.#turns.take(this.ports.connectedPages()));
+    this.#ask(this.#turns.take(this.deps.connectedPages()));
   }
 
   /** Asks pages for reports. Returns those that are connected. */
   #ask(pages: readonly string[]): string[] {
-    return pages.filter((page) => this.ports.send(page, { type: 'ask' }));
+    return pages.filter((page) => this.deps.send(page, { type: 'ask' }));
   }
 
   /** Resolves once all other pages have reported, or have taken too long. */
   async askNow(): Promise<void> {
-    const reports = new RollCall(this.#ask(this.ports.connectedPages()), REPORT_TIMEOUT_MS);
+    const reports = new RollCall(this.#ask(this.deps.connectedPages()), REPORT_TIMEOUT_MS);
     this.#awaiting.add(reports);
     await reports.missing;
     this.#awaiting.delete(reports);
@@ -104,15 +104,15 @@ export class RemoteNodes {
 
   /** Another page asks for a report. */
   async onAsk(page: string): Promise<void> {
-    await this.ports.refresh();
-    this.ports.send(page, this.ports.report());
+    await this.deps.refresh();
+    this.deps.send(page, this.deps.report());
   }
 
   /** Sends this node's report to all other pages. */
   tell(): void {
-    const report = this.ports.report();
+    const report = this.deps.report();
     this.#told = report.state;
-    for (const page of this.ports.connectedPages()) this.ports.send(page, report);
+    for (const page of this.deps.connectedPages()) this.deps.send(page, report);
   }
 
   /** Sends this node's report to all other pages if its state is new to them. */
@@ -122,7 +122,7 @@ export class RemoteNodes {
 
   /** Sends this node's report to a page that has just connected. */
   greet(page: string): void {
-    this.ports.send(page, this.ports.report());
+    this.deps.send(page, this.deps.report());
   }
 
   /** The newest report about a member whose page is connected. Null: there is none. */
@@ -151,16 +151,16 @@ export class RemoteNodes {
   async onCall(page: string, { token, method, args }: LabMessage & { type: 'call' }): Promise<void> {
     const told = { type: 'answer', token } as const;
     try {
-      const answer = await this.ports.invoke(method, args);
-      this.ports.send(page, { ...told, answer, problem: null });
+      const answer = await this.deps.invoke(method, args);
+      this.deps.send(page, { ...told, answer, problem: null });
     } catch (error) {
-      this.ports.send(page, {
+      this.deps.send(page, {
         ...told,
         answer: null,
         problem: messageOf(error).slice(0, MAX_PROBLEM_LENGTH),
       });
     }
-    if (method.startsWith('node.')) await this.ports.refresh();
+    if (method.startsWith('node.')) await this.deps.refresh();
   }
 
   onAnswer({ token, answer, problem }: LabMessage & { type: 'answer' }): void {
@@ -171,19 +171,19 @@ export class RemoteNodes {
 
   /** A page has connected or disconnected. */
   onPages(): void {
-    const connected = this.ports.connectedPages();
+    const connected = this.deps.connectedPages();
     for (const { page, done } of this.#calling.values()) {
       if (connected.includes(page)) continue;
       done({ kind: 'ended', reason: 'The connection to that tab was lost meanwhile. It may have done it.' });
     }
     // Drop the reports of pages that are gone: they are no longer true.
     for (const [memberId, { test, state, sight }] of this.#reports) {
-      const page = this.ports.pageOf(memberId);
+      const page = this.deps.pageOf(memberId);
       if (page !== null && connected.includes(page)) continue;
       this.#reports.delete(memberId);
       // A node that has stopped leaves the others, and its tab is awake.
       this.#lastSights.set(memberId, state === 'stopped' ? null : sight);
-      if (test !== null) this.ports.onTestAbandoned();
+      if (test !== null) this.deps.onTestAbandoned();
     }
   }
 
@@ -203,7 +203,7 @@ export class RemoteNodes {
     timeoutMs: number,
   ): Promise<CallOutcome> {
     const unsent = { kind: 'unsent', reason: `There is no connection to the tab of ${name}.` } as const;
-    const page = this.ports.pageOf(id);
+    const page = this.deps.pageOf(id);
     if (page === null) return unsent;
     const token = this.#nextToken;
     this.#nextToken += 1;
@@ -215,7 +215,7 @@ export class RemoteNodes {
         resolve(answered);
       };
       this.#calling.set(token, { page, done });
-      if (!this.ports.send(page, { type: 'call', token, method, args: [...args] })) done(unsent);
+      if (!this.deps.send(page, { type: 'call', token, method, args: [...args] })) done(unsent);
     });
     this.#calling.delete(token);
     return outcome;
@@ -224,7 +224,7 @@ export class RemoteNodes {
 
 /** The counts of each directed link between members, from the reports of both ends. */
 export function linkCounters(
-  members: NodeSnapshot['members'],
+  members: LabStatus['members'],
   traffic: (memberId: string) => readonly LinkTraffic[],
 ): LinkCounters[] {
   const between = (one: string, other: string): LinkTraffic | undefined =>

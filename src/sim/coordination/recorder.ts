@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../check/history.ts';
-import type { Change, Condition, LockWish, Transaction } from '../../check/store/request.ts';
+import type { RequestedChange, Condition, LockWish, Transaction } from '../../check/store/request.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
 import type { Failure } from '../../runtime/results.ts';
@@ -98,7 +98,7 @@ function conditionOf(instruction: Instruction): Condition[] {
   }
 }
 
-function changeOf(instruction: Instruction): Change[] {
+function changeOf(instruction: Instruction): RequestedChange[] {
   if (instruction.op !== 'SET' && instruction.op !== 'OWN') return [];
   const { key, val } = instruction;
   return [val === null ? { delete: key } : { put: key, value: val }];

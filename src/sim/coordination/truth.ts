@@ -1,4 +1,4 @@
-import type { Change } from '../../core/kv/history.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
 import type { Item } from '../../core/kv/item.ts';
 
 type Violate = (invariant: string, detail: string) => void;
@@ -8,7 +8,7 @@ export const GUARDED = 'guarded/';
 
 /** What the log has made of the keys, as the first node that applied each entry has told it. */
 export class Truth {
-  readonly changes: Change[] = [];
+  readonly changes: StoredChange[] = [];
   readonly #items = new Map<string, Pick<Item, 'value' | 'created' | 'modified' | 'version'>>();
   /** The run of a node that tells of the newest entry. */
   #teller: object | null = null;

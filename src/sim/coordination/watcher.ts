@@ -1,4 +1,4 @@
-import type { Change } from '../../core/kv/history.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/random.ts';
 import type { WatchAnswer, WatchMessage } from '../../node/contract.ts';
 import type { WatchPort } from '../../node/watches.ts';
@@ -59,7 +59,7 @@ export class Watcher {
   }
 
   /** The first change that was not told. Null: all were. */
-  get missing(): Change | null {
+  get missing(): StoredChange | null {
     return this.parts.truth.changes.slice(this.#place).find((change) => this.#covers(change)) ?? null;
   }
 
@@ -134,7 +134,7 @@ export class Watcher {
     while ((truth.changes[this.#place]?.revision ?? Number.POSITIVE_INFINITY) <= revision) this.#place += 1;
   }
 
-  #onChange(change: Change): void {
+  #onChange(change: StoredChange): void {
     const { changes } = this.parts.truth;
     while (this.#place < changes.length) {
       const expected = changes[this.#place];
@@ -148,7 +148,7 @@ export class Watcher {
     this.#next = change.revision + 1;
   }
 
-  #covers({ key }: Change): boolean {
+  #covers({ key }: StoredChange): boolean {
     return key.startsWith(this.parts.prefix);
   }
 
@@ -157,6 +157,6 @@ export class Watcher {
   }
 }
 
-function inOrder(change: Change | undefined): unknown[] {
+function inOrder(change: StoredChange | undefined): unknown[] {
   return [change?.revision, change?.key, change?.value, change?.previous];
 }

@@ -1,5 +1,5 @@
 import { storageError } from '../errors.ts';
-import type { Place } from './live.ts';
+import type { FilePlace } from './live.ts';
 import type { Source } from './format.ts';
 
 /** A file of the log. Nothing is durable before `flush` returns. */
@@ -30,7 +30,7 @@ export class FileReader implements Source {
     return this.#window.subarray(from, from + length);
   }
 
-  readPlace({ at, length }: Place): Uint8Array {
+  readPlace({ at, length }: FilePlace): Uint8Array {
     return this.read(at, length);
   }
 }

@@ -8,7 +8,7 @@ import { missingPiece, type StoredPiece } from '../pieces.ts';
 import type { RecordContent } from './record.ts';
 
 /** A range of bytes in a file. */
-export interface Place {
+export interface FilePlace {
   readonly at: number;
   readonly length: number;
 }
@@ -19,20 +19,20 @@ export interface LiveRun {
   readonly last: number;
   /** The last entry in the bytes at `place`. */
   readonly written: number;
-  readonly place: Place;
+  readonly place: FilePlace;
 }
 
 export interface LiveSnapshot {
   readonly index: number;
-  readonly metadata: Place;
+  readonly metadata: FilePlace;
   /** Null: it is in `pieces`. */
-  readonly data: Place | null;
+  readonly data: FilePlace | null;
   readonly pieces: readonly StoredPiece[];
 }
 
 export interface LivePiece {
   readonly piece: StoredPiece;
-  readonly place: Place;
+  readonly place: FilePlace;
 }
 
 /** The records of a file that are still valid, and their places. Only this is kept in memory. */
@@ -42,7 +42,7 @@ export class Live {
   snapshot: LiveSnapshot | null = null;
   /** Contiguous. */
   readonly runs: LiveRun[] = [];
-  readonly registers = new Map<string, Place>();
+  readonly registers = new Map<string, FilePlace>();
   /** The pieces of large snapshots, by their id, in the order in which they were written. */
   readonly pieces = new Map<number, LivePiece>();
   #bytes = 0;
@@ -64,7 +64,7 @@ export class Live {
   /**
    * Adds the next record. Throws `DecodeError`, or a `StorageError` if the record does not fit the ones before it.
    */
-  apply(content: RecordContent, placeOf: (bytes: Uint8Array) => Place): void {
+  apply(content: RecordContent, placeOf: (bytes: Uint8Array) => FilePlace): void {
     const { hardState, replica, truncateFrom, run, snapshot, piece, piecewise, compactTo, registers } =
       content;
     this.hardState = hardState ?? this.hardState;
@@ -107,9 +107,9 @@ export class Live {
 
   #setSnapshot(
     encoded: Uint8Array,
-    data: Place | null,
+    data: FilePlace | null,
     pieces: readonly StoredPiece[],
-    placeOf: (bytes: Uint8Array) => Place,
+    placeOf: (bytes: Uint8Array) => FilePlace,
   ): void {
     const { index } = decodeSnapshotMetadata(encoded);
     const metadata = placeOf(encoded);
@@ -147,7 +147,7 @@ export class Live {
     );
   }
 
-  #replace(removed: readonly (Place | undefined)[], added: readonly Place[]): void {
+  #replace(removed: readonly (FilePlace | undefined)[], added: readonly FilePlace[]): void {
     for (const place of removed) this.#bytes -= place?.length ?? 0;
     for (const place of added) this.#bytes += place.length;
   }

@@ -7,7 +7,7 @@ import type { StoreIdentity } from '../storage.ts';
 import { decodeRun } from '../stored.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
 import { encodeHead, FRAME_BYTES, frameRecord, LOG_VERSION } from './format.ts';
-import { Live, type LiveRun, type Place } from './live.ts';
+import { Live, type LiveRun, type FilePlace } from './live.ts';
 import { decodeRecord, encodeRecord, NO_CONTENT, type RecordContent } from './record.ts';
 
 /** Short runs and registers are joined to records of about this size. */
@@ -77,7 +77,7 @@ export function writeRecord(
 
 /** `at`: the position of the payload in its file. */
 export function applyTo(live: Live, payload: Uint8Array, at: number): void {
-  const placeOf = ({ byteOffset, length }: Uint8Array): Place => ({
+  const placeOf = ({ byteOffset, length }: Uint8Array): FilePlace => ({
     at: at + byteOffset - payload.byteOffset,
     length,
   });

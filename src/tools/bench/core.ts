@@ -68,7 +68,7 @@ function entriesPerSecond(way: Way): number {
 }
 
 class Cluster {
-  readonly #nodes: Node[] = IDS.map(createNode);
+  readonly #nodes: Node[] = IDS.map(createReplica);
   readonly #byId = new Map(this.#nodes.map((node) => [node.raft.id, node]));
   readonly #leader = this.#nodes[0] ?? fail();
   #nextRequest = 1;
@@ -161,7 +161,7 @@ class Cluster {
   }
 }
 
-function createNode(id: MemberId): Node {
+function createReplica(id: MemberId): Node {
   const members = IDS.map((member, position) => ({
     id: member,
     name: 'ABC'.charAt(position),

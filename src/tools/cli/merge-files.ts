@@ -57,7 +57,7 @@ export interface MergeOutput {
   readonly format: (names: Names) => TraceFormat;
 }
 
-export interface MergePorts {
+export interface MergeDeps {
   readonly write: (text: string) => void;
   readonly onProgress: (text: string) => void;
   readonly isInterrupted: () => boolean;
@@ -110,13 +110,13 @@ function setOf<K, V>(sets: Map<K, Set<V>>, key: K): Set<V> {
 export async function mergeFiles(
   { traces, logs }: TraceFiles,
   output: MergeOutput,
-  ports: MergePorts,
+  deps: MergeDeps,
 ): Promise<MonitorReport | null> {
   const survey = new Survey();
   for (const file of traces)
     for (const event of readEvents(file, null, survey.onDamaged)) {
       survey.add(file, event);
-      if (survey.total % PROGRESS_EVENTS === 0 && (await isOver(ports, `${survey.total} events read`)))
+      if (survey.total % PROGRESS_EVENTS === 0 && (await isOver(deps, `${survey.total} events read`)))
         return null;
     }
   const offsets = survey.offsets.estimate();
@@ -131,20 +131,20 @@ export async function mergeFiles(
   const tellMessages = (before: number): void => {
     for (const message of messages.until(before)) {
       counts.messages += 1;
-      ports.write(messageLine(message));
+      deps.write(messageLine(message));
     }
   };
-  ports.write(written.head);
+  deps.write(written.head);
   const onContradiction = (): void => void (counts.contradictions += 1);
   for (const event of mergeByCausality(streamsOf(survey, counts), { timeOf, onContradiction })) {
     const times = common.place(event);
     gaps.add(event);
     invariants.feed(event);
     tellMessages(times.time);
-    ports.write(written.line(event, times));
+    deps.write(written.line(event, times));
     counts.merged += 1;
     const text = `${counts.merged} of ${survey.total} events merged`;
-    if (counts.merged % PROGRESS_EVENTS === 0 && (await isOver(ports, text))) return null;
+    if (counts.merged % PROGRESS_EVENTS === 0 && (await isOver(deps, text))) return null;
   }
   tellMessages(Number.POSITIVE_INFINITY);
   const named = <T extends { readonly node: MemberId }>(one: T): Named<T> => ({
@@ -175,7 +175,7 @@ function streamsOf(
 }
 
 /** Reports progress. Returns whether to stop. */
-async function isOver({ onProgress, isInterrupted }: MergePorts, text: string): Promise<boolean> {
+async function isOver({ onProgress, isInterrupted }: MergeDeps, text: string): Promise<boolean> {
   onProgress(text);
   await new Promise(setImmediate);
   return isInterrupted();

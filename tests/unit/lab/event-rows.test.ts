@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { TraceDetail, TraceEvent } from '../../../src/trace/event.ts';
 import { GROUPS } from '../../../src/lab/components/timeline/groups.ts';
 import { timelineModel } from '../../../src/lab/components/timeline/model.ts';
-import { countNewer, placeAt, placeOf, rowsOf, type Filter } from '../../../src/lab/components/timeline/rows.ts';
+import {
+  countNewer,
+  placeAt,
+  placeOf,
+  rowsOf,
+  type Filter,
+} from '../../../src/lab/components/timeline/rows.ts';
 import { neighbour, nextLandmark } from '../../../src/lab/components/timeline/walk.ts';
 import { id } from '../../support/core-cluster.ts';
 import { A, B, eventOf } from '../../support/trace-events.ts';

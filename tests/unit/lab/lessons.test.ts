@@ -7,7 +7,7 @@ import { hindranceOf, type Hindrance } from '../../../src/lab/lessons/hindrance.
 import { LessonRun, type Script } from '../../../src/lab/lessons/run.ts';
 import { describeScene, disorderIn, sceneOf, termAt, type Scene } from '../../../src/lab/lessons/scene.ts';
 import { findScript } from '../../../src/lab/lessons/play.ts';
-import type { StagePorts } from '../../../src/lab/lessons/stage.ts';
+import type { StageDeps } from '../../../src/lab/lessons/stage.ts';
 import { pageTime } from '../../../src/lab/page-time.ts';
 import type { LessonView, PageView } from '../../../src/lab/view.ts';
 import { NodeCluster } from '../../support/node-cluster.ts';
@@ -20,14 +20,14 @@ interface Reader {
   readonly view: () => LessonView;
 }
 
-function readerOf(name: LessonName, ports: StagePorts, react: (reader: Reader) => void): Reader {
+function readerOf(name: LessonName, deps: StageDeps, react: (reader: Reader) => void): Reader {
   const shown: LessonView[] = [];
   const view = (): LessonView => {
     const last = shown.at(-1);
     if (last === undefined) throw new Error('nothing was shown');
     return last;
   };
-  const run: LessonRun = new LessonRun(name, ports, (next) => {
+  const run: LessonRun = new LessonRun(name, deps, (next) => {
     shown.push(next);
     queueMicrotask(() => react({ run, view }));
   });
@@ -53,7 +53,7 @@ describe.concurrent('on three real nodes', () => {
     }
   }
 
-  const portsOf = (port: NodeCluster): StagePorts => ({
+  const portsOf = (port: NodeCluster): StageDeps => ({
     port,
     view: () => port.view,
     subscribe: (listener) => port.subscribe(listener),
@@ -186,7 +186,7 @@ describe('a run', () => {
     }
   }
 
-  function portsOf(port: StillCluster, change: Partial<StagePorts> = {}): StagePorts {
+  function portsOf(port: StillCluster, change: Partial<StageDeps> = {}): StageDeps {
     return {
       port,
       view: () => port.told,

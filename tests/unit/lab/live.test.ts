@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { WatchTurns } from '../../../src/lab/tabs/in-turn.ts';
 import { LiveFeed, newest } from '../../../src/lab/tabs/live.ts';
 import type { TraceEvent } from '../../../src/trace/event.ts';
-import type { NodeSnapshot } from '../../../src/lab/node/contract.ts';
+import type { LabStatus } from '../../../src/lab/node/contract.ts';
 
 it.each([
   [0, 80],
@@ -13,7 +13,7 @@ it.each([
   'of %i members no more events are asked for than anybody can follow: %i of each at a time',
   async (members, limit) => {
     const asked: [number, number][] = [];
-    const snapshot = { members: Array.from({ length: members }, () => ({})) } as unknown as NodeSnapshot;
+    const snapshot = { members: Array.from({ length: members }, () => ({})) } as unknown as LabStatus;
     const live = new LiveFeed({
       snapshot: () => snapshot,
       watch: (after, most) => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { pingMember, type PingPorts } from '../../../src/lab/api/ping.ts';
+import { pingMember, type PingDeps } from '../../../src/lab/api/ping.ts';
 
-const ports: PingPorts = {
+const deps: PingDeps = {
   ping: async (name) =>
     Promise.resolve(name === 'A' ? { ok: true, rttMs: 2 } : { ok: false, reason: `no link to ${name}` }),
   between: (name) => (name === 'E' || name === 'F' ? { id: 'member-a', name: 'A' } : null),
@@ -18,12 +18,12 @@ it.each([
   ['E', { ok: true, rttMs: 5 }],
   ['F', { ok: false, reason: 'A does not hear F' }],
 ])('a ping goes to %s, through a voter if there is no other way', async (name, result) => {
-  expect(await pingMember(ports, name)).toEqual(result);
+  expect(await pingMember(deps, name)).toEqual(result);
 });
 
 it('a ping fails if the voter’s tab does not answer', async () => {
   const silent = { kind: 'silent', reason: 'A is frozen' } as const;
-  expect(await pingMember({ ...ports, pingFrom: async () => Promise.resolve(silent) }, 'E')).toEqual({
+  expect(await pingMember({ ...deps, pingFrom: async () => Promise.resolve(silent) }, 'E')).toEqual({
     ...{ ok: false, reason: 'A is frozen' },
   });
 });

@@ -9,7 +9,7 @@ import { encodeEpochCommand } from '../../../src/core/abd/epochs.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../src/core/session/machine.ts';
 import { foundCluster } from '../../../src/node/options.ts';
-import { takeSeed, type ClusterSeed } from '../../../src/node/bootstrap-state.ts';
+import { takeBootstrapState, type BootstrapState } from '../../../src/node/bootstrap-state.ts';
 import { MemoryStorage } from '../../../src/storage/memory.ts';
 import { configuration, CoreCluster, id, logOf, options } from '../../support/core-cluster.ts';
 
@@ -21,26 +21,30 @@ const epoch = (command: Parameters<typeof encodeEpochCommand>[0]): Uint8Array =>
   encodeEnvelope({ kind: 'epochs', command: encodeEpochCommand(command) });
 
 /** The seed of B, whose log holds the commands and of which only the first `commitIndex` entries count as committed. */
-function seedOf(commands: readonly Uint8Array[], commitIndex: number): ClusterSeed {
+function seedOf(commands: readonly Uint8Array[], commitIndex: number): BootstrapState {
   return seedOfLog(
     commands.map((command, at) => ({ kind: 'command', command, timeMs: 100 * at })),
     commitIndex,
   );
 }
 
-function seedOfLog(payloads: readonly Payload[], commitIndex: number): ClusterSeed {
+function seedOfLog(payloads: readonly Payload[], commitIndex: number): BootstrapState {
   const [first] = logOf(configuration('AB'));
   if (first === undefined) throw new Error('a log has a first entry');
   const entries = payloads.map((payload, at) => ({ index: at + 2, term: 3, payload }));
   const hardState = { term: 3, votedFor: null, commitIndex };
   const raft = createRaft(options('B'), { hardState, snapshot: null, entries: [first, ...entries] });
-  const seed = takeSeed({ raft, machine: new SessionMachine(new KeyValueMachine()), registers: null });
+  const seed = takeBootstrapState({
+    raft,
+    machine: new SessionMachine(new KeyValueMachine()),
+    registers: null,
+  });
   if (seed === null) throw new Error('the log is not empty');
   return seed;
 }
 
 async function founded(
-  seed: ClusterSeed,
+  seed: BootstrapState,
 ): Promise<{ storage: MemoryStorage; machine: SessionMachine; values: KeyValueMachine }> {
   const storage = new MemoryStorage();
   await foundCluster(storage, id('N'), SERVERS, seed);
@@ -112,7 +116,7 @@ describe('a cluster that starts from one tab’s data', () => {
   it('cannot start from a tab that has stored nothing', () => {
     const raft = createRaft(options('B'), { hardState: null, snapshot: null, entries: [] });
     expect(
-      takeSeed({ raft, machine: new SessionMachine(new KeyValueMachine()), registers: null }),
+      takeBootstrapState({ raft, machine: new SessionMachine(new KeyValueMachine()), registers: null }),
     ).toBeNull();
   });
 });

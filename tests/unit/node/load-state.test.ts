@@ -6,7 +6,7 @@ import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import { createRandom } from '../../../src/core/random.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
-import { createNode, createState } from '../../../src/node/replica.ts';
+import { createReplica, createState } from '../../../src/node/replica.ts';
 import { loadState } from '../../../src/node/load-state.ts';
 import { raftOptions } from '../../../src/node/options.ts';
 import { applyEntry } from '../../../src/runtime/state-machine.ts';
@@ -62,7 +62,7 @@ describe('a node that starts from a snapshot in pieces', () => {
     if (!parsed.ok) throw new Error('the defaults are valid');
     const loaded = await loadState(storage);
     expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotLevel: FIRST_LEVEL });
-    const { raft, machine, driver } = createNode({
+    const { raft, machine, driver } = createReplica({
       ...{ ...loaded, storage, clock, random: createRandom(1), maxPausedMessages: 1 },
       ...{ options: raftOptions(id('A'), parsed.config, 1), send: () => undefined },
     });

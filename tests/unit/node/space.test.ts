@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Space, type Room } from '../../../src/node/space.ts';
+import { Space, type QuotaState } from '../../../src/node/space.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const MEBIBYTE = 1024 * 1024;
@@ -8,7 +8,7 @@ const MEBIBYTE = 1024 * 1024;
 function browser(freeBytes: number, isSpent = false) {
   const clock = new ManualClock();
   const site = { freeBytes, reserve: 0, usage: 0, told: 0, stateBytes: 0, isSpent };
-  const rooms: Room[] = [];
+  const rooms: QuotaState[] = [];
   const space = new Space({
     clock,
     reserve: {

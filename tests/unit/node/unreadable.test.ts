@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Message } from '../../../src/core/message.ts';
 import { createRandom } from '../../../src/core/random.ts';
 import { raftRules } from '../../../src/lab/node/rules.ts';
-import { createNode, type NodeParts } from '../../../src/node/replica.ts';
+import { createReplica, type NodeParts } from '../../../src/node/replica.ts';
 import { MemoryStorage } from '../../../src/storage/memory.ts';
 import { bytes, configuration, id, logOf, options } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -16,7 +16,7 @@ it.each<[string, Pick<NodeParts, 'rules'>]>([
   await storage.write({ ...stored, compactTo: null, truncateFrom: null });
   const clock = new ManualClock();
   const sent: Message[] = [];
-  const node = createNode({
+  const node = createReplica({
     ...{ options: options('A'), stored, storage, clock, random: createRandom(1), maxPausedMessages: 10 },
     ...{ send: (message) => sent.push(message), ...rules },
   });

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation, OperationResult } from '../../../src/core/raft/message.ts';
-import { decodeEnvelope, encodeReply, type Envelope, type Reply } from '../../../src/core/session/envelope.ts';
+import {
+  decodeEnvelope,
+  encodeReply,
+  type Envelope,
+  type Reply,
+} from '../../../src/core/session/envelope.ts';
 import { NodeSession } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

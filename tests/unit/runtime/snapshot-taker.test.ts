@@ -116,7 +116,7 @@ describe('taking a snapshot', () => {
           },
           read: () => Promise.resolve(null),
         };
-        const ports = {
+        const deps = {
           machine,
           staging,
           feed,
@@ -124,7 +124,7 @@ describe('taking a snapshot', () => {
           pieceBytes: PIECE_BYTES,
           settled: () => Promise.resolve(),
         };
-        new SnapshotTaker({ ...ports, logBytes: () => perTurn * turns.length }).take(7);
+        new SnapshotTaker({ ...deps, logBytes: () => perTurn * turns.length }).take(7);
       });
       const whole = machine.snapshot();
       expect(fed).toEqual({ type: 'snapshotStaged', index: 7, bytes: whole.length, checksum: crc32(whole) });

@@ -7,7 +7,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
 import { type RunningServer, type ServerOptions, startServer } from '../../../signaling/http.ts';
-import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../../signaling/index.ts';
+import {
+  createSignalingServer,
+  type SignalingOptions,
+  type SignalingServer,
+} from '../../../signaling/index.ts';
 
 type Headers = Readonly<Record<string, string>>;
 

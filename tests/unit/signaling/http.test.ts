@@ -8,7 +8,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
 import { certificateFor } from '../../../signaling/certificate.ts';
-import { type RunningServer, type ServerOptions, startServer, StartProblem } from '../../../signaling/http.ts';
+import {
+  type RunningServer,
+  type ServerOptions,
+  startServer,
+  StartProblem,
+} from '../../../signaling/http.ts';
 import { saved, SAVED_AS } from '../../support/saved-text.ts';
 
 let folder: string;

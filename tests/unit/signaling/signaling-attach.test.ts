@@ -3,7 +3,11 @@ import { createServer, type Server } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import WebSocket, { WebSocketServer } from 'ws';
-import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../../signaling/index.ts';
+import {
+  createSignalingServer,
+  type SignalingOptions,
+  type SignalingServer,
+} from '../../../signaling/index.ts';
 
 const JOIN = JSON.stringify({ type: 'join', room: 'r'.repeat(16), peer: 'p'.repeat(16) });
 

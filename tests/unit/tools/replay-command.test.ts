@@ -9,7 +9,10 @@ const LIMIT = { timeout: COMMAND_LIMIT_MS };
 const directory = mkdtempSync(join(tmpdir(), 'tabraft-replay-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const recording = readFileSync(join(import.meta.dirname, '../../replays/three-tabs-A.recording.jsonl'), 'utf8');
+const recording = readFileSync(
+  join(import.meta.dirname, '../../replays/three-tabs-A.recording.jsonl'),
+  'utf8',
+);
 
 function file(name: string, text: string, how: (typeof SAVED_AS)[number] = 'UTF-8'): string {
   const path = join(directory, name);

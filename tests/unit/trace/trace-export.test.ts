@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createTrace } from '../../../src/lab/api/trace.ts';
-import type { TracePorts } from '../../../src/lab/api/trace-export.ts';
+import type { TraceDeps } from '../../../src/lab/api/trace-export.ts';
 import { formatEvent, RUN_LENGTH } from '../../../src/trace/event.ts';
 import { parseTrace } from '../../../src/trace/lines.ts';
 import { id } from '../../support/core-cluster.ts';
@@ -28,7 +28,7 @@ function nodeOf(name: string, asked: string[]) {
 function setup(known: number) {
   const asked: string[] = [];
   const [own, other] = [nodeOf('A', asked), nodeOf('B', asked)];
-  const ports: TracePorts = {
+  const deps: TraceDeps = {
     node: () => ({ tracePage: (after: number) => Promise.resolve(own(after)) }) as never,
     self: () => id('A'),
     others: () => [{ id: id('B'), name: 'B' }],
@@ -42,7 +42,7 @@ function setup(known: number) {
       Promise.resolve({ kind: 'answered', answer: other(after as number) }),
     onWarning: (text) => asked.push(text),
   };
-  return { trace: createTrace(ports), asked };
+  return { trace: createTrace(deps), asked };
 }
 
 describe('a part of a trace', () => {

@@ -5,7 +5,7 @@ import type { Span } from '../../api.ts';
 const TAP_REACH = 5;
 const WHEEL_PIXELS = 400;
 
-export interface PointingPorts {
+export interface PointingDeps {
   layout(): Layout | null;
   onPan(byMs: number): void;
   onZoom(factor: number, at: number): void;
@@ -24,7 +24,7 @@ interface Pointer {
 export class Pointing {
   readonly #pointers = new Map<number, Pointer>();
 
-  constructor(private readonly ports: PointingPorts) {}
+  constructor(private readonly deps: PointingDeps) {}
 
   onDown(event: PointerEvent): void {
     if (event.button !== 0) return;
@@ -35,7 +35,7 @@ export class Pointing {
 
   onMove(event: PointerEvent): void {
     const pointer = this.#pointers.get(event.pointerId);
-    const layout = this.ports.layout();
+    const layout = this.deps.layout();
     if (pointer === undefined || layout === null) return;
     const before = pointer.x;
     if (!pointer.isDrag && Math.abs(event.offsetX - pointer.startX) <= TAP_REACH) return;
@@ -44,12 +44,12 @@ export class Pointing {
     pointer.x = event.offsetX;
     if (other !== null) {
       const [was, is] = [Math.abs(before - other.x), Math.abs(pointer.x - other.x)];
-      if (was > 0 && is > 0) this.ports.onZoom(was / is, layout.timeAt((pointer.x + other.x) / 2));
+      if (was > 0 && is > 0) this.deps.onZoom(was / is, layout.timeAt((pointer.x + other.x) / 2));
     } else if (pointer.isRange) {
       const [from, to] = [pointer.startX, pointer.x].sort((a, b) => a - b);
-      this.ports.onRange({ from: layout.timeAt(from ?? 0), to: layout.timeAt(to ?? 0) });
+      this.deps.onRange({ from: layout.timeAt(from ?? 0), to: layout.timeAt(to ?? 0) });
     } else {
-      this.ports.onPan(layout.timeAt(before) - layout.timeAt(pointer.x));
+      this.deps.onPan(layout.timeAt(before) - layout.timeAt(pointer.x));
     }
   }
 
@@ -57,7 +57,7 @@ export class Pointing {
     const pointer = this.#pointers.get(event.pointerId);
     this.#pointers.delete(event.pointerId);
     if (pointer !== undefined && !pointer.isDrag && event.type === 'pointerup')
-      this.ports.onTap(event.offsetX, event.offsetY);
+      this.deps.onTap(event.offsetX, event.offsetY);
   }
 
   /**
@@ -65,17 +65,17 @@ export class Pointing {
    * scrolls.
    */
   onWheel(event: WheelEvent): void {
-    const layout = this.ports.layout();
+    const layout = this.deps.layout();
     if (layout === null) return;
     if (event.ctrlKey || event.metaKey) {
       event.preventDefault();
-      this.ports.onZoom(Math.exp(event.deltaY / WHEEL_PIXELS), layout.timeAt(event.offsetX));
+      this.deps.onZoom(Math.exp(event.deltaY / WHEEL_PIXELS), layout.timeAt(event.offsetX));
       return;
     }
     const sideways = event.shiftKey ? event.deltaY || event.deltaX : event.deltaX;
     if (sideways === 0 || Math.abs(sideways) < Math.abs(event.shiftKey ? 0 : event.deltaY)) return;
     event.preventDefault();
-    this.ports.onPan(layout.timeAt(sideways) - layout.timeAt(0));
+    this.deps.onPan(layout.timeAt(sideways) - layout.timeAt(0));
   }
 
   #otherThan(id: number): Pointer | null {

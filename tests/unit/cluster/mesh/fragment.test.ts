@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { fragmentOf, fragmentWithOffer, offerIn, parseFragment } from '../../../../src/cluster/mesh/fragment.ts';
+import {
+  fragmentOf,
+  fragmentWithOffer,
+  offerIn,
+  parseFragment,
+} from '../../../../src/cluster/mesh/fragment.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 

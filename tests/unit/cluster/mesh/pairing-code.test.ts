@@ -1,6 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseDescription, toSdp, type Description } from '../../../../src/cluster/mesh/description.ts';
-import { markOf, readCode, writeCode, type PairingMessage } from '../../../../src/cluster/mesh/pairing-code.ts';
+import {
+  markOf,
+  readCode,
+  writeCode,
+  type PairingMessage,
+} from '../../../../src/cluster/mesh/pairing-code.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../src/cluster/mesh/secret.ts';
 import { createId } from '../../../../src/runtime/base64url.ts';
 

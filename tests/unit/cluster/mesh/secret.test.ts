@@ -1,7 +1,13 @@
 import { createId } from '../../../../src/runtime/base64url.ts';
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { createSecret, deriveKeys, seal, unseal, type ClusterKeys } from '../../../../src/cluster/mesh/secret.ts';
+import {
+  createSecret,
+  deriveKeys,
+  seal,
+  unseal,
+  type ClusterKeys,
+} from '../../../../src/cluster/mesh/secret.ts';
 
 /** The bytes 0 to 15, and what RFC 5869 makes of them; computed by another implementation. */
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';

@@ -1,6 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SpareLinks } from '../../../../src/cluster/mesh/spare-links.ts';
-import { Topology, type KnownMember, type KnownPage, type Place } from '../../../../src/cluster/mesh/topology.ts';
+import {
+  Topology,
+  type KnownMember,
+  type KnownPage,
+  type ObserverPlace,
+} from '../../../../src/cluster/mesh/topology.ts';
 
 const SOON_MS = 1000;
 const LATER_MS = 60_000;
@@ -70,7 +75,7 @@ describe('a full cluster', () => {
     ...observers.filter((id) => id !== self).map((id) => page(id)),
   ];
 
-  function neededBy(self: string, place: Place, members = MEMBERS): (string | null)[] {
+  function neededBy(self: string, place: ObserverPlace, members = MEMBERS): (string | null)[] {
     const topology = new Topology(self, false);
     topology.setMembers(members, place);
     const pages = known(self);

@@ -1,5 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { decodeTransaction, encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
+import {
+  decodeTransaction,
+  encodeTransaction,
+  type Instruction,
+} from '../../../../src/core/kv/instruction.ts';
 import { OperationCalls } from '../../../../src/cluster/supervisor/operation-calls.ts';
 import type { CallOf, OperationCall, OperationHandlers } from '../../../../src/node/contract.ts';
 import { serveOperations } from '../../../../src/node/operation-port.ts';

@@ -1,14 +1,18 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
-import { Membership, type MemberRun, type RunOptions } from '../../../../src/cluster/supervisor/supervisor.ts';
+import {
+  Supervisor,
+  type MemberRun,
+  type RunOptions,
+} from '../../../../src/cluster/supervisor/supervisor.ts';
 import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
-import type { ClusterSeed } from '../../../../src/node/bootstrap-state.ts';
+import type { BootstrapState } from '../../../../src/node/bootstrap-state.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 const APP = 'seats';
 const MEMORY_KEY = 'this tab';
 
-const SEED: ClusterSeed = { index: 7, term: 2, timeMs: 0, data: Uint8Array.of(1), registers: [] };
+const SEED: BootstrapState = { index: 7, term: 2, timeMs: 0, data: Uint8Array.of(1), registers: [] };
 
 interface RunPlan {
   /** What the run claims instead of the member that the tab ran before. Null: its node cannot run. */
@@ -47,15 +51,17 @@ class FakeRun implements MemberRun {
 
   constructor(readonly options: RunOptions) {}
 
-  async seed(): Promise<ClusterSeed | null> {
+  async bootstrapState(): Promise<BootstrapState | null> {
     await Promise.resolve();
     return this.#plan.isEmpty === true ? null : SEED;
   }
 
   async start(): Promise<string | null> {
-    const { preferredMember, found, seed } = this.options;
+    const { preferredMember, bootstrap, initialState } = this.options;
     const { member = preferredMember ?? `new ${(newMembers += 1)}`, until } = this.#plan;
-    events.push(`${found ? 'found with' : 'start'} ${member}${seed === SEED ? ' from its data' : ''}`);
+    events.push(
+      `${bootstrap ? 'found with' : 'start'} ${member}${initialState === SEED ? ' from its data' : ''}`,
+    );
     await until;
     this.memberId = member;
     return member;
@@ -70,16 +76,16 @@ class FakeRun implements MemberRun {
 }
 
 interface Setup {
-  readonly found?: boolean;
+  readonly bootstrap?: boolean;
   readonly remember?: () => Promise<void>;
   readonly onChange?: (isChanging: boolean) => void;
 }
 
-async function createMembership({
-  found = false,
+async function createSupervisor({
+  bootstrap = false,
   remember = () => Promise.resolve(),
   onChange = () => undefined,
-}: Setup = {}): Promise<Membership<FakeRun>> {
+}: Setup = {}): Promise<Supervisor<FakeRun>> {
   const nameOf = (secret: string): string => (secret === SECRET ? 'the cluster' : 'another cluster');
   const catalog: Pick<ClusterCatalog, 'remember'> = {
     remember: (secret) => {
@@ -88,7 +94,7 @@ async function createMembership({
     },
   };
   let named: string | null = null;
-  const ports = {
+  const deps = {
     ...{ app: APP, catalog: catalog as ClusterCatalog, memoryKey: MEMORY_KEY },
     memory: {
       getItem: (key: string) => memory.get(key) ?? null,
@@ -96,28 +102,28 @@ async function createMembership({
       removeItem: (key: string) => void memory.delete(key),
     },
     createRun: (options: RunOptions) => new FakeRun(options),
-    onChange: () => onChange(membership.isChanging),
+    onChange: () => onChange(supervisor.isChanging),
     onNamed: (secret: string) => {
       if (secret !== named) events.push(`name ${nameOf(secret)}`);
       named = secret;
     },
     onNotice: ({ level, text }: { level: string; text: string }) => void events.push(`${level}: ${text}`),
   };
-  const membership = new Membership<FakeRun>(ports, await deriveKeys(SECRET, APP), found);
-  return membership;
+  const supervisor = new Supervisor<FakeRun>(deps, await deriveKeys(SECRET, APP), bootstrap);
+  return supervisor;
 }
 
 /** A member of a cluster that exists; its start is not among the events. */
-async function startMember(setup?: Setup): Promise<Membership<FakeRun>> {
-  const membership = await createMembership(setup);
-  await membership.start();
+async function startMember(setup?: Setup): Promise<Supervisor<FakeRun>> {
+  const supervisor = await createSupervisor(setup);
+  await supervisor.start();
   happened();
-  return membership;
+  return supervisor;
 }
 
-function runOf(membership: Membership<FakeRun>): FakeRun {
-  if (membership.run === null) throw new Error('no run has begun');
-  return membership.run;
+function runOf(supervisor: Supervisor<FakeRun>): FakeRun {
+  if (supervisor.run === null) throw new Error('no run has begun');
+  return supervisor.run;
 }
 
 /** A promise that the test resolves. */
@@ -133,50 +139,50 @@ describe('a tab that founds a cluster', () => {
   it('names and remembers the cluster once its node runs, and not before', async () => {
     const running = gate();
     plans = [{ until: running.opened }];
-    const membership = await createMembership({ found: true });
-    const started = membership.start();
+    const supervisor = await createSupervisor({ bootstrap: true });
+    const started = supervisor.start();
     await Promise.resolve();
     expect(happened()).toEqual(['found with new 1']);
     running.open();
     await started;
     expect(happened()).toEqual(['name the cluster', 'remember the cluster']);
-    runOf(membership).options.onJoined();
-    await membership.restart(false);
+    runOf(supervisor).options.onJoined();
+    await supervisor.restart(false);
     expect(happened()).toEqual(['end new 1', 'start new 1']);
   });
 
   it('names no cluster where its node cannot run, and founds it at the next try', async () => {
     plans = [{ member: null }];
-    const membership = await createMembership({ found: true });
-    await membership.start();
+    const supervisor = await createSupervisor({ bootstrap: true });
+    await supervisor.start();
     expect(happened()).toEqual(['found with null']);
-    await membership.restart(false);
+    await supervisor.restart(false);
     expect(happened().slice(1)).toEqual(['found with new 1', 'name the cluster', 'remember the cluster']);
   });
 });
 
 describe('a tab that joins a cluster', () => {
   it('remembers the cluster once a leader is known, and once only', async () => {
-    const membership = await createMembership();
-    await membership.start();
+    const supervisor = await createSupervisor();
+    await supervisor.start();
     expect(happened()).toEqual(['name the cluster', 'start new 1']);
-    runOf(membership).options.onJoined();
+    runOf(supervisor).options.onJoined();
     expect(happened()).toEqual(['remember the cluster']);
-    await membership.restart(false);
-    runOf(membership).options.onJoined();
+    await supervisor.restart(false);
+    runOf(supervisor).options.onJoined();
     expect(happened()).not.toContain('remember the cluster');
   });
 
   it('goes on where the browser cannot remember the cluster, and says so', async () => {
-    const membership = await startMember({ remember: () => Promise.reject(new Error('The disk is full.')) });
-    runOf(membership).options.onJoined();
+    const supervisor = await startMember({ remember: () => Promise.reject(new Error('The disk is full.')) });
+    runOf(supervisor).options.onJoined();
     const warning = 'warning: This browser does not remember the cluster for tabs to come: The disk is full.';
     await vi.waitFor(() => expect(happened()).toContain(warning));
   });
 
   it('runs the same member again after a reload', async () => {
     await startMember();
-    const reloaded = await createMembership();
+    const reloaded = await createSupervisor();
     await reloaded.start();
     expect(happened()).toContain('start new 1');
   });
@@ -184,8 +190,8 @@ describe('a tab that joins a cluster', () => {
 
 describe('a restart', () => {
   it('begins when the former change is over: one member never runs twice', async () => {
-    const membership = await startMember();
-    await Promise.all([membership.restart(false), membership.restart(true), membership.restart(false)]);
+    const supervisor = await startMember();
+    await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.restart(false)]);
     expect(happened()).toEqual([
       ...['end new 1', 'start new 1'],
       ...['wipe new 1', 'start new 2'],
@@ -195,52 +201,52 @@ describe('a restart', () => {
 
   it('keeps the member where its storage was not wiped, and says why', async () => {
     plans = [{ problem: 'the node did not answer.' }];
-    const membership = await startMember();
-    await expect(membership.restart(true)).rejects.toThrow(
+    const supervisor = await startMember();
+    await expect(supervisor.restart(true)).rejects.toThrow(
       'The storage was not wiped: the node did not answer. Try again.',
     );
     expect(happened()).toEqual(['wipe new 1', 'start new 1']);
-    await membership.restart(true);
+    await supervisor.restart(true);
     expect(happened()).toEqual(['wipe new 1', 'start new 2']);
   });
 
   it('starts a node that is gone once more to wipe its storage', async () => {
-    const membership = await startMember();
-    runOf(membership).hasNode = false;
-    await membership.restart(true);
+    const supervisor = await startMember();
+    runOf(supervisor).hasNode = false;
+    await supervisor.restart(true);
     expect(happened()).toEqual([...['end new 1', 'start new 1'], ...['wipe new 1', 'start new 2']]);
   });
 
   it('never wipes another member than the one that the tab ran', async () => {
     plans = [{}, { member: 'other' }];
-    const membership = await startMember();
-    runOf(membership).hasNode = false;
-    await expect(membership.restart(true)).rejects.toThrow('this tab does not run that member any more');
+    const supervisor = await startMember();
+    runOf(supervisor).hasNode = false;
+    await expect(supervisor.restart(true)).rejects.toThrow('this tab does not run that member any more');
     expect(happened()).toEqual(['end new 1', 'start other']);
   });
 
   it('counts as a change until its end, and reports the end', async () => {
     const reports: boolean[] = [];
-    const membership = await startMember({ onChange: (isChanging) => void reports.push(isChanging) });
-    const restarts = [membership.restart(false), membership.restart(false)];
-    expect(membership.isChanging).toBe(true);
+    const supervisor = await startMember({ onChange: (isChanging) => void reports.push(isChanging) });
+    const restarts = [supervisor.restart(false), supervisor.restart(false)];
+    expect(supervisor.isChanging).toBe(true);
     await restarts[0];
-    expect(membership.isChanging).toBe(true);
+    expect(supervisor.isChanging).toBe(true);
     await restarts[1];
-    expect(membership.isChanging).toBe(false);
+    expect(supervisor.isChanging).toBe(false);
     expect(reports.at(-1)).toBe(false);
   });
 });
 
 describe('a member that the cluster has removed', () => {
   it('is replaced by a new one, however often its node reports it', async () => {
-    const membership = await startMember();
-    const { onObsolete } = runOf(membership).options;
+    const supervisor = await startMember();
+    const { onObsolete } = runOf(supervisor).options;
     onObsolete();
     onObsolete();
-    await vi.waitFor(() => expect(membership.isChanging).toBe(false));
+    await vi.waitFor(() => expect(supervisor.isChanging).toBe(false));
     onObsolete();
-    expect(membership.isChanging).toBe(false);
+    expect(supervisor.isChanging).toBe(false);
     expect(happened()).toEqual([
       'info: The member stored here was removed earlier; this tab joins as a new one.',
       ...['wipe new 1', 'start new 2'],
@@ -249,43 +255,43 @@ describe('a member that the cluster has removed', () => {
 
   it('is reported where its storage cannot be wiped', async () => {
     plans = [{ problem: 'the node did not answer.' }];
-    const membership = await startMember();
-    runOf(membership).options.onObsolete();
+    const supervisor = await startMember();
+    runOf(supervisor).options.onObsolete();
     const error = 'error: The storage was not wiped: the node did not answer. Try again.';
     await vi.waitFor(() => expect(happened()).toContain(error));
   });
 });
 
 it('a tab that founds another cluster leaves the former one, and joins with a new member', async () => {
-  const membership = await startMember();
-  runOf(membership).options.onJoined();
+  const supervisor = await startMember();
+  runOf(supervisor).options.onJoined();
   happened();
-  await membership.foundAnother();
+  await supervisor.foundAnother();
   expect(happened()).toEqual([
     ...['end new 1', 'found with new 2', 'name another cluster', 'remember another cluster'],
   ]);
-  const { secret, clusterId } = membership.keys;
+  const { secret, clusterId } = supervisor.keys;
   expect(secret).not.toBe(SECRET);
   // Otherwise the app would meet other apps there.
   expect(clusterId).toBe((await deriveKeys(secret, APP)).clusterId);
-  expect(runOf(membership).options.keys).toBe(membership.keys);
+  expect(runOf(supervisor).options.keys).toBe(supervisor.keys);
 });
 
 describe('a tab that starts anew from its data', () => {
   it('founds a new cluster with it, and leaves its member stored', async () => {
-    const membership = await startMember();
-    await membership.startAnew();
+    const supervisor = await startMember();
+    await supervisor.startAnew();
     expect(happened()).toEqual([
       ...['end new 1', 'found with new 2 from its data', 'name another cluster', 'remember another cluster'],
     ]);
-    expect(membership.keys.secret).not.toBe(SECRET);
-    await membership.restart(false);
+    expect(supervisor.keys.secret).not.toBe(SECRET);
+    await supervisor.restart(false);
     expect(happened()).toEqual(['end new 2', 'start new 2']);
   });
 
   it('founds one cluster, however often it is asked meanwhile', async () => {
-    const membership = await startMember();
-    await Promise.all([membership.startAnew(), membership.startAnew()]);
+    const supervisor = await startMember();
+    await Promise.all([supervisor.startAnew(), supervisor.startAnew()]);
     expect(happened().filter((event) => event.startsWith('found'))).toEqual([
       'found with new 2 from its data',
     ]);
@@ -293,33 +299,33 @@ describe('a tab that starts anew from its data', () => {
 
   it('stays where it is if it has no data', async () => {
     plans = [{ isEmpty: true }];
-    const membership = await startMember();
-    await expect(membership.startAnew()).rejects.toThrow('holds no data');
+    const supervisor = await startMember();
+    await expect(supervisor.startAnew()).rejects.toThrow('holds no data');
     expect(happened()).toEqual([]);
   });
 
   it('returns to its member if the new one cannot run', async () => {
     plans = [{}, { member: null }];
-    const membership = await startMember();
-    await expect(membership.startAnew()).rejects.toThrow('could not be founded');
+    const supervisor = await startMember();
+    await expect(supervisor.startAnew()).rejects.toThrow('could not be founded');
     expect(happened()).toEqual(['end new 1', 'found with null from its data', 'wipe null', 'start new 1']);
-    expect(membership.keys.secret).toBe(SECRET);
+    expect(supervisor.keys.secret).toBe(SECRET);
   });
 });
 
 it('a run that has been replaced can neither wipe the next member nor have its cluster remembered', async () => {
   const running = gate();
   plans = [{}, { until: running.opened }];
-  const membership = await startMember();
-  const former = runOf(membership).options;
-  const founded = membership.foundAnother();
+  const supervisor = await startMember();
+  const former = runOf(supervisor).options;
+  const founded = supervisor.foundAnother();
   await vi.waitFor(() => expect(happened()).toContain('found with new 2'));
   former.onJoined();
   former.onObsolete();
   running.open();
   await founded;
   expect(happened()).toEqual(['name another cluster', 'remember another cluster']);
-  expect(membership.isChanging).toBe(false);
+  expect(supervisor.isChanging).toBe(false);
 });
 
 describe('a node that has stopped', () => {
@@ -335,95 +341,95 @@ describe('a node that has stopped', () => {
   });
 
   /** Lets the time pass, and returns what happened by the end of the restart that may have begun. */
-  async function after(ms: number, membership: Membership<FakeRun>): Promise<string[]> {
+  async function after(ms: number, supervisor: Supervisor<FakeRun>): Promise<string[]> {
     vi.advanceTimersByTime(ms);
-    while (membership.isChanging) await new Promise((resolve) => setImmediate(resolve));
+    while (supervisor.isChanging) await new Promise((resolve) => setImmediate(resolve));
     return happened();
   }
 
   it('starts again by itself as the same member, if the reason may pass', async () => {
-    const membership = await startMember();
-    const { options } = runOf(membership);
+    const supervisor = await startMember();
+    const { options } = runOf(supervisor);
     expect(options.isSameMember).toBe(false);
     expect(options.onStopped(LOST)).toEqual({ reason: AGAIN, isRestarting: true });
-    expect(await after(0, membership)).toEqual([`warning: ${AGAIN}`, ...RESTARTED]);
-    expect(runOf(membership).options).toMatchObject({ isSameMember: true, preferredMember: 'new 1' });
+    expect(await after(0, supervisor)).toEqual([`warning: ${AGAIN}`, ...RESTARTED]);
+    expect(runOf(supervisor).options).toMatchObject({ isSameMember: true, preferredMember: 'new 1' });
   });
 
   it('stays stopped if the reason cannot pass', async () => {
-    const membership = await startMember();
+    const supervisor = await startMember();
     const full = { reason: 'The disk is full.', canRestart: false, advice: '' };
-    expect(runOf(membership).options.onStopped(full)).toEqual({ reason: full.reason, isRestarting: false });
-    expect(await after(60_000, membership)).toEqual([]);
+    expect(runOf(supervisor).options.onStopped(full)).toEqual({ reason: full.reason, isRestarting: false });
+    expect(await after(60_000, supervisor)).toEqual([]);
   });
 
   it('is given up after five attempts with growing pauses, and gets new ones when the person comes back', async () => {
-    const membership = await startMember();
-    const stop = (): boolean => runOf(membership).options.onStopped(LOST).isRestarting;
+    const supervisor = await startMember();
+    const stop = (): boolean => runOf(supervisor).options.onStopped(LOST).isRestarting;
     for (const pauseMs of [0, 1000, 3000, 10_000, 30_000]) {
       expect(stop()).toBe(true);
       happened();
-      if (pauseMs > 0) expect(await after(pauseMs - 1, membership)).toEqual([]);
-      expect(await after(pauseMs === 0 ? 0 : 1, membership)).toEqual(RESTARTED);
+      if (pauseMs > 0) expect(await after(pauseMs - 1, supervisor)).toEqual([]);
+      expect(await after(pauseMs === 0 ? 0 : 1, supervisor)).toEqual(RESTARTED);
     }
     const reason =
       'The storage was closed. This tab’s node was started again 5 times, and stopped each time. Reload the page.';
-    expect(runOf(membership).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
-    expect(await after(600_000, membership)).toEqual([`error: ${reason}`]);
+    expect(runOf(supervisor).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
+    expect(await after(600_000, supervisor)).toEqual([`error: ${reason}`]);
 
-    membership.onSeen();
-    expect(await after(0, membership)).toEqual(RESTARTED);
-    membership.onSeen();
-    expect(await after(0, membership)).toEqual([]);
+    supervisor.onSeen();
+    expect(await after(0, supervisor)).toEqual(RESTARTED);
+    supervisor.onSeen();
+    expect(await after(0, supervisor)).toEqual([]);
     expect(stop()).toBe(true);
   });
 
   it('gets all attempts again once it has run for a minute', async () => {
-    const membership = await startMember();
+    const supervisor = await startMember();
     for (let stops = 0; stops < 20; stops += 1) {
-      await after(60_000, membership);
-      expect(runOf(membership).options.onStopped(LOST).isRestarting).toBe(true);
-      expect(await after(0, membership)).toContain('start new 1');
+      await after(60_000, supervisor);
+      expect(runOf(supervisor).options.onStopped(LOST).isRestarting).toBe(true);
+      expect(await after(0, supervisor)).toContain('start new 1');
     }
   });
 
   it('counts an attempt that fails to start', async () => {
     plans = [{}, { member: null }];
-    const membership = await startMember();
-    const { options } = runOf(membership);
+    const supervisor = await startMember();
+    const { options } = runOf(supervisor);
     options.onStopped(LOST);
-    expect(await after(0, membership)).toEqual([`warning: ${AGAIN}`, 'end new 1', 'start null']);
-    expect(runOf(membership).options.onStopped(LOST).isRestarting).toBe(true);
-    expect(await after(999, membership)).toEqual([`warning: ${AGAIN}`]);
-    expect(await after(1, membership)).toContain('start new 1');
+    expect(await after(0, supervisor)).toEqual([`warning: ${AGAIN}`, 'end new 1', 'start null']);
+    expect(runOf(supervisor).options.onStopped(LOST).isRestarting).toBe(true);
+    expect(await after(999, supervisor)).toEqual([`warning: ${AGAIN}`]);
+    expect(await after(1, supervisor)).toContain('start new 1');
   });
 
   it('is not restarted twice if somebody is faster, nor after `close`', async () => {
-    const membership = await startMember();
-    runOf(membership).options.onStopped(LOST);
-    await membership.restart(false);
+    const supervisor = await startMember();
+    runOf(supervisor).options.onStopped(LOST);
+    await supervisor.restart(false);
     happened();
-    expect(await after(60_000, membership)).toEqual([]);
-    runOf(membership).options.onStopped(LOST);
-    await membership.close();
+    expect(await after(60_000, supervisor)).toEqual([]);
+    runOf(supervisor).options.onStopped(LOST);
+    await supervisor.close();
     happened();
-    expect(await after(60_000, membership)).toEqual([]);
+    expect(await after(60_000, supervisor)).toEqual([]);
   });
 
   it('leaves it to the caller if it has never run, and says what to do', async () => {
     plans = [{ member: null }];
-    const membership = await createMembership();
-    await membership.start();
+    const supervisor = await createSupervisor();
+    await supervisor.start();
     const reason = 'The storage was closed. Reload the page.';
-    expect(runOf(membership).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
+    expect(runOf(supervisor).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
   });
 });
 
 describe('`close`', () => {
   it('waits until the run has ended, each time that it is called', async () => {
-    const membership = await startMember();
-    const first = membership.close();
-    await membership.close();
+    const supervisor = await startMember();
+    const first = supervisor.close();
+    await supervisor.close();
     expect(happened()).toEqual(['end new 1']);
     await first;
     expect(happened()).toEqual([]);
@@ -432,20 +438,20 @@ describe('`close`', () => {
   it('waits for a restart under way, and ends its run as well', async () => {
     const running = gate();
     plans = [{}, { until: running.opened }];
-    const membership = await startMember();
-    const restarted = membership.restart(false);
-    const closed = membership.close();
+    const supervisor = await startMember();
+    const restarted = supervisor.restart(false);
+    const closed = supervisor.close();
     running.open();
     await Promise.all([restarted, closed]);
     expect(happened()).toEqual(['end new 1', 'start new 1', 'end new 1']);
   });
 
   it('is the end: nothing starts afterwards', async () => {
-    const membership = await startMember();
-    await membership.close();
+    const supervisor = await startMember();
+    await supervisor.close();
     happened();
-    runOf(membership).options.onObsolete();
-    await Promise.all([membership.restart(false), membership.restart(true), membership.foundAnother()]);
+    runOf(supervisor).options.onObsolete();
+    await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.foundAnother()]);
     expect(happened().filter((event) => !event.startsWith('info'))).toEqual([]);
     expect(memory.get(MEMORY_KEY)).toBe('new 1');
   });

@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeTransaction, encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
+import {
+  decodeTransaction,
+  encodeTransaction,
+  type Instruction,
+} from '../../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { boundsOfPrefix } from '../../../../src/core/kv/range.ts';
 import { decodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';

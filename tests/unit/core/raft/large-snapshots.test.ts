@@ -3,7 +3,14 @@ import { LEVEL } from '../../../../src/core/level.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
-import { command, configuration, id, logOf, options, type CoreCluster } from '../../../support/core-cluster.ts';
+import {
+  command,
+  configuration,
+  id,
+  logOf,
+  options,
+  type CoreCluster,
+} from '../../../support/core-cluster.ts';
 import { clusterOf, led, ofType, record } from '../../../paper/support/claims.ts';
 
 const OPTIONS = { snapshotEntries: 5, maxAppendBytes: 3, maxPendingRequests: 99, pieceBytes: 4 };

@@ -13,10 +13,18 @@ import type { AppendRequest, RaftMessage } from '../../../../src/core/raft/messa
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
-import { Node } from '../../../../src/node/networked-replica.ts';
+import { NetworkedReplica } from '../../../../src/node/networked-replica.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
 import { decodeRun } from '../../../../src/storage/stored.ts';
-import { bytes, command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
+import {
+  bytes,
+  command,
+  configuration,
+  CoreCluster,
+  id,
+  logOf,
+  nameOf,
+} from '../../../support/core-cluster.ts';
 
 /** Capitals read level 2, the others level 1. All are voters, and A leads. */
 function clusterOf(names: string, overrides = {}): CoreCluster {
@@ -309,7 +317,7 @@ describe('a page that is older than what is stored', () => {
     await storage.write({ ...nothing, entries: [raise] });
     const { port1: links } = new MessageChannel();
     const identity = { clusterId: 'cluster-of-tests', memberId: id('A') };
-    const started = Node.start({
+    const started = NetworkedReplica.start({
       ...identity,
       config: {} as never,
       storage,

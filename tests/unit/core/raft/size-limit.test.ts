@@ -3,7 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { NO_REGISTERS } from '../../../../src/core/abd/register.ts';
 import { Registers } from '../../../../src/core/abd/registers.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { encodeTransaction, type Instruction, type ValueInstruction } from '../../../../src/core/kv/instruction.ts';
+import {
+  encodeTransaction,
+  type Instruction,
+  type ValueInstruction,
+} from '../../../../src/core/kv/instruction.ts';
 import { FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { decodeSnapshotMetadata, encodeSnapshotMetadata } from '../../../../src/core/raft/entry-codec.ts';

@@ -1,0 +1,14 @@
+import type { FaultCount } from '../faults/proxy.ts';
+import type { ProxyAct } from '../trace/event.ts';
+
+/** The event that a trace records for each count of the proxy. */
+export const ACT_OF = {
+  dropped: 'dropped',
+  delayed: 'delayed',
+  held: 'held',
+  duplicated: 'duplicated',
+  reordered: 'reordered',
+  'delay-overflow': 'lost',
+  'hold-overflow': 'lost',
+  unsent: 'lost',
+} as const satisfies Record<FaultCount, ProxyAct>;
