@@ -54,7 +54,7 @@ export default defineConfig({
           // Machines are slow and shared, and what is out of sight is renewed seldom.
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
-          include: ['tests/contracts/**/*.browser.test.ts'],
+          include: ['tests/{contracts,ui}/**/*.browser.test.ts'],
           browser: {
             enabled: true,
             headless: true,

@@ -1,0 +1,245 @@
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import { LESSONS } from '../../src/lab/lessons/catalog.ts';
+import '../../src/lab/components/app.ts';
+import type { App } from '../../src/lab/components/app.ts';
+import './all-views.ts';
+import '../../src/lab/components/theme.css';
+import type { LessonMoment } from '../../src/lab/view.ts';
+import { FakeController, lessonView, liveNode, member, readyView } from './fake-controller.ts';
+
+let app: App;
+let controller: FakeController;
+
+async function open(): Promise<void> {
+  controller = new FakeController(readyView());
+  app = document.createElement('tabraft-app');
+  app.controller = controller;
+  document.body.append(app);
+  await app.updateComplete;
+}
+
+beforeEach(async () => {
+  await page.viewport(1280, 900);
+  localStorage.clear();
+  await open();
+});
+
+afterEach(async () => {
+  app.remove();
+  localStorage.clear();
+  await page.viewport(1280, 900);
+});
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const hasFocus = (name: string) => button(name).query()?.matches(':focus') === true;
+const spoken = () => page.getByRole('status', { name: 'Lesson' });
+const acts = () => controller.calls.filter(({ name }) => name === 'lesson').map(({ args }) => args[0]);
+const show = (now: LessonMoment) => controller.change({ lesson: lessonView(now) });
+/** Reads the sentences one after the other, to the last one. */
+async function readOn(): Promise<string[]> {
+  await expect.element(spoken()).toBeVisible();
+  const said: string[] = [];
+  for (;;) {
+    await app.updateComplete;
+    const text = spoken().query()?.textContent.trim() ?? '';
+    if (text !== said.at(-1)) said.push(text);
+    const next = button('Next').query();
+    if (next === null) return said;
+    await button('Next').click();
+    await expect.poll(() => spoken().query()?.textContent.trim()).not.toBe(text);
+  }
+}
+
+describe('the list', () => {
+  test('has every lesson, with what it shows and where to read on', async () => {
+    for (const { title, about, source, minutes } of LESSONS) {
+      await expect.element(page.getByText(title, { exact: true })).toBeVisible();
+      await expect.element(page.getByText(`${about} ${minutes} min · ${source}`)).toBeVisible();
+    }
+    await expect.element(page.getByText('10 minutes').first()).toBeVisible();
+    await button('Begin: Figure 8').click();
+    expect(acts()).toEqual([{ do: 'begin', name: 'figure-8' }]);
+  });
+
+  test('says why none can begin, and offers what helps', async () => {
+    controller.changeStatus({ members: [member('A')] });
+    await expect.element(button('Open two more tabs')).toBeVisible();
+    await expect.element(button('Begin: The leader dies')).toBeDisabled();
+    controller.changeStatus({ members: [member('A'), member('B'), member('C')] });
+    await expect.element(button('Begin: The leader dies')).toBeEnabled();
+    controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] });
+    await button('Heal').click();
+    await expect.poll(() => controller.asked).toContain('faults.clear');
+  });
+});
+
+test.each([1280, 390])('nothing moves when none can begin any more, at %i px', async (width) => {
+  await page.viewport(width, 900);
+  const begin = button('Begin: The leader dies');
+  const heading = page.getByRole('heading', { name: 'Lessons' });
+  const top = (): number =>
+    Math.round(begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top);
+  await expect.element(begin).toBeEnabled();
+  const before = top();
+  const gone = ['A', 'B', 'C'].map((name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const);
+  const hindrances: [RegExp, () => void][] = [
+    [/Something is broken/, () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] })],
+    [/C is not open/, () => controller.change({ nodes: gone })],
+    [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
+  ];
+  for (const [text, hinder] of hindrances) {
+    hinder();
+    await expect.element(page.getByText(text)).toBeVisible();
+    expect(top()).toBe(before);
+  }
+});
+
+describe('a lesson under way', () => {
+  test('says one sentence at a time, goes back, and can be left', async () => {
+    show({ kind: 'ready', button: 'Split the network' });
+    await expect.element(page.getByText('Step 1 of 3')).toBeVisible();
+    await expect.element(button('Back')).toBeDisabled();
+    expect(await readOn()).toEqual([
+      'A leads in term 4.',
+      'The network is about to split: A here, B and C there.',
+      'A is not told.',
+      'There are two leaders: A in term 4, and B in term 5.',
+      'Both believe that they lead, and each gets a write.',
+      'Which write will count?',
+    ]);
+    await expect.element(page.getByText('Step 2 of 3')).toBeVisible();
+    await button('Back').click();
+    await expect.element(spoken()).toHaveTextContent('Both believe that they lead');
+    expect(button('Split the network').query()).toBeNull();
+    await button('Next').click();
+    await button('Split the network').click();
+    await button('Leave').click();
+    expect(acts()).toEqual([{ do: 'go-on' }, { do: 'leave' }]);
+  });
+
+  test('goes on by itself to what was seen, and plays it slowly', async () => {
+    const steps = [{ tell: 'The network is about to split.', seen: null, span: null }];
+    controller.change({ lesson: lessonView({ kind: 'ready', button: 'Split' }, { steps }) });
+    await button('Split').click();
+    controller.change({ lesson: lessonView({ kind: 'busy', text: 'Waiting …' }, { steps }) });
+    await expect.element(spoken()).toHaveTextContent('about to split');
+    const to = Date.now();
+    const seen = [
+      { tell: 'The network is about to split.', seen: 'It is split.', span: { from: to - 200, to } },
+    ];
+    controller.change({ lesson: lessonView({ kind: 'busy', text: 'Healing …' }, { steps: seen }) });
+    await expect.element(spoken()).toHaveTextContent('It is split.');
+    await expect.element(page.getByLabelText('Speed')).toHaveValue('20');
+    await button('Show it again, slowly').click();
+    // The last sentence stays until the reader goes on.
+    const over = { kind: 'over', end: 'done', text: 'That was it.' } as const;
+    controller.change({ lesson: lessonView(over, { steps: seen }) });
+    await button('Next').click();
+    await expect.element(spoken()).toHaveTextContent('Done That was it.');
+  });
+
+  test('asks, and explains a wrong answer', async () => {
+    show({ kind: 'asking', options: ['A', 'Both'], wrong: null });
+    await readOn();
+    await button('Both').click();
+    expect(acts()).toEqual([{ do: 'answer', option: 1 }]);
+    const wrong = { option: 1, text: 'Not so. Two majorities have a member in common.' };
+    show({ kind: 'asking', options: ['A', 'Both'], wrong });
+    await expect.element(page.getByText('Both: Not so. Two majorities')).toBeVisible();
+  });
+
+  test('takes the focus along, from button to button', async () => {
+    const steps = [{ tell: 'The network is about to split.', seen: null, span: null }];
+    const tell = (now: LessonMoment) => controller.change({ lesson: lessonView(now, { steps }) });
+    button('Begin: The leader dies').query()?.focus();
+    await userEvent.keyboard('{Enter}');
+    tell({ kind: 'ready', button: 'First' });
+    await expect.poll(() => hasFocus('First')).toBe(true);
+    await userEvent.keyboard('{Enter}');
+    tell({ kind: 'busy', text: 'Waiting …' });
+    await expect.element(page.getByText('Waiting …')).toBeVisible();
+    tell({ kind: 'asking', options: ['One', 'Two'], wrong: null });
+    await expect.poll(() => hasFocus('One')).toBe(true);
+    tell({ kind: 'asking', options: ['One', 'Two'], wrong: { option: 1, text: 'Not so.' } });
+    await expect.poll(() => hasFocus('Two')).toBe(true);
+    tell({ kind: 'over', end: 'left', text: 'You left.' });
+    await expect.poll(() => hasFocus('Once more')).toBe(true);
+  });
+
+  test('by keyboard alone, sentence by sentence', async () => {
+    show({ kind: 'asking', options: ['One', 'Two'], wrong: null });
+    await button('Next').click();
+    for (let sentence = 0; sentence < 4; sentence += 1) {
+      await expect.poll(() => hasFocus('Next')).toBe(true);
+      await userEvent.keyboard('{Enter}');
+    }
+    await expect.poll(() => hasFocus('One')).toBe(true);
+  });
+
+  test.each([
+    [1280, 900],
+    [390, 844],
+  ])('its buttons stay where they are, and in sight, at %i px', async (width, height) => {
+    await page.viewport(width, height);
+    show({ kind: 'ready', button: 'Split the network' });
+    const top = (): number => Math.round(button('Back').element().getBoundingClientRect().top);
+    await expect.element(button('Next')).toBeInViewport({ ratio: 1 });
+    const tops = new Set([top()]);
+    while (button('Next').query() !== null) {
+      await button('Next').click();
+      await app.updateComplete;
+      tops.add(top());
+    }
+    await expect.element(button('Split the network')).toBeInViewport({ ratio: 1 });
+    if (width === 1280) expect([...tops]).toHaveLength(1);
+    await expect
+      .element(app.shadowRoot?.querySelector('tabraft-cluster') ?? null)
+      .toBeInViewport({ ratio: 1 });
+  });
+
+  test('on a projector at 200 %, the members are in sight beside what is told', async () => {
+    await page.viewport(960, 470);
+    const nodes = ['A', 'B', 'C'].map((name) => liveNode(name));
+    controller.change({ live: { ...readyView().live, nodes }, lesson: lessonView() });
+    await expect.element(button('Next')).toBeInViewport({ ratio: 1 });
+    for (const name of ['A', 'B', 'C'])
+      await expect
+        .element(page.getByRole('button', { name: new RegExp(`^${name}:`) }))
+        .toBeInViewport({ ratio: 1 });
+  });
+
+  test('leaves the focus where the reader has taken it', async () => {
+    show({ kind: 'ready', button: 'First' });
+    await readOn();
+    await button('First').click();
+    button('Invite').query()?.focus();
+    show({ kind: 'asking', options: ['One', 'Two'], wrong: null });
+    await expect.element(button('One')).toBeVisible();
+    expect(hasFocus('One')).toBe(false);
+  });
+
+  test('says how it ended, and what comes next', async () => {
+    show({ kind: 'ready', button: 'First' });
+    await expect.element(button('Next')).toBeVisible();
+    show({ kind: 'over', end: 'missed', text: 'Not seen within 20 s: two leaders.' });
+    await expect.element(spoken()).toHaveTextContent('Not seen Not seen within 20 s: two leaders.');
+    await button('Once more').click();
+    expect(acts()).toEqual([{ do: 'begin', name: 'two-leaders' }]);
+    await button('All lessons').click();
+    await expect.poll(() => hasFocus('Begin: One value, three copies')).toBe(true);
+  });
+
+  test('that was answered is marked as seen, in this browser', async () => {
+    controller.change({ lesson: lessonView({ kind: 'busy', text: '' }, { isAnswered: true }) });
+    await expect.element(page.getByText(/1 of 7 seen/)).toBeVisible();
+    app.remove();
+    await open();
+    await expect.element(button('Again: The network splits')).toBeVisible();
+    await expect.element(page.getByText(/1 of 7 seen/)).toBeVisible();
+    // In another tab, whose storage tells all others.
+    localStorage.setItem('tabraft.lessons', JSON.stringify(['two-leaders', 'stale-read']));
+    window.dispatchEvent(new StorageEvent('storage', { key: 'tabraft.lessons' }));
+    await expect.element(page.getByText(/2 of 7 seen/)).toBeVisible();
+  });
+});
