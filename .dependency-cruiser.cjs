@@ -14,7 +14,7 @@ const only = (folder, allowed, comment) => ({
 });
 
 const CORE = '^src/core/';
-const CONFIG = '^src/config/(node-config|ticks)\\.ts$';
+const CONFIG = '^src/config/(node-config|option-names|ticks)\\.ts$';
 const TEXT = '^src/text/';
 const PROTOCOL = '^signaling/protocol\\.ts$';
 

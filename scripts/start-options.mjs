@@ -2,6 +2,7 @@
 // comes with Node.
 
 import { parseArgs } from 'node:util';
+import { reportUsageError, USAGE_STATUS, UsageError } from './usage-error.mjs';
 
 const DEFAULT_PORT = 5173;
 
@@ -76,27 +77,25 @@ export async function runCommand(command, start) {
   try {
     options = readStartOptions(process.argv.slice(2), process.env);
   } catch (error) {
-    if (!(error instanceof UsageProblem)) throw error;
-    console.error(`${error.message}\nSee ${commandLine(command, '--help')}`);
-    process.exitCode = 2;
+    if (!reportUsageError(error, commandLine(command, '--help'))) throw error;
+    process.exitCode = USAGE_STATUS;
     return;
   }
   if (options.help) console.log(helpOf(command));
   else await start(options);
 }
 
-/** Reads the options from the command line, or else from the environment. Throws a `UsageProblem`. */
+/** Reads the options from the command line, or else from the environment. Throws if one is invalid. */
 export function readStartOptions(args, env) {
   const { help = false, https = false, host, port, origin = [], config = null, ...rest } = parse(args);
   const { redis = null, log = 'text' } = rest;
   // It may hold a password, so the message does not repeat it.
   if (redis !== null && !(/^rediss?:\/\/[^/]/.test(redis) && URL.canParse(redis)))
-    throw new UsageProblem('--redis: expected an address such as redis://10.0.0.5:6379');
-  if (log !== 'text' && log !== 'json') throw new UsageProblem(`--log is "${log}": expected text or json`);
-  if (config === '') throw new UsageProblem('--config is "": expected a file');
+    throw new UsageError('--redis: expected an address such as redis://10.0.0.5:6379');
+  if (log !== 'text' && log !== 'json') throw new UsageError(`--log is "${log}": expected text or json`);
+  if (config === '') throw new UsageError('--config is "": expected a file');
   const turnSecret = rest['turn-secret'] ?? (env.TURN_SECRET || null);
-  if (turnSecret === '')
-    throw new UsageProblem('--turn-secret is "": expected the secret of the TURN servers');
+  if (turnSecret === '') throw new UsageError('--turn-secret is "": expected the secret of the TURN servers');
   return {
     help,
     https,
@@ -110,38 +109,29 @@ export function readStartOptions(args, env) {
   };
 }
 
-/** An option is invalid. The message says why. */
-class UsageProblem extends Error {}
-
 function parse(args) {
-  try {
-    const { values } = parseArgs({
-      args,
-      options: {
-        help: { type: 'boolean', short: 'h' },
-        https: { type: 'boolean' },
-        host: { type: 'string' },
-        port: { type: 'string' },
-        origin: { type: 'string', multiple: true },
-        config: { type: 'string' },
-        'turn-secret': { type: 'string' },
-        redis: { type: 'string' },
-        log: { type: 'string' },
-      },
-    });
-    return values;
-  } catch (error) {
-    // After the first sentence, `parseArgs` explains how to pass values that look like options.
-    const text = error instanceof Error ? error.message : String(error);
-    throw new UsageProblem(text.split('. ')[0], { cause: error });
-  }
+  const { values } = parseArgs({
+    args,
+    options: {
+      help: { type: 'boolean', short: 'h' },
+      https: { type: 'boolean' },
+      host: { type: 'string' },
+      port: { type: 'string' },
+      origin: { type: 'string', multiple: true },
+      config: { type: 'string' },
+      'turn-secret': { type: 'string' },
+      redis: { type: 'string' },
+      log: { type: 'string' },
+    },
+  });
+  return values;
 }
 
 function readPort(name, text) {
   if (text === undefined) return DEFAULT_PORT;
   const port = Number(text);
   if (/^\d+$/.test(text) && port <= 65_535) return port;
-  throw new UsageProblem(`${name} is "${text}": expected a number from 0 to 65535`);
+  throw new UsageError(`${name} is "${text}": expected a number from 0 to 65535`);
 }
 
 /** Null: only this machine. */
@@ -149,13 +139,13 @@ function readHost(name, text) {
   if (text === undefined) return null;
   const host = text.replace(/^\[(.*)\]$/, '$1');
   if (/^[A-Za-z0-9.:_-]{1,253}$/.test(host)) return host;
-  throw new UsageProblem(`${name} is "${text}": expected an address or a name, such as 0.0.0.0`);
+  throw new UsageError(`${name} is "${text}": expected an address or a name, such as 0.0.0.0`);
 }
 
 function readOrigin(text) {
   if (text === '*') return text;
   if (/^https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text).origin;
-  throw new UsageProblem(
+  throw new UsageError(
     `--origin is "${text}": expected the address of a site, such as https://example.org, or *`,
   );
 }

@@ -1,5 +1,6 @@
 import { Server } from 'node:net';
 import { originOf } from './admission.ts';
+import { checkNames } from '../src/config/option-names.ts';
 import { isRedisUrl } from '../src/config/redis-url.ts';
 import { MAX_FRAME_BYTES, SIGNALING_PATH } from './protocol.ts';
 import type { HttpServer } from './upgrades.ts';
@@ -149,9 +150,9 @@ function checkKeys(value: unknown, name: string, known: readonly string[]): Reco
   if (typeof value !== 'object' || value === null) {
     throw problem(name, `expected an object, received ${shown(value)}`);
   }
-  const unknown = Object.keys(value).find((key) => !known.includes(key));
-  if (unknown === undefined) return { ...value };
-  throw problem(name, `there is no "${unknown}", only ${known.join(', ')}`);
+  const wrongName = checkNames(value, known);
+  if (wrongName !== null) throw problem(name, wrongName);
+  return { ...value };
 }
 
 function problem(name: string, text: string): TypeError {

@@ -1,3 +1,4 @@
+import { checkNames } from '../config/option-names.ts';
 import { ClusterError } from './cluster-error.ts';
 import { JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
 import type { WorkerSource } from './browser/find-worker.ts';
@@ -42,9 +43,8 @@ const MAX_APP_LENGTH = 100;
 export function parseOptions<V>(options: unknown, base: string): ParsedOptions<V> {
   if (typeof options !== 'object' || options === null)
     throw new TypeError('openCluster: expected an object of options');
-  const stranger = Object.keys(options).find((name) => !NAMES.includes(name));
-  if (stranger !== undefined)
-    throw new TypeError(`openCluster: there is no option "${stranger}", only ${NAMES.join(', ')}`);
+  const problem = checkNames(options, NAMES, 'option');
+  if (problem !== null) throw new TypeError(`openCluster: ${problem}`);
   const { app, signaling, invitation, iceServers, worker, codec } = options as Partial<
     Record<string, unknown>
   >;

@@ -1,22 +1,20 @@
-/**
- * The public types of `window.tabraft` (docs/lab-api.md). The page itself, the tests and any other script use
- * nothing else.
- */
+/** The public types of `window.tabraft` (docs/lab-api.md). */
 
 import type { Shared } from '../cluster/types.ts';
 import type { HistoryEvent } from '../check/history.ts';
 import type { FaultRule } from '../faults/rule.ts';
+import type { Role } from '../node/contract.ts';
 import type { Consistency, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
 import type { Span } from '../trace/export.ts';
 import type { TracePage } from '../trace/log.ts';
 
 export type { FaultKind, FaultRule } from '../faults/rule.ts';
+export type { Role } from '../node/contract.ts';
 export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
 export type { Span } from '../trace/export.ts';
 export type { TracePage } from '../trace/log.ts';
 
-/** `observer`: the cluster has as many members as it can have, and this tab follows it without being one. */
-export type Role = 'follower' | 'candidate' | 'leader' | 'learner' | 'observer' | 'joining' | 'stopped';
+export type Algorithm = 'raft' | 'abd';
 
 export interface MemberStatus {
   id: string;
@@ -166,7 +164,7 @@ export interface TestReport {
 }
 
 export interface TestRunOptions {
-  algorithm?: 'raft' | 'abd';
+  algorithm?: Algorithm;
   seed?: number;
   /** For the nemesis: how long it causes faults. Absent: 30,000. */
   durationMs?: number;
@@ -250,7 +248,7 @@ export interface Tabraft {
   };
   /** Consistency tests of this cluster, one at a time. */
   tests: {
-    list(): { name: string; about: string; algorithms: ('raft' | 'abd')[] }[];
+    list(): { name: string; about: string; algorithms: Algorithm[] }[];
     /** Rejects if the test cannot begin. A failed test resolves with a report that says so. */
     run(name: string, o?: TestRunOptions): Promise<TestReport>;
     /** Ends the running test. Resolves once its faults are healed. */

@@ -1,4 +1,4 @@
-import type { FaultRule, LinkCounters, Status, Tabraft, TestReport } from './api.ts';
+import type { FaultRule, LinkCounters, Status, Tabraft, TestReport, Algorithm } from './api.ts';
 import { whyNotStartAnew } from '../cluster/supervisor/phase.ts';
 import type { Pairing } from '../cluster/mesh/pairing.ts';
 import type { CheckResult } from '../check/linearizability.ts';
@@ -74,7 +74,7 @@ export interface Notice {
 /** A consistency test of this page. It runs while `report` is null. */
 export interface TestView {
   name: string;
-  algorithm: 'raft' | 'abd';
+  algorithm: Algorithm;
   seed: number;
   steps: readonly string[];
   /** `fraction` from 0 to 1. */

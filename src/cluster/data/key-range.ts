@@ -1,3 +1,4 @@
+import { checkNames } from '../../config/option-names.ts';
 import { boundsOfPrefix, type KeyRange } from '../../core/kv/range.ts';
 import { invalid } from '../cluster-error.ts';
 import type { Range } from '../types.ts';
@@ -6,8 +7,8 @@ const NAMES = ['prefix', 'from', 'to', 'limit', 'reverse'];
 
 /** Throws a `ClusterError` for a range that makes no sense. */
 export function keyRangeOf(range: Range): KeyRange {
-  const stranger = Object.keys(range).find((name) => !NAMES.includes(name));
-  if (stranger !== undefined) throw invalid(`there is no "${stranger}", only ${NAMES.join(', ')}`);
+  const problem = checkNames(range, NAMES);
+  if (problem !== null) throw invalid(problem);
   const { prefix, from, to, limit = Number.MAX_SAFE_INTEGER, reverse = false } = range;
   for (const [name, text] of Object.entries({ prefix, from, to }))
     if (text !== undefined && typeof text !== 'string') throw invalid(`${name}: expected a text`);

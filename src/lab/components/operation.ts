@@ -1,10 +1,10 @@
 import { ClusterError } from '../../cluster/cluster-error.ts';
 import type { Written } from '../../cluster/types.ts';
-import type { Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
+import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { Story } from '../../trace/story/telling.ts';
 
-export type Algorithm = 'raft' | 'abd';
+export type { Algorithm };
 
 /** The operations of the key-value section. */
 export type Operation =

@@ -1,7 +1,7 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { TestRunOptions } from '../api.ts';
+import type { Algorithm, TestRunOptions } from '../api.ts';
 import { TESTS } from '../consistency/tests/catalog.ts';
 import { ActionEvent } from './action.ts';
 import { controls } from './controls.ts';
@@ -11,8 +11,6 @@ import { TabMemory } from './tab-memory.ts';
 import * as algorithms from '../texts/algorithms.ts';
 import * as text from '../texts/tests.ts';
 import * as views from '../texts/views.ts';
-
-type Algorithm = NonNullable<TestRunOptions['algorithm']>;
 
 const ALGORITHMS: readonly (readonly [Algorithm, string])[] = [
   ['raft', algorithms.raft],

@@ -1,6 +1,6 @@
 import type { Failure, Tabraft } from '../api.ts';
 
-export type Algorithm = 'raft' | 'abd';
+export type { Algorithm } from '../api.ts';
 
 /** The part of a member's `window.tabraft` that clients use, wherever its tab is. */
 export interface Endpoint {

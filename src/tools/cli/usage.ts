@@ -1,7 +1,7 @@
+import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
 import { messageOf } from '../../core/error-text.ts';
 
-/** The arguments are invalid. The exit status is 2. */
-export class UsageError extends Error {}
+export { UsageError };
 
 /** The largest count that an option accepts. */
 const MAX_COUNT = 999_999_999;
@@ -36,14 +36,8 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
   try {
     return await main();
   } catch (error) {
-    const text = messageOf(error);
-    const isUsage = error instanceof UsageError || isParseError(error);
-    console.error(isUsage ? `${text}\nSee npm run ${command} -- --help` : text);
-    return isUsage ? 2 : 1;
+    if (reportUsageError(error, `npm run ${command} -- --help`)) return USAGE_STATUS;
+    console.error(messageOf(error));
+    return 1;
   }
-}
-
-/** Whether the error comes from `parseArgs`. */
-function isParseError(error: unknown): boolean {
-  return error instanceof TypeError && 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS');
 }
