@@ -1,4 +1,3 @@
-import { NODE_DEFAULTS } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { invalid } from '../cluster-error.ts';
@@ -6,13 +5,22 @@ import type { Codec } from './codec.ts';
 import { checkKey, checkValue } from './text-checks.ts';
 import type { Change, Condition, Transaction } from '../types.ts';
 
-const { limits } = NODE_DEFAULTS;
+/** The configured limits that apply to a write. */
+export interface WriteLimits {
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+  readonly transactionInstructions: number;
+}
 
 /** Stands for the session of this tab until the node has opened it. */
 const OWNER_TO_COME = 0;
 
 /** Checks a transaction, and says it in the words of the state machine. Throws a `ClusterError` for what makes no sense. */
-export function instructionsOf<V>(transaction: Transaction<V>, codec: Codec<V>): Instruction[] {
+export function instructionsOf<V>(
+  transaction: Transaction<V>,
+  codec: Codec<V>,
+  limits: WriteLimits,
+): Instruction[] {
   const { if: conditions = [], then: changes = [], else: others } = transaction;
   if (!Array.isArray(conditions) || !Array.isArray(changes) || !Array.isArray(others ?? []))
     throw invalid('transact: expected lists in `if`, `then` and `else`');
@@ -22,9 +30,9 @@ export function instructionsOf<V>(transaction: Transaction<V>, codec: Codec<V>):
     throw invalid(
       `transact: expected at most ${limits.transactionInstructions} conditions and changes, received ${length}`,
     );
-  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec);
+  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec, limits);
   return [
-    ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec)),
+    ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec, limits)),
     ...changes.map(toInstruction),
     ...(others === undefined ? [] : [{ op: 'ELSE', key: '' } as const, ...others.map(toInstruction)]),
   ];
@@ -39,7 +47,7 @@ export const ownedBy = (instructions: readonly Instruction[], owner: number): In
 
 const CONDITIONS = ['value', 'revision', 'version', 'token'] as const;
 
-function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
+function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteLimits): Instruction {
   const given = condition as Partial<Record<'key' | 'lock' | (typeof CONDITIONS)[number], unknown>>;
   const compared = CONDITIONS.filter((name) => name in given);
   const isLock = 'lock' in given;
@@ -56,7 +64,11 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   const key = isLock ? given.lock : given.key;
   check(checkKey(key, limits.keyBytes));
   if (name === 'value')
-    return { op: 'ASSERT', key: String(key), val: textOf(String(key), given.value as V | null, codec) };
+    return {
+      op: 'ASSERT',
+      key: String(key),
+      val: textOf(String(key), given.value as V | null, codec, limits),
+    };
   const number = given[name];
   if (!Number.isSafeInteger(number) || Number(number) < 0)
     throw invalid(`${name}: expected an integer from 0, received ${String(number)}`);
@@ -66,7 +78,7 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   return { op: 'ASSERT_LOCK', key: text, token: compare };
 }
 
-function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
+function instructionOf<V>(change: Change<V>, codec: Codec<V>, limits: WriteLimits): Instruction {
   const {
     put,
     delete: deleted,
@@ -87,11 +99,11 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
     throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
-  const val = textOf(key, value as V, codec) ?? '';
+  const val = textOf(key, value as V, codec, limits) ?? '';
   return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
 }
 
-function textOf<V>(key: string, value: V | null, codec: Codec<V>): string | null {
+function textOf<V>(key: string, value: V | null, codec: Codec<V>, limits: WriteLimits): string | null {
   // What a program has lost by accident must neither delete anything nor pass for a key that does not exist.
   if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
   const text = value === null ? null : encode(key, value, codec);

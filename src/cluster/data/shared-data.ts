@@ -1,4 +1,5 @@
 import { transfer, type Remote } from 'comlink';
+import { NODE_DEFAULTS } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
@@ -104,7 +105,7 @@ export class SharedData<V> implements Shared<V> {
 
   async transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
-    const asked = instructionsOf(transaction, this.deps.codec);
+    const asked = instructionsOf(transaction, this.deps.codec, NODE_DEFAULTS.limits);
     const timeoutMs = this.#timeoutOf(options);
     const { operations } = this.deps.run();
     const command = encodeTransaction(
