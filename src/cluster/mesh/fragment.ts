@@ -4,7 +4,7 @@ import { SECRET_BYTES } from './secret.ts';
 /**
  * Join links. A cluster's secret stands in the fragment of the page's address, `#c=…`, which browsers send to no server.
  * Programs that pass links on may change them. Where the secret is still there, it is found; otherwise the link is
- * damaged, and must not lead to another cluster.
+ * damaged, and must not lead to another cluster. The app's router or login may use the same fragment, also for a `c` of its own.
  */
 
 /** What a fragment contains. `absent`: nothing. `foreign`: something that does not come from a join link. */
@@ -17,14 +17,21 @@ export type Fragment =
 export const DAMAGED_LINK =
   'The link is damaged: after #c= there must be 22 letters, digits, - or _, the cluster’s secret.';
 
+/** Matches the start of any name, but not its middle. */
+const ANYWHERE = '(?:^|[^\\w-])';
+
 /** `name`: a cluster's secret has the name `c`. */
 export function parseFragment(hash: string, name = 'c'): Fragment {
   const text = plain(hash);
   if (text === '') return { kind: 'absent' };
-  const value = valueOf(text, name);
-  if (value === null) return { kind: 'foreign' };
-  const secret = /^[\w-]{22}(?=[^A-Za-z0-9]*$)/.exec(value)?.[0] ?? '';
-  return isSecret(secret) ? { kind: 'secret', secret } : { kind: 'invalid' };
+  // `#c=` always starts an invitation, and a router may turn it into `#/c=`. Links grow at their end, so the last one counts.
+  const appended = valuesOf(text, '(?:^|#)[!/\\s]*', name).at(-1);
+  const values = appended === undefined ? valuesOf(text, ANYWHERE, name) : [appended];
+  const secret = values.map((value) => /^[\w-]{22}(?=[^A-Za-z0-9]*$)/.exec(value)?.[0] ?? '').find(isSecret);
+  if (secret !== undefined) return { kind: 'secret', secret };
+  // `?c=` starts a route's query, and the ids of many apps resemble a secret.
+  const isDamaged = appended !== undefined || valuesOf(text, '[/&\\s]', name).some(resemblesSecret);
+  return { kind: isDamaged ? 'invalid' : 'foreign' };
 }
 
 /**
@@ -47,7 +54,11 @@ export function fragmentWithOffer(secret: string, offer: string): string {
 }
 
 export function offerIn(hash: string): string | null {
-  return valueOf(plain(hash), 'pair')?.replace(/[^\w-]+$/, '') ?? null;
+  return (
+    valuesOf(plain(hash), ANYWHERE, 'pair')
+      .at(-1)
+      ?.replace(/[^\w-]+$/, '') ?? null
+  );
 }
 
 /** A secret is written in one way only: its last letter has four bits to spare, which are zero. */
@@ -56,10 +67,16 @@ function isSecret(text: string): boolean {
   return bytes?.length === SECRET_BYTES && toBase64Url(bytes) === text;
 }
 
+/** About as long as a secret, and with more capital letters than a name or a slug has. */
+function resemblesSecret(value: string): boolean {
+  return /^[\w-]{16,24}(?![\w-])/.test(value) && /(?:[A-Z][^A-Z]*){5}/.test(value);
+}
+
 /** The fragment without what programs put around it: percent-encoding, more than once too, `&amp;`, and spaces. */
 function plain(hash: string): string {
   let text = hash;
-  for (let left = 3; left > 0 && text.includes('%'); left -= 1) text = decoded(text);
+  for (let left = 3; left > 0 && text.includes('%'); left -= 1)
+    text = text.replace(/(?:%[\da-f]{2})+/gi, decoded);
   return text
     .replaceAll('&amp;', '&')
     .replace(/^[\s#]+/, '')
@@ -70,11 +87,12 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // a "%" that encodes nothing
+    return text; // not UTF-8
   }
 }
 
-/** Null: the text has no such part. */
-function valueOf(text: string, name: string): string | null {
-  return new RegExp(`(?:^|[#/&\\s])${name}=([^&]*)`, 'i').exec(text)?.[1] ?? null;
+/** The values of `name` wherever it follows the pattern `before`. A value ends where a URL's next part starts. */
+function valuesOf(text: string, before: string, name: string): string[] {
+  const matches = text.matchAll(new RegExp(`${before}${name}=([^#/?&;]*)`, 'gi'));
+  return Array.from(matches, ([, value = '']) => value);
 }

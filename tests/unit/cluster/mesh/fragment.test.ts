@@ -63,3 +63,65 @@ describe('a join link', () => {
     expect(parseFragment(hash)).toEqual({ kind: 'absent' });
   });
 });
+
+describe('a fragment that the app also uses', () => {
+  const OTHER = 'DwECAwQFBgcICQoLDA0ODw';
+  const CUT = SECRET.slice(0, -2);
+  const ROUTES = [
+    '#/',
+    '#!/board/7',
+    '#/shop?c=shoes',
+    '#/shop?page=2&c=shoes',
+    '#/shop?page=2&c=',
+    '#page=2&c=5',
+    '#/shop/c=Shoes',
+    '#/shop?page=2&c=running-shoes-for-men',
+    '#/chat?c=Xk3mP9qLz2Rt7VbN4wYs',
+    '#/sale/50%',
+  ];
+  const ENDS = ['', '#token=abc', '&token=abc', '?from=mail', '/board/7', ';tab=2', '#/shop?page=2&c=shoes'];
+
+  it.each(ROUTES)('has no invitation in %s', (route) => {
+    expect(parseFragment(route)).toEqual({ kind: 'foreign' });
+  });
+
+  it.each(['', ...ROUTES])('yields a whole invitation after "%s"', (route) => {
+    for (const start of ['#c=', '?c=', '&c=', '/c=', ';c=', '?next=%2F%23c%3D'])
+      for (const end of ENDS) {
+        const hash = route + start + SECRET + end;
+        expect(parseFragment(hash), hash).toEqual({ kind: 'secret', secret: SECRET });
+      }
+  });
+
+  it.each(['', ...ROUTES, `#/list?c=${OTHER}`, `#c=${OTHER}`])(
+    'reports a damaged invitation after "%s"',
+    (route) => {
+      for (const value of ['', 'AAE', CUT, `${SECRET}A`])
+        for (const end of ENDS) {
+          const hash = `${route}#c=${value}${end}`;
+          expect(parseFragment(hash), hash).toEqual({ kind: 'invalid' });
+        }
+    },
+  );
+
+  it.each([
+    `#/c=AAE`,
+    `#x=1&c=${CUT}`,
+    `#/board/c=${CUT}`,
+    `#/board?x=1&c=${SECRET}A`,
+    `#x=1&c=${SECRET.toUpperCase()}`,
+  ])('reports the damage in %s', (hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
+  });
+
+  it.each([`#c=${OTHER}#c=${SECRET}`, `#/list?c=${OTHER}#c=${SECRET}`, `#c=${SECRET}#/list?c=${OTHER}`])(
+    'prefers the last #c= in %s',
+    (hash) => {
+      expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
+    },
+  );
+
+  it.each(ENDS)('yields an offer before "%s"', (end) => {
+    expect(offerIn(`#/board${fragmentWithOffer(SECRET, 'an-offer')}${end}`)).toBe('an-offer');
+  });
+});
