@@ -1,10 +1,10 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { certificateFor } from '../../signaling/certificate.ts';
 import { startServer } from '../../signaling/http.ts';
 import { connectedTo, expect, ROOT, Tab, test } from './support/fixtures.ts';
 import { isOwnNetwork, launchElsewhere, OWN_ADDRESS, repeatInOwnNetwork } from './support/own-network.ts';
-import { startTurnServer, TURN_SERVER } from './support/turn-server.ts';
+import { startTurnServer, TURN_SERVER, turnRecipe } from '../support/turn-server.ts';
 import { openWindow } from './support/window.ts';
 
 declare global {
@@ -41,20 +41,11 @@ async function pathsOf({ page }: Tab): Promise<string[][]> {
   });
 }
 
-/** What docs/joining.md tells people to write into a file, for a server at this address. */
-async function documented(language: string): Promise<string> {
-  const page = await readFile(join(ROOT, 'docs/joining.md'), 'utf8');
-  const [, section = ''] = page.split('\n## Through a TURN server\n');
-  const [, text = ''] = new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(section) ?? [];
-  expect(text).toContain('192.0.2.7');
-  return text.replaceAll('192.0.2.7', OWN_ADDRESS);
-}
-
 test('tabs on machines without a way to each other connect through coturn', async ({ profile }) => {
   test.skip(!isOwnNetwork, 'the test below runs this one in a network of its own');
-  const stopTurnServer = await startTurnServer(profile, await documented('ini'));
+  const stopTurnServer = await startTurnServer(profile, await turnRecipe('ini', OWN_ADDRESS));
   const configFile = join(profile, 'config.json');
-  await writeFile(configFile, await documented('json'));
+  await writeFile(configFile, await turnRecipe('json', OWN_ADDRESS));
   const server = await startServer({
     ...{ port: 0, host: OWN_ADDRESS, distDir: join(ROOT, 'dist'), configFile, turnSecret: 'SECRET' },
     tls: await certificateFor([OWN_ADDRESS], { directory: profile, nowMs: Date.now() }),
