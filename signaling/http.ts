@@ -57,6 +57,12 @@ export const AUTHORITY_PATH = '/authority.crt';
 /** How long a server that stops waits for a page that is being loaded. */
 const ANSWER_TIMEOUT_MS = 5000;
 
+/**
+ * How long an idle connection stays open. A load balancer must close it first, or it may send a request just as the server
+ * closes, and respond with 502. Load balancers commonly wait for one to ten minutes, and Node for five seconds.
+ */
+const KEEP_ALIVE_MS = 620_000;
+
 const SECURITY_HEADERS = {
   'X-Content-Type-Options': 'nosniff',
   'Referrer-Policy': 'no-referrer',
@@ -102,6 +108,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       else services.answerData(request, response, () => void answerPage(files, request, response, log));
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
+    server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.on('upgrade', (request, socket, head) => {
       if (!signaling.handleUpgrade(request, socket, head)) refuseUpgrade(socket);
     });

@@ -58,6 +58,11 @@ describe('the server of npm start', () => {
     expect(response.headers.get('content-security-policy')).toContain("default-src 'self'");
   });
 
+  test('keeps an idle connection longer than the ten minutes of a load balancer', async () => {
+    const { headers } = await fetch(`http://${await start()}/healthz`);
+    expect(Number(headers.get('keep-alive')?.replace('timeout=', ''))).toBeGreaterThan(600);
+  });
+
   test('serves signaling on the same port, and says in /healthz what it holds', async () => {
     const address = await start();
     const socket = await open(`ws://${address}/signaling`);
