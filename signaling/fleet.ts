@@ -100,10 +100,7 @@ export class Fleet {
       const reason = `${to} is at another server, which cannot be reached now`;
       this.own.onUndelivered(room, sender, { code: 'no-such-peer', reason });
     };
-    this.#publish(server, { type: 'relay', from: this.#id, room, sender, to, payload }).then(
-      (receivers) => receivers === 0 && refuse(),
-      refuse,
-    );
+    this.#publish(server, { type: 'relay', from: this.#id, room, sender, to, payload }).catch(refuse);
     return true;
   }
 
@@ -113,7 +110,7 @@ export class Fleet {
     this.#bus.close();
   }
 
-  async #publish(server: string, message: FleetMessage): Promise<number> {
+  async #publish(server: string, message: FleetMessage): Promise<void> {
     return this.#bus.publish(server === ALL ? ALL : channelOf(server), JSON.stringify(message));
   }
 

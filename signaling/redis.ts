@@ -1,11 +1,15 @@
 import { createRequire } from 'node:module';
 import type * as Redis from '@redis/client';
 import type { Log } from './log.ts';
+import { RedisConnection } from './redis-connection.ts';
 
 /** Passes texts between servers. */
 export interface Bus {
-  /** Resolves with the number of servers that listen to the channel. Rejects if the bus cannot be reached. */
-  publish(channel: string, text: string): Promise<number>;
+  /**
+   * Rejects if the bus cannot be reached. It does not report whether a server listens: in Redis Cluster, the reply to
+   * `PUBLISH` counts only the subscribers of one node.
+   */
+  publish(channel: string, text: string): Promise<void>;
   close(): void;
 }
 
@@ -24,13 +28,6 @@ export class MissingClient extends Error {
   }
 }
 
-const PING_MS = 5000;
-/** A connection on which nothing comes for this long is dead. */
-const SILENCE_MS = 15_000;
-const RECONNECT_MS = { first: 100, most: 3000 };
-/** Messages that wait for an answer of Redis. Further ones fail. */
-const MAX_WAITING = 10_000;
-
 /** Listens to channels of Redis or Valkey, and connects again whenever the connection is lost. Throws `MissingClient`. */
 export function openRedis(
   url: string,
@@ -38,18 +35,7 @@ export function openRedis(
   { onText, onReady }: BusHandlers,
   log: Log,
 ): Bus {
-  const { createClient } = loadClient();
-  const options = {
-    ...{ url, RESP: 2 as const, pingInterval: PING_MS, commandsQueueMaxLength: MAX_WAITING },
-    socket: {
-      connectTimeout: PING_MS,
-      socketTimeout: SILENCE_MS,
-      reconnectStrategy: (retries: number) => Math.min(RECONNECT_MS.first * 2 ** retries, RECONNECT_MS.most),
-    },
-  };
-  // A connection that listens can do nothing else.
-  const publisher = createClient({ ...options, disableOfflineQueue: true });
-  const listener = createClient(options);
+  const redis = loadClient();
   let isLost = false;
   const onError = (error: unknown): void => {
     if (isLost) return;
@@ -59,31 +45,24 @@ export function openRedis(
       `Redis cannot be reached, so this server does not introduce tabs to those of others: ${reason}`,
     );
   };
-  let isSubscribed = false;
   const onConnected = (): void => {
-    if (!publisher.isReady || !listener.isReady || !isSubscribed) return;
+    if (!publisher.isReady || !listener.isReady) return;
     if (isLost) log.info('Redis can be reached again.');
     isLost = false;
     onReady();
   };
-  const subscribe = async (): Promise<void> => {
-    // After a reconnect, the client has already done it.
-    if (!isSubscribed) await listener.subscribe([...channels], onText);
-    isSubscribed = true;
-    onConnected();
-  };
-  publisher.on('ready', onConnected);
-  // If the connection is lost meanwhile, the next one subscribes.
-  listener.on('ready', () => void subscribe().catch(onError));
-  for (const client of [publisher, listener]) {
-    client.on('error', onError);
-    // It is rejected only if the client is closed first.
-    client.connect().catch(() => undefined);
-  }
+  const publisher = new RedisConnection(redis, url, { onReady: onConnected, onError });
+  // A connection that listens can do nothing else.
+  const listener = new RedisConnection(redis, url, {
+    prepare: (client) => client.subscribe([...channels], onText),
+    onReady: onConnected,
+    onError,
+  });
   return {
     publish: async (channel, text) => publisher.publish(channel, text),
     close() {
-      for (const client of [publisher, listener]) if (client.isOpen) client.destroy();
+      publisher.close();
+      listener.close();
     },
   };
 }

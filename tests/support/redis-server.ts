@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { createClient } from '@redis/client';
 import { findFreePort } from './free-port.ts';
 import { findProgram } from './programs.ts';
 
@@ -14,11 +15,25 @@ export class RedisServer {
     return `redis://127.0.0.1:${this.#port}`;
   }
 
-  async start(): Promise<void> {
+  get port(): number {
+    return this.#port;
+  }
+
+  /** Sends one command on a connection of its own. */
+  async command(...words: string[]): Promise<unknown> {
+    const client = await createClient({ url: this.url, RESP: 2 }).connect();
+    try {
+      return await client.sendCommand(words);
+    } finally {
+      client.destroy();
+    }
+  }
+
+  async start(options: readonly string[] = []): Promise<void> {
     if (REDIS_SERVER === undefined) throw new Error('There is no redis-server.');
     if (this.#port === 0) this.#port = await findFreePort();
     const args = ['--port', String(this.#port), '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no'];
-    const child = spawn(REDIS_SERVER, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(REDIS_SERVER, [...args, ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
     this.#child = child;
     let output = '';
     for await (const chunk of child.stdout) {

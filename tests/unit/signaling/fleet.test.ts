@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } 
 import { MAX_PAYLOAD_CHARS, type ServerMessage } from '../../../signaling/protocol.ts';
 import type { SignalingLimits } from '../../../signaling/options.ts';
 import { createSignalingServer, type SignalingServer } from '../../../signaling/server.ts';
+import { startRedisCluster } from '../../support/redis-cluster.ts';
 import { REDIS_SERVER, RedisServer } from '../../support/redis-server.ts';
 import { SignalingPeer } from '../../support/signaling-peer.ts';
 
@@ -40,9 +41,9 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     vi.restoreAllMocks();
   });
 
-  async function start(limits: Partial<SignalingLimits> = {}): Promise<Running> {
+  async function start(limits: Partial<SignalingLimits> = {}, { url } = redis): Promise<Running> {
     const http = createServer();
-    const signaling = createSignalingServer({ server: http, redis: redis.url, limits });
+    const signaling = createSignalingServer({ server: http, redis: url, limits });
     await once(http.listen(0, '127.0.0.1'), 'listening');
     const server = { http, signaling };
     running.push(server);
@@ -113,6 +114,29 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await bob.next()).toEqual(relayed(ALICE));
     alice.send({ type: 'leave' });
     expect(await bob.next()).toEqual({ type: 'peer-left', peer: ALICE });
+    bob.send(relay(ALICE));
+    expect(await bob.refusal()).toBe('no-such-peer');
+  });
+
+  test('relay between the nodes of a Redis Cluster, and report no failure', async () => {
+    const [first, second] = await startRedisCluster();
+    const [north, south] = [await start({}, first), await start({}, second)];
+    await linked([north, south], 1);
+    const alice = await join(north, ALICE);
+    const bob = await join(south, BOB, [ALICE]);
+    expect(await alice.next()).toEqual({ type: 'peer-joined', peer: BOB });
+    bob.send(relay(ALICE));
+    expect(await alice.next()).toEqual(relayed(BOB));
+    alice.send(relay(BOB));
+    expect(await bob.next()).toEqual(relayed(ALICE));
+    expect(south.signaling.health().refused).toEqual({});
+  });
+
+  test('reject a relay that Redis does not accept', async () => {
+    const [north, south] = await startTwo();
+    await join(north, ALICE);
+    const bob = await join(south, BOB, [ALICE]);
+    await redis.stop();
     bob.send(relay(ALICE));
     expect(await bob.refusal()).toBe('no-such-peer');
   });
