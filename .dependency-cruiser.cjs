@@ -60,6 +60,13 @@ module.exports = {
       'The simulator knows none of its users.',
     ),
     {
+      name: 'one-seam',
+      comment: 'Code on top of the library uses its public entry and its seam. Only mutants reach inside.',
+      severity: 'error',
+      from: { path: '^src/', pathNot: ['^src/cluster/', '^src/sim/tabs/mutants\\.ts$'] },
+      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|extend)\\.ts$' },
+    },
+    {
       name: 'lab-imports',
       comment: 'The lab stands on the library. It knows no tools.',
       severity: 'error',

@@ -1,13 +1,12 @@
-import { NODE_DEFAULTS, type NodeConfig } from '../config/node-config.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import { messageOf } from '../core/error-text.ts';
-import type { NodeStatus } from '../node/contract.ts';
+import type { NodeNotice } from '../node/contract.ts';
 import type { Failure } from '../runtime/results.ts';
 import { ClusterError } from './cluster-error.ts';
 import type { Codec } from './data/codec.ts';
-import type { NodeHandle } from './supervisor/node-handle.ts';
+import { NodeHandle, type NetworkOptions } from './supervisor/node-handle.ts';
 import type { LockManager } from './data/locks.ts';
 import { fragmentOf } from './mesh/fragment.ts';
-import type { Supervisor } from './supervisor/supervisor.ts';
 import { whyNotStartAnew } from './supervisor/phase.ts';
 import { SharedData } from './data/shared-data.ts';
 import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
@@ -25,10 +24,14 @@ import type {
   WatchOptions,
   Written,
 } from './types.ts';
+import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
-export type AppMember = NodeHandle<NodeStatus, NodeConfig>;
+export interface AppSetup<V> extends TabSetup<NodeConfig> {
+  readonly codec: Codec<V>;
+  readonly network: NetworkOptions;
+  readonly onNotice: (notice: NodeNotice) => void;
+}
 
-const { limits, timing } = NODE_DEFAULTS;
 /** A tab that has just started may take so long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
 
@@ -39,26 +42,62 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   declare [Symbol.asyncDispose]: () => Promise<void>;
   readonly #shared: SharedData<V>;
   /** Looks at the status again once the tab has had time to settle. */
-  #settling: ReturnType<typeof setTimeout> | null = null;
+  #settling: (() => void) | null = null;
+  readonly #tab: ClusterTab;
 
-  constructor(
-    private readonly supervisor: Supervisor<AppMember>,
-    codec: Codec<V>,
-    /** Ends what `close` must not leave behind. */
-    private readonly onClose: () => void,
-  ) {
+  /** Resolves once this tab's node runs, whether or not another tab can be reached. */
+  static async open<V>(setup: AppSetup<V>): Promise<Cluster<V>> {
+    try {
+      return await ClusterTab.open(setup, (tab: ClusterTab) =>
+        new AppCluster(tab, setup.codec).#start(setup),
+      );
+    } catch (error) {
+      if (error instanceof ClusterError) throw error;
+      const message = `The cluster cannot be opened: ${messageOf(error)}`;
+      throw new ClusterError('not-running', 'failed', message, { cause: error });
+    }
+  }
+
+  private constructor(tab: ClusterTab, codec: Codec<V>) {
     super();
+    this.#tab = tab;
+    const { limits, timing } = tab.setup.config;
     this.#shared = new SharedData({
       ...{ codec, keyBytes: limits.keyBytes, requestTimeoutMs: timing.requestTimeoutMs },
+      createChannel: () => tab.setup.platform.createChannel(),
       run: () => this.#run(),
       errorOf: (failure) => this.#errorOf(failure),
     });
     this.#status = this.#buildStatus(false);
-    this.onChange();
+  }
+
+  async #start({ network, onNotice }: AppSetup<V>): Promise<this> {
+    const { supervisor } = this.#tab;
+    try {
+      await this.#tab.start({
+        createHandle: (options) => new NodeHandle({ ...options, network }),
+        onRestored: () => {
+          supervisor
+            .restart(false)
+            .catch((error: unknown) => onNotice({ level: 'error', text: messageOf(error) }));
+        },
+        onChange: () => this.#onChange(),
+        onNotice,
+      });
+      const reason = supervisor.run?.stoppedReason ?? null;
+      // A member that was removed earlier is being replaced.
+      if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
+      // The node's first report may still be in flight. Without it, the status would name no members.
+      if (supervisor.run?.status === null) await supervisor.run.refresh();
+      return this;
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
   }
 
   get invitation(): string {
-    return fragmentOf(this.supervisor.keys.secret);
+    return fragmentOf(this.#tab.supervisor.keys.secret);
   }
 
   get status(): ClusterStatus {
@@ -98,44 +137,44 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     const refusal = whyNotStartAnew(status);
     if (refusal !== null) throw new ClusterError('invalid', 'failed', refusal);
     try {
-      await this.supervisor.startAnew();
+      await this.#tab.supervisor.startAnew();
     } catch (error) {
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     }
   }
 
   async close(): Promise<void> {
-    if (!this.supervisor.isClosed) this.onClose();
     this.#shared.close();
-    await this.supervisor.close();
-    if (this.#settling !== null) clearTimeout(this.#settling);
+    await this.#tab.close();
+    this.#settling?.();
     this.#setStatus(CLOSED);
   }
 
   /** Something of the member has changed. */
-  onChange(): void {
+  #onChange(): void {
     if (this.#status === CLOSED) return;
-    const { run } = this.supervisor;
+    const { run } = this.#tab.supervisor;
     if (run !== null && run.status !== null) this.#shared.follow(run);
     const reason = run?.stoppedReason ?? null;
-    if (reason !== null && run?.isRestarting === false && !this.supervisor.isChanging)
+    if (reason !== null && run?.isRestarting === false && !this.#tab.supervisor.isChanging)
       this.#shared.endWatches(notRunning(reason));
     this.#setStatus(this.#buildStatus(this.#isSettled()));
   }
 
   /** False for some seconds after a start. The status is looked at again then. */
   #isSettled(): boolean {
-    const settledInMs = this.supervisor.startedAt + SETTLING_MS - performance.now();
+    const { clock } = this.#tab.setup.platform;
+    const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
     if (settledInMs <= 0) return true;
-    this.#settling ??= setTimeout(() => {
+    this.#settling ??= clock.after(settledInMs, () => {
       this.#settling = null;
-      this.onChange();
-    }, settledInMs);
+      this.#onChange();
+    });
     return false;
   }
 
   #buildStatus(isSettled: boolean): ClusterStatus {
-    const { run } = this.supervisor;
+    const { run } = this.#tab.supervisor;
     return clusterStatus({
       isSettled,
       status: run?.status ?? null,
@@ -153,9 +192,9 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   /** Throws where no node runs. */
-  #run(): AppMember {
-    const { run } = this.supervisor;
-    if (this.supervisor.isClosed) throw new ClusterError('closed', 'failed', 'This cluster was closed.');
+  #run(): NodeHandle {
+    const { run } = this.#tab.supervisor;
+    if (this.#tab.supervisor.isClosed) throw new ClusterError('closed', 'failed', 'This cluster was closed.');
     if (run === null) throw notRunning('This tab’s node is starting.');
     if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
     return run;
@@ -163,7 +202,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
 
   /** Also says what keeps the cluster from working. */
   #errorOf({ code, outcome, reason }: Failure): ClusterError {
-    if (this.supervisor.isClosed)
+    if (this.#tab.supervisor.isClosed)
       return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
     const { message } = this.#buildStatus(true);
     const isForWant = ['no-leader', 'timed-out'].includes(code) && message !== null;

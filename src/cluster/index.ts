@@ -28,6 +28,7 @@ export type {
   PutOptions,
   Range,
   ReadOptions,
+  Shared,
   Transaction,
   TransactionResult,
   Watched,

@@ -1,6 +1,6 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). */
 
-import type { Shared } from '../cluster/types.ts';
+import type { Shared } from '../cluster/index.ts';
 import type { HistoryEvent } from '../check/history.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { Role } from '../node/contract.ts';

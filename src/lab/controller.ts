@@ -1,8 +1,12 @@
-import { ClusterCatalog } from '../cluster/browser/catalog.ts';
-import { Supervisor } from '../cluster/supervisor/supervisor.ts';
-import type { Pairing } from '../cluster/mesh/pairing.ts';
-import { DAMAGED_LINK, fragmentOf, offerIn, parseFragment } from '../cluster/mesh/fragment.ts';
-import { deriveKeys, type ClusterKeys } from '../cluster/mesh/secret.ts';
+import {
+  type Pairing,
+  DAMAGED_LINK,
+  fragmentOf,
+  offerIn,
+  parseFragment,
+  browserPlatform,
+  ClusterTab,
+} from '../cluster/extend.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
@@ -22,6 +26,7 @@ import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
 import { OwnSight } from './tabs/sight.ts';
 import type { LessonAct, PageController, PageView } from './view.ts';
+import { takeWorker } from './node-worker.ts';
 
 declare global {
   interface Document {
@@ -31,14 +36,12 @@ declare global {
 }
 
 const MEMBER_KEY = 'tabraft.member';
-const CATALOG = new ClusterCatalog(null);
 
 /** The lab's page: puts its parts together, and tells the components what to show. */
 export class LabController implements PageController {
   view: PageView;
   readonly api: Tabraft;
   readonly carriedLink = takeCarriedLink();
-  readonly #supervisor: Supervisor<LabHandle>;
   readonly #tests: Tests;
   readonly #lessons: Lessons;
   readonly #notices: NoticeLog;
@@ -65,30 +68,24 @@ export class LabController implements PageController {
   ): Promise<void> {
     const fragment = parseFragment(location.hash);
     if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
-    const open = async (secret: string, bootstrap: boolean): Promise<void> => {
-      const controller = new LabController(config, signalingUrl, copy, await deriveKeys(secret), bootstrap);
+    const secret = fragment.kind === 'secret' ? fragment.secret : null;
+    const bootstrap = secret !== null && takeFounding(secret);
+    const platform = browserPlatform(takeWorker);
+    const setup = { platform, config, app: null, secret, bootstrap, memoryKey: MEMBER_KEY };
+    await ClusterTab.open(setup, async (tab: ClusterTab<LabHandle, PageConfig>) => {
+      const controller = new LabController(config, signalingUrl, copy, tab);
       onCreated(controller);
-      await controller.#supervisor.start();
-    };
-    if (fragment.kind === 'absent') {
-      await CATALOG.withOwnCluster(open);
-    } else {
-      // An unknown link may be mistyped, or its cluster may be gone. The browser remembers the cluster once this tab
-      // has joined it.
-      await CATALOG.rememberKnown(fragment.secret);
-      await open(fragment.secret, takeFounding(fragment.secret));
-    }
+      await controller.#start();
+    });
   }
 
   private constructor(
     private readonly config: PageConfig,
     private readonly signalingUrl: string,
     private readonly copy: OfflineCopy,
-    keys: ClusterKeys,
-    bootstrap: boolean,
+    private readonly tab: ClusterTab<LabHandle, PageConfig>,
   ) {
     this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
-    this.#supervisor = this.#createSupervisor(keys, bootstrap);
     const deps = this.#apiDeps();
     this.api = createApi(deps);
     const port = createPort(deps, this.api);
@@ -123,7 +120,7 @@ export class LabController implements PageController {
   }
 
   async newCluster(): Promise<void> {
-    await this.#supervisor.foundAnother();
+    await this.tab.supervisor.foundAnother();
   }
 
   async keepData(): Promise<void> {
@@ -140,44 +137,39 @@ export class LabController implements PageController {
   }
 
   get #member(): LabHandle | null {
-    return this.#supervisor.run;
+    return this.tab.supervisor.run;
   }
 
   // ── Parts ─────────────────────────────────────────────────────────────────────────────────────
 
-  #createSupervisor(keys: ClusterKeys, bootstrap: boolean): Supervisor<LabHandle> {
-    return new Supervisor<LabHandle>(
-      {
-        ...{ app: null, catalog: CATALOG, memory: sessionStorage, memoryKey: MEMBER_KEY },
-        onNamed: (secret) => history.replaceState(null, '', fragmentOf(secret)),
-        onStarted: () => this.#look(),
-        onChange: () => this.#changed(),
-        onNotice: (notice) => this.#notify(notice),
-        createRun: (options) =>
-          new LabHandle(this.config, this.signalingUrl, options, {
-            onChange: () => this.#changed(),
-            onNotice: (notice) => this.#notify(notice),
-            onCall: (method, args) => invoke(this.api, method, args),
-            testUnderWay: () => this.#tests.underWay ?? this.#lessons.underWay,
-            sight: () => this.#sight.now,
-            onTestAbandoned: () => this.#healAfterTest(),
-          }),
+  async #start(): Promise<void> {
+    await this.tab.start({
+      onNamed: (secret) => history.replaceState(null, '', fragmentOf(secret)),
+      onChange: () => this.#changed(),
+      onNotice: (notice) => this.#notify(notice),
+      createHandle: (options) => {
+        const handle = new LabHandle(options, this.signalingUrl, {
+          onCall: (method, args) => invoke(this.api, method, args),
+          testUnderWay: () => this.#tests.underWay ?? this.#lessons.underWay,
+          sight: () => this.#sight.now,
+          onTestAbandoned: () => this.#healAfterTest(),
+        });
+        handle.setWatching(this.#isWatching);
+        return handle;
       },
-      keys,
-      bootstrap,
-    );
+    });
   }
 
   #apiDeps(): ApiDeps {
     return {
       config: this.config,
       member: () => this.#member,
-      status: () => statusOf(this.#member, this.#supervisor.keys.clusterId),
-      clusterId: () => this.#supervisor.keys.clusterId,
+      status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
+      clusterId: () => this.tab.supervisor.keys.clusterId,
       view: () => this.#buildView(),
-      startedAt: () => this.#supervisor.startedAt,
-      restart: (wipe) => this.#supervisor.restart(wipe),
-      startAnew: () => this.#supervisor.startAnew(),
+      startedAt: () => this.tab.supervisor.startedAt,
+      restart: (wipe) => this.tab.supervisor.restart(wipe),
+      startAnew: () => this.tab.supervisor.startAnew(),
       isTesting: () =>
         (this.#tests.underWay ?? this.#lessons.underWay) !== null || this.#testers().length > 0,
       tests: () => this.#tests,
@@ -224,11 +216,11 @@ export class LabController implements PageController {
   // ── What the parts tell each other ────────────────────────────────────────────────────────────
 
   /** A hidden page does not watch the nodes, unless a lesson does. */
-  readonly #look = (): void => {
-    const isSeen = document.visibilityState === 'visible';
-    if (isSeen) this.#supervisor.onSeen();
-    this.#member?.setWatching(isSeen || this.#lessons.underWay !== null);
-  };
+  get #isWatching(): boolean {
+    return document.visibilityState === 'visible' || this.#lessons.underWay !== null;
+  }
+
+  readonly #look = (): void => this.#member?.setWatching(this.#isWatching);
 
   #notify(notice: NodeNotice): void {
     this.#notices.add(notice);
@@ -241,7 +233,7 @@ export class LabController implements PageController {
   }
 
   #buildView(): PageView {
-    const { secret, clusterId } = this.#supervisor.keys;
+    const { secret, clusterId } = this.tab.supervisor.keys;
     return buildPageView(this.#member, {
       clusterId,
       signalingUrl: this.signalingUrl,

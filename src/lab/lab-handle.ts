@@ -1,17 +1,19 @@
-import type { Remote } from 'comlink';
-import { NodeHandle, type MemberHandlers, type PageTalk } from '../cluster/supervisor/node-handle.ts';
-import type { MemberRun, RunOptions } from '../cluster/supervisor/supervisor.ts';
-import type { Mesh, PeerView } from '../cluster/mesh/mesh.ts';
-import type { Acquaintance } from '../cluster/mesh/switchboard.ts';
-import type { Pairing } from '../cluster/mesh/pairing.ts';
-import { nullIfGone } from '../cluster/supervisor/node-calls.ts';
+import {
+  NodeHandle,
+  type PageMessages,
+  Mesh,
+  type Acquaintance,
+  type Pairing,
+  nullIfGone,
+  loadPairing,
+  type PageMesh,
+  type HandleOptions,
+} from '../cluster/extend.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
-import type { BootstrapState } from '../node/bootstrap-state.ts';
 import { createIceServers } from './ice-servers.ts';
-import { takeWorker } from './node-worker.ts';
 import { describeDevice } from './tabs/device.ts';
 import type { Sight } from './tabs/sight.ts';
 import { FaultGossip } from './tabs/fault-gossip.ts';
@@ -32,7 +34,7 @@ import {
   type RemoteMember,
 } from './tabs/remote-nodes.ts';
 
-export interface LabHandleHandlers extends Pick<MemberHandlers, 'onChange' | 'onNotice'> {
+export interface LabHandlers {
   /** Another tab calls this page's `window.tabraft`. */
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallAnswer>;
   /** The consistency test or the lesson that this page runs. Null: none. */
@@ -53,110 +55,36 @@ export const NO_NODE = 'This tab runs no node at the moment.';
  * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
  * calls for each other.
  */
-export class LabHandle implements MemberRun {
+export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   /** What all nodes do, while this page watches them. */
   readonly live: LiveFeed;
   /** The node was crashed on purpose. */
   hasCrashed = false;
-  readonly #member: NodeHandle<LabStatus, PageConfig>;
   #hasVoted = false;
   #isWatching = false;
   #gossip: FaultGossip | null = null;
   #remotes: RemoteNodes | null = null;
-  #onMesh: (mesh: Mesh | null) => void = () => undefined;
+  #onMesh: (mesh: PageMesh | null) => void = () => undefined;
   /** Resolves once this page looks for others. Null: it does not get so far. */
-  readonly #opened = new Promise<Mesh | null>((resolve) => (this.#onMesh = resolve));
+  readonly #opened = new Promise<PageMesh | null>((resolve) => (this.#onMesh = resolve));
   #pairing: Pairing | null = null;
 
   constructor(
-    private readonly config: PageConfig,
+    options: Omit<HandleOptions<PageConfig>, 'network'>,
     signalingUrl: string,
-    private readonly options: RunOptions,
-    private readonly handlers: LabHandleHandlers,
+    private readonly handlers: LabHandlers,
   ) {
-    const { onJoined, onObsolete, onStopped, ...rest } = options;
-    const { signaling, channel } = config;
-    this.#member = new NodeHandle<LabStatus, PageConfig>(
-      {
-        ...rest,
-        config,
-        network: {
-          ...{ signalingUrl, channel, reconnectMs: signaling.reconnectMs },
-          iceServers: createIceServers(this.config, (reason) => {
-            const text = `config.json gives no new STUN and TURN servers: ${reason}`;
-            this.handlers.onNotice({ level: 'warning', text });
-          }),
-        },
-        nodeWorker: takeWorker(),
-        talk: this.#createTalk(),
-      },
-      {
-        onChange: () => this.#onChange(),
-        onNotice: (notice) => handlers.onNotice(notice),
-        onJoined,
-        onObsolete,
-        onStopped,
-      },
-    );
+    const { config } = options;
+    const iceServers = createIceServers(config, (reason) => {
+      options.onNotice({
+        level: 'warning',
+        text: `config.json gives no new STUN and TURN servers: ${reason}`,
+      });
+    });
+    const { channel, signaling } = config;
+    super({ ...options, network: { signalingUrl, channel, iceServers, reconnectMs: signaling.reconnectMs } });
+    this.messages = this.#createMessages();
     this.live = this.#createLive();
-  }
-
-  async start(): Promise<string | null> {
-    return this.#member.start();
-  }
-
-  async bootstrapState(): Promise<BootstrapState | null> {
-    return this.#member.bootstrapState();
-  }
-
-  async end(wipe: boolean): Promise<string | null> {
-    return this.#member.end(wipe);
-  }
-
-  get memberId(): string | null {
-    return this.#member.memberId;
-  }
-
-  get hasNode(): boolean {
-    return this.#member.hasNode;
-  }
-
-  /** Calls reject with `NodeGone` once this run is over. The lab's worker offers more calls than an app's. */
-  get node(): Remote<LabNodeApi> {
-    return this.#member.node as unknown as Remote<LabNodeApi>;
-  }
-
-  get operations(): NodeHandle<LabStatus, PageConfig>['operations'] {
-    return this.#member.operations;
-  }
-
-  get status(): LabStatus | null {
-    return this.#member.status;
-  }
-
-  get signaling(): NodeHandle<LabStatus, PageConfig>['signaling'] {
-    return this.#member.signaling;
-  }
-
-  get stoppedReason(): string | null {
-    return this.#member.stoppedReason;
-  }
-
-  /** The node has stopped, and another run begins by itself. */
-  get isRestarting(): boolean {
-    return this.#member.isRestarting;
-  }
-
-  get counters(): ReadonlyMap<string, number> {
-    return this.#member.counters;
-  }
-
-  peers(): PeerView[] {
-    return this.#member.peers();
-  }
-
-  async refresh(): Promise<void> {
-    await this.#member.refresh();
   }
 
   /** This page has seen the member as a voter, and it is a learner now. */
@@ -172,28 +100,28 @@ export class LabHandle implements MemberRun {
 
   async setRules(rules: readonly FaultRule[]): Promise<void> {
     await this.#spreading().set(rules);
-    this.handlers.onChange();
+    this.options.onChange();
   }
 
   async clearRules(ids?: readonly string[]): Promise<string[]> {
     const cleared = await this.#spreading().clear(ids);
-    this.handlers.onChange();
+    this.options.onChange();
     return cleared;
   }
 
   /** Throws without a mesh: rules apply in every tab or in none. */
   #spreading(): FaultGossip {
-    if (this.#gossip === null || this.#member.mesh === null) throw new Error(NO_NODE);
+    if (this.#gossip === null || this.mesh === null) throw new Error(NO_NODE);
     return this.#gossip;
   }
 
   /** Kills the worker as if the process had died. The page stays, and can restart the node. */
   crash(): void {
     this.hasCrashed = true;
-    this.#member.terminate();
-    this.#member.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
+    this.terminate();
+    this.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
     this.#remotes?.tell();
-    this.handlers.onChange();
+    this.options.onChange();
   }
 
   // ── Other tabs ────────────────────────────────────────────────────────────────────────────────
@@ -216,11 +144,11 @@ export class LabHandle implements MemberRun {
   }
 
   links(): LinkCounters[] {
-    const { status: snapshot } = this;
-    if (snapshot === null) return [];
+    const { status } = this;
+    if (status === null) return [];
     const traffic = (memberId: string): readonly LinkTraffic[] =>
-      memberId === snapshot.memberId ? snapshot.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
-    return linkCounters(snapshot.members, traffic);
+      memberId === status.memberId ? status.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
+    return linkCounters(status.members, traffic);
   }
 
   async act(member: RemoteMember, action: NodeAction): Promise<void> {
@@ -267,8 +195,8 @@ export class LabHandle implements MemberRun {
 
   /** Connects devices without a signaling server. */
   async pairing(): Promise<Pairing> {
-    const [mesh, { Pairing }] = await Promise.all([this.#opened, import('../cluster/mesh/pairing.ts')]);
-    if (mesh === null || this.stoppedReason !== null) throw new Error(NO_NODE);
+    const [mesh, Pairing] = await Promise.all([this.#opened, loadPairing()]);
+    if (!(mesh instanceof Mesh) || this.stoppedReason !== null) throw new Error(NO_NODE);
     return (this.#pairing ??= new Pairing(this.options.keys, mesh));
   }
 
@@ -281,20 +209,20 @@ export class LabHandle implements MemberRun {
   async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
     if (this.stoppedReason !== null) throw new Error(NO_NODE);
     const asked = this.node.excerpt(filter, limit, valueLength);
-    const excerpt = await this.#member.within(EXCERPT_TIMEOUT_MS, asked);
+    const excerpt = await this.within(EXCERPT_TIMEOUT_MS, asked);
     if (excerpt === null) throw new Error('The node does not answer; its worker is busy, or hangs.');
     return excerpt;
   }
 
-  #onChange(): void {
-    const { status: snapshot } = this;
+  protected override onChange(): void {
+    const { status } = this;
     this.#hasVoted ||=
-      snapshot?.members.some(({ id, kind }) => id === snapshot.memberId && kind === 'voter') ?? false;
-    if (snapshot !== null) this.#remotes?.tellNews(this.#state);
-    this.handlers.onChange();
+      status?.members.some(({ id, kind }) => id === status.memberId && kind === 'voter') ?? false;
+    if (status !== null) this.#remotes?.tellNews(this.#state);
+    this.options.onChange();
   }
 
-  #createTalk(): PageTalk {
+  #createMessages(): PageMessages {
     return {
       onOpen: (mesh) => this.#open(mesh),
       onPeers: () => {
@@ -311,8 +239,7 @@ export class LabHandle implements MemberRun {
       onMessage: (page, value, use) => {
         if (!isLabMessage(value)) return false;
         const message = parseLabMessage(value);
-        if (message === null)
-          this.#member.onRefused('control', `a control message of ${page} does not parse`);
+        if (message === null) this.onRefused('control', `a control message of ${page} does not parse`);
         else this.#onMessage(page, message, use);
         return true;
       },
@@ -325,7 +252,7 @@ export class LabHandle implements MemberRun {
     };
   }
 
-  #open(mesh: Mesh): void {
+  #open(mesh: PageMesh): void {
     this.#onMesh(mesh);
     this.#remotes = new RemoteNodes({
       connectedPages: () => mesh.acquaintances().map(({ page }) => page),
@@ -338,7 +265,7 @@ export class LabHandle implements MemberRun {
     });
     this.#remotes.setWatching(this.#isWatching);
     const say = (page: string, message: LabMessage): boolean => mesh.send(page, message);
-    this.#gossip = new FaultGossip(this.config.proxy.rules, {
+    this.#gossip = new FaultGossip(this.options.config.proxy.rules, {
       self: mesh.self,
       connectedPages: () => mesh.connectedPages(),
       allPages: () => mesh.acquaintances().map(({ page }) => page),
@@ -346,11 +273,11 @@ export class LabHandle implements MemberRun {
       confirm: (page, token) => say(page, { type: 'rules-ack', token }),
       apply: async (rules) => {
         await this.node.setRules(rules).catch(nullIfGone); // the next run gets the rules
-        this.handlers.onChange();
+        this.options.onChange();
       },
       onUnconfirmed: (pages) => {
         const text = `${pages.length} of the tabs did not confirm the fault rules: they may be frozen.`;
-        this.handlers.onNotice({ level: 'warning', text });
+        this.options.onNotice({ level: 'warning', text });
       },
     });
     this.node.setRules(this.#gossip.rules()).catch(nullIfGone);
@@ -391,21 +318,21 @@ export class LabHandle implements MemberRun {
    * contradictory reports.
    */
   #giveMemberUp(): void {
-    this.#member.stoppedReason =
+    this.stoppedReason =
       'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.';
-    this.#member.closeMesh();
-    this.handlers.onChange();
+    this.closeMesh();
+    this.options.onChange();
   }
 
   #createLive(): LiveFeed {
     return new LiveFeed({
       snapshot: () => (this.stoppedReason === null ? this.status : null),
       watch: (after, limit) =>
-        this.#member.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit).catch(nullIfGone)),
+        this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit).catch(nullIfGone)),
       others: () => this.#drawn(),
-      send: (page, message) => this.#member.mesh?.send(page, message) ?? false,
-      onChange: () => this.handlers.onChange(),
-      onRefused: (reason) => this.#member.onRefused('trace', reason),
+      send: (page, message) => this.mesh?.send(page, message) ?? false,
+      onChange: () => this.options.onChange(),
+      onRefused: (reason) => this.onRefused('trace', reason),
     });
   }
 
@@ -416,7 +343,7 @@ export class LabHandle implements MemberRun {
   }
 
   get #acquaintances(): readonly Acquaintance[] {
-    return this.#member.mesh?.acquaintances() ?? [];
+    return this.mesh?.acquaintances() ?? [];
   }
 
   /** The members whose pages are connected, directly or through others. */

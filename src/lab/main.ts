@@ -1,7 +1,6 @@
 import type { PageConfig } from '../config/schema.ts';
-import { findMissingNeed, type MissingNeed } from '../cluster/browser/needs.ts';
+import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/extend.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol.ts';
-import type { Fragment } from '../cluster/mesh/fragment.ts';
 import { classLinkIn } from './class/link.ts';
 import { LabController } from './controller.ts';
 import { loadConfig } from './load-config.ts';

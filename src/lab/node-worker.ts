@@ -1,4 +1,4 @@
-import { watchWorker, type NodeWorker } from '../cluster/browser/node-worker.ts';
+import { watchWorker, type NodeWorker } from '../cluster/extend.ts';
 
 function startWorker(): NodeWorker {
   // Bundlers recognise the worker only in exactly this form.

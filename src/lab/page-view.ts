@@ -1,5 +1,4 @@
-import { hasWebRtc } from '../cluster/browser/needs.ts';
-import { phaseOf } from '../cluster/supervisor/phase.ts';
+import { hasWebRtc, phaseOf } from '../cluster/extend.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';

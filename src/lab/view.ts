@@ -1,6 +1,5 @@
 import type { FaultRule, LinkCounters, Status, Tabraft, TestReport, Algorithm } from './api.ts';
-import { whyNotStartAnew } from '../cluster/supervisor/phase.ts';
-import type { Pairing } from '../cluster/mesh/pairing.ts';
+import { whyNotStartAnew, type Pairing } from '../cluster/extend.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/trace-invariants.ts';

@@ -1,7 +1,7 @@
 import type { MemberId } from '../core/ids.ts';
-import { createId } from '../runtime/base64url.ts';
 import { deleted, ranElsewhere } from '../storage/errors.ts';
 import type { ClaimOptions } from './contract.ts';
+import type { WorkerPlatform } from './platform.ts';
 
 /** A member that belongs to this worker alone for as long as the worker lives. */
 export interface Claim {
@@ -26,6 +26,7 @@ const PREDECESSOR_TIMEOUT_MS = 3000;
  * member. A voter that starts with empty storage would have forgotten its vote.
  */
 export async function claimMember(
+  platform: Pick<WorkerPlatform, 'acquireLock' | 'createId'>,
   clusterId: string,
   {
     preferredMember: preferred,
@@ -34,40 +35,22 @@ export async function claimMember(
   }: Pick<ClaimOptions, 'preferredMember' | 'lastLeader' | 'isSameMember'>,
   list: () => Promise<readonly string[]>,
 ): Promise<Claim> {
+  const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
+    platform.acquireLock(`tabraft/${clusterId}/${memberId}`, timeoutMs);
   const stored = await list();
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
   const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
   for (const memberId of candidates) {
-    const release = await acquire(clusterId, memberId, memberId === preferred ? PREDECESSOR_TIMEOUT_MS : 0);
+    const release = await acquire(memberId, memberId === preferred ? PREDECESSOR_TIMEOUT_MS : 0);
     if (release === null) continue;
     if ((await list()).includes(memberId)) return { memberId: memberId as MemberId, isNew: false, release };
     release();
   }
   if (isSameMember) throw ranElsewhere();
-  const memberId = createId() as MemberId;
-  const release = await acquire(clusterId, memberId, 0);
+  const memberId = platform.createId() as MemberId;
+  const release = await acquire(memberId, 0);
   if (release === null) throw new Error('A lock with a random name is taken: this should be impossible.');
   return { memberId, isNew: true, release };
-}
-
-/** Resolves with a function that releases the lock, or with null if the lock is not free within `timeoutMs`. */
-async function acquire(clusterId: string, memberId: string, timeoutMs: number): Promise<(() => void) | null> {
-  const options: LockOptions =
-    timeoutMs === 0 ? { ifAvailable: true } : { signal: AbortSignal.timeout(timeoutMs) };
-  return new Promise((resolve, reject) => {
-    navigator.locks
-      .request(`tabraft/${clusterId}/${memberId}`, options, (lock) => {
-        if (lock === null) {
-          resolve(null);
-          return;
-        }
-        return new Promise<void>((release) => resolve(() => release()));
-      })
-      .catch((error: unknown) => {
-        if (error instanceof DOMException && error.name === 'TimeoutError') resolve(null);
-        else reject(error instanceof Error ? error : new Error(String(error)));
-      });
-  });
 }

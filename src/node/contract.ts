@@ -105,6 +105,12 @@ export interface NodeNotice {
   readonly text: string;
 }
 
+/** Sent after changes: the newest status, and the notices since the last report. */
+export interface NodeReport<S extends NodeStatus> {
+  readonly status: S;
+  readonly notices: readonly NodeNotice[];
+}
+
 export type KeyReadResult =
   | {
       readonly outcome: 'ok';
@@ -218,10 +224,10 @@ export type WatchAnswer = 'more' | 'end';
  */
 export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig = NodeConfig> {
   /**
-   * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Messages on both ports wait until the node
-   * runs.
+   * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Its messages wait until the node runs.
+   * `reports` carries `NodeReport`.
    */
-  connect(links: MessagePort, operations: MessagePort): void;
+  connect(links: MessagePort, operations: MessagePort, reports: MessagePort): void;
   /**
    * Called second, and once. Claims a member for this worker and returns its id. Null: `start` reports why there is
    * none.
@@ -232,8 +238,6 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
    * node.
    */
   start(options: StartOptions<C>): Promise<StartResult>;
-  /** Calls back after changes, with the newest status and the notices since the last call. */
-  subscribe(onChange: (status: S, notices: readonly NodeNotice[]) => void): void;
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;

@@ -1,13 +1,12 @@
 import type { MemberId } from '../core/ids.ts';
 import type { Message } from '../core/message.ts';
-import { after } from '../runtime/clock.ts';
-import { BroadcastNetwork } from '../transport/broadcast.ts';
 import { DataChannelCarrier } from '../transport/data-channel.ts';
 import type { Carrier } from '../transport/link.ts';
 import { PortCarrier } from '../transport/port.ts';
 import { MemberLink } from '../transport/member-link.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
 import type { LinkCommand, LinkEvent, LinkView, Capabilities } from './contract.ts';
+import type { LocalLinks, WorkerPlatform } from './platform.ts';
 
 export interface LinkTableHandlers<S> {
   /** `stamp` is null if the sender attached none. */
@@ -46,9 +45,10 @@ export class LinkTable<S = never> {
   readonly #reads = new Map<string, Capabilities>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
   readonly #probed = new Map<string, () => void>();
-  #local: BroadcastNetwork | null = null;
+  #local: LocalLinks | null = null;
 
   constructor(
+    private readonly platform: Pick<WorkerPlatform, 'clock' | 'openLocalLinks'>,
     private readonly clusterId: string,
     private readonly self: MemberId,
     private readonly port: MessagePort,
@@ -91,7 +91,7 @@ export class LinkTable<S = never> {
         return;
       }
       case 'add-local':
-        this.#local ??= new BroadcastNetwork(`tabraft/${this.clusterId}/frames`);
+        this.#local ??= this.platform.openLocalLinks(`tabraft/${this.clusterId}/frames`);
         this.#open(command.link, this.#local.connect(command.link, command.self, command.page));
         return;
       case 'use':
@@ -115,10 +115,15 @@ export class LinkTable<S = never> {
     this.#withheld.set(link, []);
     const session: MemberLink<S> = new MemberLink<S>(
       carrier,
-      { clusterId, self, after, stamps: this.createStamps() },
+      {
+        clusterId,
+        self,
+        after: (...timer) => this.platform.clock.after(...timer),
+        stamps: this.createStamps(),
+      },
       {
         onOpen: (member) => {
-          if (this.#withheld.has(link)) after(RULES_TIMEOUT_MS, () => this.#use(link));
+          if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
           else this.#onOpen(link, member);
         },
         onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
@@ -165,7 +170,7 @@ export class LinkTable<S = never> {
       this.#probed.delete(link);
       this.#tell(link, 'silent');
     };
-    this.#probed.set(link, after(PROBE_TIMEOUT_MS, report));
+    this.#probed.set(link, this.platform.clock.after(PROBE_TIMEOUT_MS, report));
     this.handlers.onProbe(member);
   }
 

@@ -17,7 +17,11 @@ export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: Nod
  * Reads what a node starts with. A large state has a long log, too, which the node's first turn would apply in one task.
  * So this restores the state and applies its committed entries, in many short tasks.
  */
-export async function loadState(storage: Storage, createMachine?: CreateMachine): Promise<Loaded> {
+export async function loadState(
+  storage: Storage,
+  createMachine?: CreateMachine,
+  inTasks = inShortTasks,
+): Promise<Loaded> {
   const stored = await storage.load();
   if (storedLevel(stored) > LEVEL) throw newerVersion();
   const state = createState(createMachine);
@@ -30,14 +34,14 @@ export async function loadState(storage: Storage, createMachine?: CreateMachine)
     storage.staging,
     snapshot.metadata,
     READ_BYTES,
-    (parts) => inShortTasks(parts, (part) => restoring.add(part)),
+    (parts) => inTasks(parts, (part) => restoring.add(part)),
     (found) => found <= LEVEL,
   );
   if (level > LEVEL) throw newerVersion();
   restoring.finish();
 
   const ahead = { snapshotLevel: level, appliedIndex: snapshot.metadata.index };
-  await inShortTasks(entries, (entry) => {
+  await inTasks(entries, (entry) => {
     if (entry.index <= ahead.appliedIndex || entry.index > (hardState?.commitIndex ?? 0)) return;
     applyEntry(machine, entry);
     ahead.appliedIndex = entry.index;

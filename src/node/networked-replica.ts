@@ -10,7 +10,6 @@ import { levelInForce } from '../core/raft/levels.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
-import { systemClock } from '../runtime/clock.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import { Pinger } from '../runtime/pinger.ts';
 import type { SessionResult } from '../runtime/results.ts';
@@ -31,6 +30,7 @@ import { raftOptions } from './options.ts';
 import { takeBootstrapState, type BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import { Watches } from './watches.ts';
+import type { WorkerPlatform } from './platform.ts';
 
 const PING_PERIOD_MS = 1000;
 const SILENCE_MS = 3000;
@@ -42,6 +42,7 @@ const GOODBYE_MS = 500;
 const WATCH_RETRY_MS = 100;
 
 export interface RunningParts {
+  readonly platform: WorkerPlatform;
   readonly clusterId: string;
   readonly memberId: MemberId;
   readonly config: NodeConfig;
@@ -81,8 +82,8 @@ export class NetworkedReplica<S = never> {
   readonly #links: LinkTable<S>;
   readonly #watches: Watches;
   readonly #counters = new Map<string, number>();
-  /** When a leader was last heard from (`Date.now`). */
-  #ledAt = Date.now();
+  /** When a leader was last heard from (`deviceNow`). */
+  #ledAt: number;
   #wasAway = false;
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
@@ -92,7 +93,11 @@ export class NetworkedReplica<S = never> {
     parts: RunningParts,
     extension: NodeExtension<S> | null = null,
   ): Promise<NetworkedReplica<S>> {
-    return new NetworkedReplica(parts, await loadState(parts.storage, extension?.createMachine), extension);
+    return new NetworkedReplica(
+      parts,
+      await loadState(parts.storage, extension?.createMachine, parts.platform.inShortTasks),
+      extension,
+    );
   }
 
   private constructor(
@@ -100,10 +105,12 @@ export class NetworkedReplica<S = never> {
     loaded: Loaded,
     private readonly extension: NodeExtension<S> | null,
   ) {
-    const { memberId, clusterId, config, storage } = parts;
+    const { memberId, clusterId, config, storage, platform } = parts;
+    const { clock } = platform;
+    this.#ledAt = clock.deviceNow();
     // A stamp of type `never` cannot exist, so a node without an extension never writes or reads one.
     const createStamps = extension?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
-    this.#links = new LinkTable<S>(clusterId, memberId, parts.links, createStamps, {
+    this.#links = new LinkTable<S>(platform, clusterId, memberId, parts.links, createStamps, {
       onMessage: (message, stamp) => this.#onMessage(message, stamp),
       onLinks: (linked) => {
         this.pinger.setLinks(linked);
@@ -119,26 +126,22 @@ export class NetworkedReplica<S = never> {
       else extension.send(message);
     };
     this.core = createReplica({
-      ...{ ...loaded, storage, send, clock: systemClock, maxPausedMessages: MAX_PAUSED_MESSAGES },
+      ...{ ...loaded, storage, send, clock, maxPausedMessages: MAX_PAUSED_MESSAGES },
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
-      random: createRandom(crypto.getRandomValues(new Uint32Array(1))[0] ?? 0),
+      random: createRandom(platform.randomSeed()),
       ...(extension?.registers && { registers: extension.registers }),
       ...(extension?.rules && { rules: extension.rules }),
       observe: (raft) =>
         this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
     const { raft, values, session, clients, registers, driver } = this.core;
-    this.pinger = new Pinger(
-      { id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS },
-      systemClock,
-      send,
-    );
+    this.pinger = new Pinger({ id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS }, clock, send);
     this.operations = new NodeOperations({
       ...{ raft, values, session, clients, registers },
       request: (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
       follow: extension?.follow ?? null,
     });
-    this.#watches = new Watches(values, (callback) => systemClock.soon(callback));
+    this.#watches = new Watches(values, (callback) => clock.soon(callback));
     values.listener = this.#watches;
   }
 
@@ -151,7 +154,7 @@ export class NetworkedReplica<S = never> {
     this.core.driver.request({ kind: 'read' }, WATCH_READ_MS, ({ outcome }) => {
       if (outcome === 'ok' || (!isResumed && this.#role() !== 'joining')) this.#watches.add(scope, port);
       else if (this.core.driver.stoppedReason === null)
-        systemClock.after(WATCH_RETRY_MS, () => this.watch(scope, port, isResumed));
+        this.parts.platform.clock.after(WATCH_RETRY_MS, () => this.watch(scope, port, isResumed));
     });
   }
 
@@ -277,7 +280,8 @@ export class NetworkedReplica<S = never> {
     await new Promise<void>((done) => session.command(command, GOODBYE_MS, () => done()));
     // A leader tells the others with its next tick that the entry is committed.
     const { tickMs } = raft.options;
-    if (raft.role === 'leader') await new Promise<void>((done) => systemClock.after(2 * tickMs, done));
+    if (raft.role === 'leader')
+      await new Promise<void>((done) => this.parts.platform.clock.after(2 * tickMs, done));
   }
 
   #onMessage(message: Message, stamp: S | null): void {
@@ -297,7 +301,7 @@ export class NetworkedReplica<S = never> {
    * new member. Sleep stops the ticks, so this compares times of the device.
    */
   #noteAbsence({ type }: Message): void {
-    const now = Date.now();
+    const now = this.parts.platform.clock.deviceNow();
     const { removeLearnerMs } = this.parts.config.timing;
     if (type === 'removedNotice' && !this.core.raft.removed)
       this.#wasAway = removeLearnerMs !== null && now - this.#ledAt >= removeLearnerMs;

@@ -13,13 +13,14 @@ import type {
   StartOptions,
   StartResult,
   WatchScope,
+  NodeReport,
 } from './contract.ts';
 import { serveOperations } from './operation-port.ts';
 import { foundCluster } from './options.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
-import { SharedSpace } from './shared-space.ts';
 import type { QuotaState } from './space.ts';
-import { deleteMember, listMembers, openMember, type Identity } from './stores.ts';
+import type { Identity } from './stores.ts';
+import type { WatchedSpace, WorkerPlatform } from './platform.ts';
 
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
 const REPORT_PERIOD_MS = 100;
@@ -45,6 +46,7 @@ export interface HostedReplica<S extends NodeStatus> {
 }
 
 export interface HostedParts<C extends NodeConfig> extends Identity {
+  readonly platform: WorkerPlatform;
   readonly config: C;
   readonly storage: Storage;
   readonly links: MessagePort;
@@ -69,16 +71,17 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #claim: Claim | null = null;
   #identity: Identity | null = null;
   #starting: Promise<StartResult> | null = null;
-  #space: SharedSpace | null = null;
-  #listener: (status: S, notices: readonly NodeNotice[]) => void = () => undefined;
+  #space: WatchedSpace | null = null;
+  #reports: MessagePort | null = null;
   #notices: NodeNotice[] = [];
-  /** The timer of the next report. */
-  #reporting: ReturnType<typeof setTimeout> | null = null;
+  /** Cancels the next report. */
+  #reporting: (() => void) | null = null;
   #standing = '';
   #gist = '';
 
   /** `isSeen`: the page is visible and shows numbers as they grow. */
   constructor(
+    private readonly platform: WorkerPlatform,
     private readonly kind: NodeKind<N, S, C>,
     private isSeen: boolean,
   ) {}
@@ -86,12 +89,10 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   /** The calls that every page may make. The lab adds more. */
   get api(): NodeApi<S, C> {
     return {
-      connect: (links, operations) => {
+      connect: (links, operations, reports) => {
+        this.#reports = reports;
         this.#links = links;
         serveOperations(operations, () => this.node.operations);
-      },
-      subscribe: (listener) => {
-        this.#listener = listener;
       },
       claim: (options) => this.#claimFor(options),
       start: (options) => {
@@ -134,7 +135,9 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }
 
   async #claimMember({ clusterId, storage, ...wanted }: ClaimOptions): Promise<Claim> {
-    const claim = await claimMember(clusterId, wanted, () => listMembers(clusterId, storage));
+    const claim = await claimMember(this.platform, clusterId, wanted, () =>
+      this.platform.listMembers(clusterId, storage),
+    );
     this.#claim = claim;
     this.#identity = { clusterId, memberId: claim.memberId };
     return claim;
@@ -158,7 +161,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       throw new Error('Call connect, claim and start in this order, each once.');
     const space = config.storage.kind === 'memory' ? null : this.#watchSpace();
     const open = (): Promise<Storage> =>
-      openMember(identity, claim.isNew, config.storage.kind, {
+      this.platform.openMember(identity, claim.isNew, config.storage.kind, {
         onLost: (error) => this.#node?.fail(error),
         onNotice: (level, text) => this.#notify({ level, text }),
         makeRoom: async () => space?.makeRoom(),
@@ -171,7 +174,10 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     if (bootstrap) await foundCluster(storage, identity.memberId, config, initialState);
     this.#node = await this.kind.start({
       ...identity,
-      ...{ config, storage, links },
+      platform: this.platform,
+      config,
+      storage,
+      links,
       onChange: () => this.#scheduleReport(),
       onNotice: (notice) => this.#notify(notice),
     });
@@ -179,8 +185,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#scheduleReport();
   }
 
-  #watchSpace(): SharedSpace {
-    const space = new SharedSpace({
+  #watchSpace(): WatchedSpace {
+    const space = this.platform.watchSpace({
       stateBytes: () => this.#node?.stateBytes ?? 0,
       onRoom: (room) => this.#node?.setRoom(room),
     });
@@ -196,7 +202,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   async #wipe(): Promise<void> {
     await this.#close();
     if (this.#identity === null) throw new Error('no member could be claimed.');
-    await deleteMember(this.#identity);
+    await this.platform.deleteMember(this.#identity);
     await this.kind.wipe?.(this.#identity);
     this.#claim?.release();
   }
@@ -223,11 +229,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }
 
   #reportIn(delayMs: number): void {
-    if (this.#reporting !== null) clearTimeout(this.#reporting);
-    this.#reporting = setTimeout(() => {
+    this.#reporting?.();
+    this.#reporting = this.platform.clock.after(delayMs, () => {
       this.#reporting = null;
       this.#report();
-    }, delayMs);
+    });
   }
 
   #report(): void {
@@ -239,7 +245,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#gist = gist;
     const notices = this.#notices;
     this.#notices = [];
-    this.#listener(status, notices);
+    this.#reports?.postMessage({ status, notices } satisfies NodeReport<S>);
   }
 }
 

@@ -34,6 +34,14 @@ export const systemClock: Clock = {
   soon: (callback) => queueMicrotask(callback),
 };
 
+/** The time of a page or a worker. `now` and the timers may stand still while the device sleeps. */
+export interface DeviceClock extends Clock {
+  /** Milliseconds since 1970. It includes sleep, and is the same in page and worker. The user can change it. */
+  deviceNow(): number;
+}
+
+export const deviceClock: DeviceClock = { ...systemClock, deviceNow: () => Date.now() };
+
 /** Read once, because reading it from the browser costs as much as reading the time. */
 const { timeOrigin } = performance;
 

@@ -3,10 +3,12 @@ import type { NodeConfig } from '../../src/config/node-config.ts';
 import type { NodeStatus } from '../../src/node/contract.ts';
 import { gistOf, WorkerMain } from '../../src/node/worker-main.ts';
 import { NetworkedReplica } from '../../src/node/networked-replica.ts';
+import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
 
 // An app's worker whose cluster is full with two members. It is an option of tests alone.
 
 const host = new WorkerMain<NetworkedReplica, NodeStatus, NodeConfig>(
+  BROWSER_WORKER,
   { start: (parts) => NetworkedReplica.start({ ...parts, limits: { maxMembers: 2 } }), gist: gistOf },
   false,
 );

@@ -15,6 +15,7 @@ import { liveRole } from '../../src/lab/node/live-role.ts';
 import type { KeyReadResult } from '../../src/node/contract.ts';
 import { foundCluster } from '../../src/node/options.ts';
 import { readyView } from '../ui/fake-controller.ts';
+import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
 
 /** Timeouts that hold where other tests take the processor: a late heartbeat must not elect anybody. */
 const TIMING = { tickMs: 10, heartbeatMs: 50, electionTimeoutMs: [600, 1200], requestTimeoutMs: 4000 };
@@ -216,6 +217,7 @@ export class NodeCluster implements ClusterPort {
     seat.links = port1;
     const { id, storage } = seat;
     seat.node = await LabNode.start({
+      platform: BROWSER_WORKER,
       ...{
         clusterId: 'c'.repeat(16),
         memberId: id,

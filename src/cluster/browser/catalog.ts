@@ -1,5 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
-import { createSecret } from '../mesh/secret.ts';
+import type { Catalog } from '../platform.ts';
 
 interface CatalogSchema extends DBSchema {
   clusters: { key: string; value: { readonly secret: string; readonly openedAt: number } };
@@ -11,7 +11,7 @@ const VERSION = 1;
  * The clusters of one app that this browser knows. Their members have databases of their own. The lab has the catalogue
  * without a name, as it had before there were apps.
  */
-export class ClusterCatalog {
+export class ClusterCatalog implements Catalog {
   readonly #database: string;
   readonly #lock: string;
 
@@ -20,18 +20,11 @@ export class ClusterCatalog {
     this.#lock = app === null ? 'tabraft/catalog' : `tabraft/catalog/${app}`;
   }
 
-  /**
-   * Remembers the cluster as the most recent one. It is durable when this resolves: a browser that is killed then still
-   * knows its cluster.
-   */
   async remember(secret: string): Promise<void> {
     await this.#with((db) => put(db, secret));
   }
 
-  /**
-   * Remembers the cluster only if this browser has been in it before. On a full disk the cluster stays known, but does not
-   * become the most recent one.
-   */
+  /** On a full disk the cluster stays known, but does not become the most recent one. */
   async rememberKnown(secret: string): Promise<void> {
     await this.#with(async (db) => {
       if ((await db.get('clusters', secret)) === undefined) return;
@@ -41,16 +34,8 @@ export class ClusterCatalog {
     });
   }
 
-  /**
-   * Runs `open` with the cluster of a page without an invitation: the most recent one, or a new one that `open` must
-   * found and have remembered. One page at a time decides, so that tabs which are opened together end up in one cluster.
-   * A founder keeps the others waiting until it has founded.
-   */
-  async withOwnCluster<T>(open: (secret: string, bootstrap: boolean) => Promise<T>): Promise<T> {
-    return navigator.locks.request(this.#lock, async () => {
-      const known = await this.#mostRecent();
-      return open(known ?? createSecret(), known === null);
-    });
+  async withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T> {
+    return navigator.locks.request(this.#lock, async () => open(await this.#mostRecent()));
   }
 
   async #mostRecent(): Promise<string | null> {

@@ -1,5 +1,6 @@
 import { messageOf } from '../../core/error-text.ts';
-import { watchWorker, type NodeWorker } from './node-worker.ts';
+import { watchWorker } from './node-worker.ts';
+import type { NodeWorker } from '../platform.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
 export type WorkerSource = string | URL | (() => Worker);

@@ -1,16 +1,4 @@
-/** What happened to a worker, and what a person can do about it. */
-export interface WorkerFailure {
-  readonly reason: string;
-  readonly advice: string;
-}
-
-export interface NodeWorker {
-  readonly worker: Worker;
-  /** Resolves once the worker has failed. */
-  readonly failure: Promise<WorkerFailure>;
-}
-
-export const RELOAD = 'Reload the page.';
+import { RELOAD, type NodeWorker, type WorkerFailure } from '../platform.ts';
 
 /** `whenMissing`: the advice if the script cannot be loaded. The browser itself says nothing of the reason. */
 export function watchWorker(worker: Worker, whenMissing = RELOAD): NodeWorker {

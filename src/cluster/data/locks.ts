@@ -55,6 +55,7 @@ export interface LockDeps {
   /** Asks this tab's node. The port carries its answers. */
   ask(name: string, wish: Wish, port: MessagePort): void;
   query(): Promise<LocksResult>;
+  createChannel(): MessageChannel;
   errorOf(failure: Failure): Error;
 }
 
@@ -165,7 +166,7 @@ export class ClusterLocks implements LockManager {
   }
 
   #ask(request: Request): void {
-    const { port1, port2 } = new MessageChannel();
+    const { port1, port2 } = this.deps.createChannel();
     port1.onmessage = ({ data }: MessageEvent<LockMessage>) => request.onMessage(data);
     request.port = port1;
     this.deps.ask(request.name, request.wish, port2);

@@ -41,6 +41,7 @@ export interface DataDeps<V> {
   readonly codec: Codec<V>;
   readonly keyBytes: number;
   readonly requestTimeoutMs: number;
+  createChannel(): MessageChannel;
   /** Throws where no node runs. */
   run(): DataRun;
   errorOf(failure: Failure): ClusterError;
@@ -63,6 +64,7 @@ export class SharedData<V> implements Shared<V> {
         .node.lock(name, wish, this.deps.requestTimeoutMs, transfer(port, [port]))
         .catch(nullIfGone);
     },
+    createChannel: () => this.deps.createChannel(),
     query: () => this.deps.run().node.locks(),
     errorOf: (failure) => this.deps.errorOf(failure),
   });
@@ -169,7 +171,7 @@ export class SharedData<V> implements Shared<V> {
   }
 
   #feed(watch: Watch, run: DataRun): void {
-    watch.follow((scope, port, isResumed) => {
+    watch.follow(this.deps.createChannel(), (scope, port, isResumed) => {
       // Without a node there is nothing to tell; the next run takes the watch over.
       run.node.watch(scope, transfer(port, [port]), isResumed).catch(nullIfGone);
     });

@@ -39,10 +39,9 @@ export class Watch implements AsyncIterableIterator<TextChange, undefined> {
   }
 
   /** Takes another node as the source, from now on. */
-  follow(node: Follow): void {
+  follow({ port1, port2 }: MessageChannel, node: Follow): void {
     if (this.#end !== null) return;
     this.#release();
-    const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     port1.onmessage = ({ data }: MessageEvent<WatchMessage>) => this.#onMessage(data);
     const { scope } = this;

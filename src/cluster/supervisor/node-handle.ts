@@ -1,18 +1,24 @@
-import { transfer, proxy, wrap, type Remote } from 'comlink';
+import { transfer, wrap, type Remote } from 'comlink';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
-import type { LinkCommand, LinkEvent, NodeApi, NodeNotice, NodeStatus } from '../../node/contract.ts';
+import type {
+  LinkCommand,
+  LinkEvent,
+  NodeApi,
+  NodeNotice,
+  NodeStatus,
+  NodeReport,
+} from '../../node/contract.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import { relay } from '../../transport/port.ts';
 import type { IceServers } from '../mesh/ice-servers.ts';
-import { lastLeader, rememberLeader } from './last-leader.ts';
-import { Mesh, type PeerView } from '../mesh/mesh.ts';
+import type { PeerView } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { Acquaintance } from '../mesh/switchboard.ts';
 import type { SignalingState } from '../mesh/signaling-client.ts';
 import { NodeCalls, NodeGone, nullIfGone } from './node-calls.ts';
-import { RELOAD, type NodeWorker } from '../browser/node-worker.ts';
+import { RELOAD, type NodeWorker, type PageMesh, type Platform } from '../platform.ts';
 import { OperationCalls } from './operation-calls.ts';
 
 /** How the page reaches other pages. */
@@ -25,10 +31,9 @@ export interface NetworkOptions {
   readonly channel: 'auto' | 'relay';
 }
 
-export interface MemberOptions<C extends NodeConfig> {
+/** What the supervisor gives to each run of a node. */
+export interface RunOptions {
   readonly keys: ClusterKeys;
-  readonly config: C;
-  readonly network: NetworkOptions;
   /** The member that this tab ran before. */
   readonly preferredMember: string | null;
   /** Run no other member than the preferred one. */
@@ -37,20 +42,20 @@ export interface MemberOptions<C extends NodeConfig> {
   readonly bootstrap: boolean;
   /** What a new cluster starts with. Null: nothing. */
   readonly initialState: BootstrapState | null;
-  readonly nodeWorker: NodeWorker;
-  /** Absent: pages say no more to each other than their connections need. */
-  readonly talk?: PageTalk;
-}
-
-export interface MemberHandlers {
-  onChange(): void;
-  onNotice(notice: NodeNotice): void;
   /** A leader is known for the first time in this run: the cluster is there. */
   onJoined(): void;
   /** The cluster removed the member before this run, or while its tab slept. */
   onObsolete(): void;
   /** The node has stopped. Returns what becomes of it. */
   onStopped(stop: NodeStop): StopView;
+}
+
+export interface HandleOptions<C extends NodeConfig> extends RunOptions {
+  readonly platform: Platform;
+  readonly config: C;
+  readonly network: NetworkOptions;
+  onChange(): void;
+  onNotice(notice: NodeNotice): void;
 }
 
 /** Why a node has stopped. */
@@ -69,15 +74,16 @@ export interface StopView {
   readonly isRestarting: boolean;
 }
 
-/** What a page may have its pages say to each other beside what connections need: the lab does. */
-export interface PageTalk {
-  onOpen(mesh: Mesh): void;
+/** Handles the messages that an extension sends between pages. */
+export interface PageMessages {
+  onOpen(mesh: PageMesh): void;
   onPeers(): void;
   /** A connection to the page has opened: say what it should know. */
   onConnected(page: string): void;
   onGreeted(page: string, memberId: string): void;
-  /** `use` lets messages between the nodes cross the connection by which this one came. */
-  /** False: this page does not know such messages. */
+  /**
+   * Returns false for a message of unknown type. `use` lets the nodes communicate over the connection that carried it.
+   */
   onMessage(page: string, message: object, use: () => void): boolean;
   onClose(): void;
 }
@@ -90,11 +96,19 @@ const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to give up its keys and locks. */
 const LEAVE_TIMEOUT_MS = 1000;
 
+/** Names the member of this browser that led last. A new tab prefers it, because it may be the only voter. */
+const leaderKey = ({ clusterId }: ClusterKeys): string => `tabraft/${clusterId}/leader`;
+
 /**
  * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
- * connections to other tabs. A restart ends one run and begins another.
+ * connections to other tabs. A restart ends one run and begins another. An extension has its own types for the status
+ * (`S`), the configuration (`C`) and the calls of its worker (`A`).
  */
-export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
+export class NodeHandle<
+  S extends NodeStatus = NodeStatus,
+  C extends NodeConfig = NodeConfig,
+  A extends NodeApi<S, C> = NodeApi<S, C>,
+> {
   /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
   status: S | null = null;
   signaling: SignalingState = { state: 'connecting', detail: null };
@@ -109,7 +123,10 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   memberId: string | null = null;
   readonly #calls: NodeCalls<NodeApi<S, C>>;
   readonly #links: MessagePort;
-  readonly #timers = new Set<ReturnType<typeof setTimeout>>();
+  readonly #reports: MessagePort;
+  readonly #worker: NodeWorker['worker'];
+  /** An extension sets this before the start. Null: pages exchange only what their connections need. */
+  protected messages: PageMessages | null = null;
   #reported: S | null = null;
   /** The pages that were known when `status` was made. */
   #acquaintances: readonly Acquaintance[] = [];
@@ -117,31 +134,33 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   #hasLed = false;
   /** The mesh must not be opened any more. */
   #isClosed = false;
-  #mesh: Mesh | null = null;
+  #mesh: PageMesh | null = null;
 
-  constructor(
-    private readonly options: MemberOptions<C>,
-    private readonly handlers: MemberHandlers,
-  ) {
-    const { worker, failure } = options.nodeWorker;
+  constructor(protected readonly options: HandleOptions<C>) {
+    const { platform } = options;
+    const { worker, failure } = platform.startWorker();
+    this.#worker = worker;
     void failure.then(({ reason, advice }) => {
       this.terminate(); // otherwise it might keep lock and database
       this.stop({ reason: `The node’s worker has failed: ${reason}`, canRestart: true, advice });
     });
     this.#calls = new NodeCalls(wrap<NodeApi<S, C>>(worker));
-    const links = new MessageChannel();
+    const links = platform.createChannel();
     this.#links = links.port1;
     links.port1.onmessage = ({ data }: MessageEvent<LinkEvent>) => this.#mesh?.onLink(data);
-    const operations = new MessageChannel();
-    this.operations = new OperationCalls(operations.port1);
-    this.node
-      .connect(transfer(links.port2, [links.port2]), transfer(operations.port2, [operations.port2]))
-      .catch(nullIfGone);
+    const operations = platform.createChannel();
+    this.operations = new OperationCalls(operations.port1, platform.clock);
+    const reports = platform.createChannel();
+    this.#reports = reports.port1;
+    reports.port1.onmessage = ({ data }: MessageEvent<NodeReport<S>>) =>
+      this.#onStatus(data.status, data.notices);
+    const handed = ({ port2 }: MessageChannel): MessagePort => transfer(port2, [port2]);
+    this.#calls.node.connect(handed(links), handed(operations), handed(reports)).catch(nullIfGone);
   }
 
   /** Calls reject with `NodeGone` once this run is over. */
-  get node(): Remote<NodeApi<S, C>> {
-    return this.#calls.node;
+  get node(): Remote<A> {
+    return this.#calls.node as unknown as Remote<A>;
   }
 
   /** False: the worker is gone, or has failed. */
@@ -151,12 +170,8 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
 
   /** Resolves with the member's id once the node runs. Null: it cannot run, or its run ended before. */
   async start(): Promise<string | null> {
-    const onChange = (status: S, notices: readonly NodeNotice[]): void => this.#onStatus(status, notices);
     try {
-      // Neither waits for the other: the page is drawn for the first time now, and an answer would wait for that.
-      const subscribed = this.node.subscribe(proxy(onChange));
-      const [memberId] = await Promise.all([this.#startNode(), subscribed]);
-      return memberId;
+      return await this.#startNode();
     } catch (error) {
       if (error instanceof NodeGone) return null;
       // Expected failures come as values. This is a bug, and the person must hear of it.
@@ -171,10 +186,13 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
-    const claiming = this.node
+    const claiming = this.#calls.node
       .claim({
-        ...{ clusterId: keys.clusterId, preferredMember, isSameMember, storage: config.storage.kind },
-        lastLeader: lastLeader(keys.clusterId),
+        clusterId: keys.clusterId,
+        preferredMember,
+        isSameMember,
+        storage: config.storage.kind,
+        lastLeader: this.options.platform.browserStorage.getItem(leaderKey(keys)),
       })
       .then((memberId) => {
         this.memberId = memberId;
@@ -183,7 +201,7 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
       });
     const [memberId, started] = await Promise.all([
       claiming,
-      this.node.start({ bootstrap, initialState, config }),
+      this.#calls.node.start({ bootstrap, initialState, config }),
     ]);
     if (started.outcome === 'started') return memberId;
     this.#onNodeStopped(started.reason, started.canRestart);
@@ -192,7 +210,7 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
 
   /** What this member holds, for a new cluster. Null: nothing, or its node does not answer. */
   async bootstrapState(): Promise<BootstrapState | null> {
-    return this.within(COPY_TIMEOUT_MS, this.node.bootstrapState().catch(nullIfGone));
+    return this.within(COPY_TIMEOUT_MS, this.#calls.node.bootstrapState().catch(nullIfGone));
   }
 
   peers(): PeerView[] {
@@ -200,30 +218,23 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   }
 
   /** Null: this run has no connections now. */
-  get mesh(): Mesh | null {
+  get mesh(): PageMesh | null {
     return this.#mesh;
   }
 
   /** Asks the node how it stands, without waiting for its next report. */
   async refresh(): Promise<void> {
     if (this.stoppedReason !== null) return;
-    const status = await this.within(REFRESH_TIMEOUT_MS, this.node.status().catch(nullIfGone));
+    const status = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.status().catch(nullIfGone));
     if (status !== null) this.#onStatus(status as S, []);
   }
 
   /** The node's answer; null where none comes in time. */
   async within<T>(timeoutMs: number, answer: Promise<T>): Promise<T | null> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const silence = new Promise<null>((resolve) => {
-      timer = setTimeout(() => resolve(null), timeoutMs);
-      this.#timers.add(timer);
+    return new Promise((resolve, reject) => {
+      const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
+      void answer.then(resolve, reject).finally(cancel);
     });
-    try {
-      return await Promise.race([answer, silence]);
-    } finally {
-      clearTimeout(timer);
-      if (timer !== undefined) this.#timers.delete(timer);
-    }
   }
 
   /**
@@ -232,10 +243,10 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
    */
   async end(wipe: boolean): Promise<string | null> {
     // Whatever comes of it: without it, the others only wait longer.
-    if (this.hasNode) await this.within(LEAVE_TIMEOUT_MS, this.node.leave()).catch(() => null);
+    if (this.hasNode) await this.within(LEAVE_TIMEOUT_MS, this.#calls.node.leave()).catch(() => null);
     this.closeMesh();
     if (!this.hasNode && !wipe) return null;
-    const ending = (wipe ? this.node.wipe() : this.node.stop()).then(() => true);
+    const ending = (wipe ? this.#calls.node.wipe() : this.#calls.node.stop()).then(() => true);
     try {
       const answer = await this.within(END_TIMEOUT_MS, ending);
       return answer === null ? 'the node did not answer.' : null;
@@ -248,7 +259,8 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
 
   /** The node's process dies in the middle of what it does. Its lock and its database become free. */
   terminate(): void {
-    this.options.nodeWorker.worker.terminate();
+    this.#worker.terminate();
+    this.#reports.close();
     this.operations.close();
     this.#calls.end();
     this.#links.close();
@@ -257,11 +269,11 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   /** The node cannot go on: says why, and leaves the other tabs. */
   stop(stop: NodeStop): void {
     if (this.stoppedReason !== null) return;
-    const { reason, isRestarting } = this.handlers.onStopped(stop);
+    const { reason, isRestarting } = this.options.onStopped(stop);
     this.stoppedReason = reason;
     this.isRestarting = isRestarting;
     this.closeMesh();
-    this.handlers.onChange();
+    this.onChange();
   }
 
   /** A node that was paused on purpose would run again, so it stays stopped. */
@@ -278,7 +290,7 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
   closeMesh(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.options.talk?.onClose();
+    this.messages?.onClose();
     this.#mesh?.close();
     this.#mesh = null;
   }
@@ -288,8 +300,12 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
     const counter = `refused-${what}`;
     const count = (this.counters.get(counter) ?? 0) + 1;
     this.counters.set(counter, count);
-    if (count === 1) this.handlers.onNotice({ level: 'warning', text: `Refused (${what}): ${reason}.` });
-    this.handlers.onChange();
+    if (count === 1) this.options.onNotice({ level: 'warning', text: `Refused (${what}): ${reason}.` });
+    this.onChange();
+  }
+
+  protected onChange(): void {
+    this.options.onChange();
   }
 
   /** A member without a link to this one is there if a member that this one hears says so. */
@@ -312,43 +328,47 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
     this.#noteReach();
     if (!this.#hasFollowed && status.leader !== null) {
       this.#hasFollowed = true;
-      this.handlers.onJoined();
+      this.options.onJoined();
     }
     if (status.role === 'leader' && !this.#hasLed) {
       this.#hasLed = true;
-      rememberLeader(this.options.keys.clusterId, status.memberId);
+      this.options.platform.browserStorage.setItem(leaderKey(this.options.keys), status.memberId);
     }
-    if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.handlers.onObsolete();
+    if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {
       if (hadNoRoom && status.room !== 'short') this.#startInRoom();
       else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
     }
-    for (const notice of notices) this.handlers.onNotice(notice);
-    this.handlers.onChange();
+    for (const notice of notices) this.options.onNotice(notice);
+    this.onChange();
   }
 
   // ── Connections ───────────────────────────────────────────────────────────────────────────────
 
   #openMesh(memberId: string): void {
-    const { keys, network, talk } = this.options;
+    const { keys, network, platform } = this.options;
     const { signalingUrl, reconnectMs, iceServers } = network;
     const servers = { iceServers: iceServers.list, renewer: iceServers };
-    const mesh = new Mesh({ keys, memberId, ...servers, signalingUrl, reconnectMs }, this.#linkHost(), {
-      onChange: () => {
-        if (mesh.acquaintances() !== this.#acquaintances) this.#noteReach();
-        talk?.onPeers();
-        this.handlers.onChange();
+    const mesh = platform.openMesh(
+      { keys, memberId, ...servers, signalingUrl, reconnectMs },
+      this.#linkHost(),
+      {
+        onChange: () => {
+          if (mesh.acquaintances() !== this.#acquaintances) this.#noteReach();
+          this.messages?.onPeers();
+          this.onChange();
+        },
+        onSignaling: (state) => this.#onSignaling(state),
+        onConnected: (page) => this.messages?.onConnected(page),
+        onGreeted: (page, member) => this.messages?.onGreeted(page, member),
+        onMessage: (page, message, link) =>
+          this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
+        onRefused: (what, reason) => this.onRefused(what, reason),
       },
-      onSignaling: (state) => this.#onSignaling(state),
-      onConnected: (page) => talk?.onConnected(page),
-      onGreeted: (page, member) => talk?.onGreeted(page, member),
-      onMessage: (page, message, link) =>
-        talk?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
-      onRefused: (what, reason) => this.onRefused(what, reason),
-    });
+    );
     if (signalingUrl === null) this.signaling = { state: 'none' };
     this.#mesh = mesh;
-    talk?.onOpen(mesh);
+    this.messages?.onOpen(mesh);
   }
 
   #linkHost(): LinkHost {
@@ -356,7 +376,7 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addLocal: (link, self, page) => {
         this.#command({ type: 'add-local', link, self, page });
-        if (this.options.talk === undefined) this.#use(link);
+        if (this.messages === null) this.#use(link);
       },
       removeLink: (link) => this.#command({ type: 'remove', link }),
       setReads: (link, reads) => this.#command({ type: 'reads', link, reads }),
@@ -372,7 +392,7 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
       return null;
     }
     const way = this.#hand(link, channel);
-    if (this.options.talk === undefined) this.#use(link);
+    if (this.messages === null) this.#use(link);
     return way;
   }
 
@@ -385,13 +405,13 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
         if (!(error instanceof DOMException && error.name === 'DataCloneError')) throw error;
       }
     }
-    const { port1, port2 } = new MessageChannel();
+    const { port1, port2 } = this.options.platform.createChannel();
     relay(channel, port1);
     this.#command({ type: 'add', link, carrier: port2 }, [port2]);
     return 'relay';
   }
 
-  /** Without a talk there is nothing to wait for: a link is used as soon as it is there. */
+  /** Without page messages there is nothing to wait for: a link is used as soon as it is there. */
   #use(link: string): void {
     this.#command({ type: 'use', link });
   }
@@ -406,11 +426,11 @@ export class NodeHandle<S extends NodeStatus, C extends NodeConfig> {
     // Between two servers, a page is connecting.
     if (state.state !== 'connecting') this.#lastSignaling = state.state;
     if (state.state === 'lost' && before === 'connected') {
-      this.handlers.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });
+      this.options.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });
     }
     if (state.state === 'connected' && before === 'lost') {
-      this.handlers.onNotice({ level: 'info', text: 'The signaling server is back.' });
+      this.options.onNotice({ level: 'info', text: 'The signaling server is back.' });
     }
-    this.handlers.onChange();
+    this.onChange();
   }
 }

@@ -4,6 +4,7 @@ import type { Failure } from '../../runtime/results.ts';
 import { writtenTogether } from '../../transport/written-together.ts';
 import type { CallOf, OperationName, ResultOf } from '../../node/contract.ts';
 import { readAnswer, writeCall } from '../../node/operation-codec.ts';
+import type { Clock } from '../../runtime/clock.ts';
 
 /** The worker keeps time itself; if even that does not answer, the page gives up a little later. */
 export const WORKER_GRACE_MS = 2000;
@@ -36,9 +37,12 @@ export class OperationCalls {
   readonly #pending = new IntegerMap<Pending>();
   readonly #write = writtenTogether((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
-  #sweeping: ReturnType<typeof setInterval> | null = null;
+  #sweeping: (() => void) | null = null;
 
-  constructor(private readonly port: MessagePort) {
+  constructor(
+    private readonly port: MessagePort,
+    private readonly clock: Clock,
+  ) {
     port.onmessage = ({ data }: MessageEvent<Uint8Array>) => this.#onAnswers(data);
   }
 
@@ -51,9 +55,9 @@ export class OperationCalls {
       const id = this.#next;
       this.#next += 1;
       this.#write((writer) => writeCall(writer, id, call, timeoutMs));
-      const deadline = performance.now() + timeoutMs + WORKER_GRACE_MS;
+      const deadline = this.clock.now() + timeoutMs + WORKER_GRACE_MS;
       this.#pending.set(id, { deadline, resolve, reject });
-      this.#sweeping ??= setInterval(() => this.#sweep(), SWEEP_PERIOD_MS);
+      this.#planSweep();
     });
   }
 
@@ -61,7 +65,7 @@ export class OperationCalls {
   close(): void {
     this.port.close();
     this.#giveUp(Number.POSITIVE_INFINITY, ENDED);
-    this.#stopSweeping();
+    this.#sweeping?.();
   }
 
   #onAnswers(bytes: Uint8Array): void {
@@ -76,14 +80,12 @@ export class OperationCalls {
     }
   }
 
-  #sweep(): void {
-    this.#giveUp(performance.now(), SILENT);
-    if (this.#pending.size === 0) this.#stopSweeping();
-  }
-
-  #stopSweeping(): void {
-    if (this.#sweeping !== null) clearInterval(this.#sweeping);
-    this.#sweeping = null;
+  #planSweep(): void {
+    this.#sweeping ??= this.clock.after(SWEEP_PERIOD_MS, () => {
+      this.#sweeping = null;
+      this.#giveUp(this.clock.now(), SILENT);
+      if (this.#pending.size > 0) this.#planSweep();
+    });
   }
 
   #giveUp(now: number, failure: Failure): void {

@@ -1,3 +1,5 @@
+import type { Clock } from '../../runtime/clock.ts';
+
 /** The pauses before the attempts to start a stopped node again. After the last attempt it stays stopped. */
 const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];
 export const ATTEMPTS = PAUSES_MS.length;
@@ -7,7 +9,9 @@ const HEALTHY_MS = 60_000;
 /** Decides when a node starts again by itself, and when it has been tried too often. */
 export class Recovery {
   #attempts = 0;
-  #timer: ReturnType<typeof setTimeout> | null = null;
+  #cancel: (() => void) | null = null;
+
+  constructor(private readonly clock: Clock) {}
 
   /** Calls `restart` after a pause. False: it does not, because all attempts were in vain. */
   plan(ranForMs: number, restart: () => void): boolean {
@@ -15,14 +19,13 @@ export class Recovery {
     const pauseMs = PAUSES_MS[this.#attempts];
     if (pauseMs === undefined) return false;
     this.#attempts += 1;
-    this.#timer = setTimeout(restart, pauseMs);
+    this.#cancel = this.clock.after(pauseMs, restart);
     return true;
   }
 
   /** Somebody else restarts or ends the node. */
   cancel(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
+    this.#cancel?.();
     this.#attempts = 0;
   }
 }

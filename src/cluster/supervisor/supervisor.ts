@@ -1,47 +1,24 @@
 import { messageOf } from '../../core/error-text.ts';
 import type { NodeNotice } from '../../node/contract.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
-import type { ClusterCatalog } from '../browser/catalog.ts';
-import type { NodeStop, StopView } from './node-handle.ts';
-import { createSecret, deriveKeys, type ClusterKeys } from '../mesh/secret.ts';
+import type { NodeStop, StopView, NodeHandle, RunOptions } from './node-handle.ts';
+import type { ClusterKeys } from '../mesh/secret.ts';
 import { ATTEMPTS, Recovery } from './recovery.ts';
+import type { Catalog, Platform } from '../platform.ts';
 
-/** One run of this tab's member: `NodeHandle`, or what the lab makes of it. */
-export interface MemberRun {
-  readonly memberId: string | null;
-  readonly hasNode: boolean;
-  readonly stoppedReason: string | null;
-  /** Resolves with the member's id once its node runs. Null: it cannot run. */
-  start(): Promise<string | null>;
-  /** What the member holds, for a new cluster. Null: nothing. */
-  bootstrapState(): Promise<BootstrapState | null>;
-  /** Null: done. Otherwise, why the storage was not wiped. */
-  end(wipe: boolean): Promise<string | null>;
-}
+/** The part of a node's handle that the supervisor uses. */
+export type Supervised = Pick<
+  NodeHandle,
+  'memberId' | 'hasNode' | 'stoppedReason' | 'start' | 'bootstrapState' | 'end'
+>;
 
-export interface RunOptions {
-  readonly keys: ClusterKeys;
-  readonly preferredMember: string | null;
-  readonly isSameMember: boolean;
-  readonly bootstrap: boolean;
-  readonly initialState: BootstrapState | null;
-  /** The run must call these. */
-  readonly onJoined: () => void;
-  readonly onObsolete: () => void;
-  readonly onStopped: (stop: NodeStop) => StopView;
-}
-
-/** Where a tab notes which member it runs, so that it finds it again after a reload: `sessionStorage` fits. */
-export type MemberMemory = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
-
-export interface SupervisorDeps<R extends MemberRun> {
+export interface SupervisorDeps<R extends Supervised> {
   readonly app: string | null;
-  readonly catalog: ClusterCatalog;
-  readonly memory: MemberMemory;
+  readonly platform: Pick<Platform, 'clock' | 'tabStorage' | 'createSecret' | 'deriveKeys'>;
+  readonly catalog: Pick<Catalog, 'remember'>;
+  /** The key of `tabStorage` that names the member of this tab. */
   readonly memoryKey: string;
   createRun(options: RunOptions): R;
-  /** `run` has its new value. */
-  onStarted?(): void;
   /** The cluster exists: others may be told its secret. */
   onNamed(secret: string): void;
   onChange(): void;
@@ -53,15 +30,15 @@ export interface SupervisorDeps<R extends MemberRun> {
  * moves to another cluster. One such change follows the other. A node that has stopped for a reason that may pass starts
  * again by itself.
  */
-export class Supervisor<R extends MemberRun> {
+export class Supervisor<R extends Supervised> {
   run: R | null = null;
-  /** When the newest run began (`performance.now`). */
+  /** When the newest run began (`clock.now`). */
   startedAt = 0;
   #remembering: Promise<void> | null = null;
   /** What the cluster that this tab founds starts with. */
   #initialState: BootstrapState | null = null;
   #obsolete: R | null = null;
-  readonly #recovery = new Recovery();
+  readonly #recovery: Recovery;
   /** The tab's member has run. Until then, whoever starts it learns why it cannot run. */
   #hasRun = false;
   /** It has stopped, and all attempts to start it again were in vain. */
@@ -76,7 +53,9 @@ export class Supervisor<R extends MemberRun> {
     private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
     private bootstrap: boolean,
-  ) {}
+  ) {
+    this.#recovery = new Recovery(deps.platform.clock);
+  }
 
   /**
    * Resolves once the node runs, or cannot run. A cluster is named and remembered once it has been founded: a tab that
@@ -92,15 +71,13 @@ export class Supervisor<R extends MemberRun> {
     const bootstrap = this.bootstrap;
     const initialState = this.#initialState;
     if (!bootstrap) deps.onNamed(keys.secret);
-    this.startedAt = performance.now();
+    this.startedAt = this.deps.platform.clock.now();
     const run: R = deps.createRun({
-      ...{
-        keys,
-        bootstrap,
-        initialState,
-        isSameMember,
-        preferredMember: deps.memory.getItem(deps.memoryKey),
-      },
+      keys,
+      bootstrap,
+      initialState,
+      isSameMember,
+      preferredMember: deps.platform.tabStorage.getItem(deps.memoryKey),
       onJoined: () => {
         if (run === this.run) this.#onJoined();
       },
@@ -108,13 +85,12 @@ export class Supervisor<R extends MemberRun> {
       onStopped: (stop) => this.#onStopped(run, stop),
     });
     this.run = run;
-    deps.onStarted?.();
     deps.onChange();
     const memberId = await run.start();
     deps.onChange();
     if (memberId === null) return false;
     this.#hasRun = true;
-    deps.memory.setItem(deps.memoryKey, memberId);
+    deps.platform.tabStorage.setItem(deps.memoryKey, memberId);
     if (!bootstrap) return true;
     this.bootstrap = false;
     this.#initialState = null;
@@ -169,7 +145,8 @@ export class Supervisor<R extends MemberRun> {
       this.keys = keys;
       this.bootstrap = false;
       this.#initialState = null;
-      if (former.memberId !== null) this.deps.memory.setItem(this.deps.memoryKey, former.memberId);
+      if (former.memberId !== null)
+        this.deps.platform.tabStorage.setItem(this.deps.memoryKey, former.memberId);
       await this.#start(false);
       throw new Error(`The new cluster could not be founded: ${reason}`);
     });
@@ -177,7 +154,8 @@ export class Supervisor<R extends MemberRun> {
 
   /** False: the new cluster's first member cannot run. */
   async #found(initialState: BootstrapState | null): Promise<boolean> {
-    this.keys = await deriveKeys(createSecret(), this.deps.app);
+    const { platform, app } = this.deps;
+    this.keys = await platform.deriveKeys(platform.createSecret(), app);
     this.bootstrap = true;
     this.#initialState = initialState;
     this.#remembering = null;
@@ -221,7 +199,7 @@ export class Supervisor<R extends MemberRun> {
   }
 
   #forgetMember(): void {
-    this.deps.memory.removeItem(this.deps.memoryKey);
+    this.deps.platform.tabStorage.removeItem(this.deps.memoryKey);
     this.#hasRun = false;
   }
 
@@ -237,7 +215,7 @@ export class Supervisor<R extends MemberRun> {
   #onStopped(run: R, { reason, canRestart, advice }: NodeStop): StopView {
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
       return { reason: [reason, advice].join(' ').trim(), isRestarting: false };
-    const ranForMs = performance.now() - this.startedAt;
+    const ranForMs = this.deps.platform.clock.now() - this.startedAt;
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
     if (!isRestarting) this.#givenUp = run;
     const outlook = isRestarting

@@ -1,4 +1,4 @@
-import { whyNotStartAnew } from '../../cluster/supervisor/phase.ts';
+import { whyNotStartAnew } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Tests } from '../consistency/page-tests.ts';

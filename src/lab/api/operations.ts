@@ -17,18 +17,19 @@ import { createRandom, nextInteger } from '../../core/random.ts';
 import { strangerAmong } from '../../faults/rules.ts';
 import type { CallOf, OperationName, ResultOf } from '../../node/contract.ts';
 import type { LabNodeApi, LabStatus } from '../node/contract.ts';
-import { NodeGone } from '../../cluster/supervisor/node-calls.ts';
 import {
+  NodeGone,
   ENDED,
   SILENT,
   WORKER_GRACE_MS,
   type OperationCalls,
-} from '../../cluster/supervisor/operation-calls.ts';
+  checkKey,
+  checkValue,
+} from '../../cluster/extend.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
 import { pingMember } from './ping.ts';
-import { checkKey, checkValue } from '../../cluster/data/text-checks.ts';
 
 const MAX_TIMEOUT_MS = 3_600_000;
 const LONGEST_SNAPSHOT_MS = 600_000;

@@ -1,7 +1,5 @@
-import { ClusterError } from '../../cluster/cluster-error.ts';
-import { TEXT } from '../../cluster/data/codec.ts';
-import { SharedData } from '../../cluster/data/shared-data.ts';
-import type { Shared } from '../../cluster/types.ts';
+import { ClusterError, TEXT, SharedData } from '../../cluster/extend.ts';
+import type { Shared } from '../../cluster/index.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { NO_NODE, type LabHandle } from '../lab-handle.ts';
 
@@ -21,6 +19,7 @@ export function createShared(deps: SharedDeps): Shared {
   const { limits, timing } = deps.config;
   const shared = new SharedData<string>({
     ...{ codec: TEXT, keyBytes: limits.keyBytes, requestTimeoutMs: timing.requestTimeoutMs },
+    createChannel: () => new MessageChannel(),
     run: () => {
       const run = deps.started();
       if (run === null) throw new ClusterError('not-running', 'failed', NO_NODE);

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Id } from '../../cluster/mesh/messages.ts';
+import { Id } from '../../cluster/extend.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
 import { NODE_STATES, LiveNodeSchema, Name, Rule } from '../tabs/messages.ts';
 

@@ -1,4 +1,4 @@
-import { fragmentOf, type Fragment } from '../../cluster/mesh/fragment.ts';
+import { fragmentOf, type Fragment } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import '../components/follow.ts';
 import { StartError } from '../start-error.ts';

@@ -1,5 +1,4 @@
-import { Mesh, type MeshHandlers } from '../../cluster/mesh/mesh.ts';
-import { deriveKeys } from '../../cluster/mesh/secret.ts';
+import { Mesh, type MeshHandlers, deriveKeys } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { createId } from '../../runtime/base64url.ts';
 import { createIceServers } from '../ice-servers.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { SECRET_BYTES } from '../../cluster/mesh/secret.ts';
+import { SECRET_BYTES } from '../../cluster/extend.ts';
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 
 /**

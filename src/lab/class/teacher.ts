@@ -1,5 +1,4 @@
-import type { Mesh } from '../../cluster/mesh/mesh.ts';
-import { createSecret } from '../../cluster/mesh/secret.ts';
+import { type Mesh, createSecret } from '../../cluster/extend.ts';
 import { parseAnswer, type Answer, type Scene } from './messages.ts';
 import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';

@@ -1,5 +1,5 @@
-import { ClusterError } from '../../cluster/cluster-error.ts';
-import type { Written } from '../../cluster/types.ts';
+import { ClusterError } from '../../cluster/extend.ts';
+import type { Written } from '../../cluster/index.ts';
 import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { Story } from '../../trace/story/telling.ts';

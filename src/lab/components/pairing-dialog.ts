@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import type { Entered, ShownCode } from '../../cluster/mesh/pairing.ts';
+import type { Entered, ShownCode } from '../../cluster/extend.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { OpenPairing } from '../view.ts';
 import { ActionEvent } from './action.ts';

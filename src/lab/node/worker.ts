@@ -15,6 +15,7 @@ import { Tracer } from '../../trace/tracer.ts';
 import type { LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
+import { BROWSER_WORKER } from '../../node/browser-platform.ts';
 
 /** The lab's kind of node, with a trace beside its storage. */
 class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
@@ -99,7 +100,7 @@ async function openTraceStore({
 }
 
 const kind = new LabKind();
-const host = new WorkerMain<LabNode, LabStatus, PageConfig>(kind, true);
+const host = new WorkerMain<LabNode, LabStatus, PageConfig>(BROWSER_WORKER, kind, true);
 
 function watchEvents(after: number, limit: number): Watched | null {
   const snapshot = host.status();

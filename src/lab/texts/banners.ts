@@ -1,6 +1,5 @@
 import { isNewerVersion } from '../../core/level.ts';
-import { mayHaveLostItsCase, parseFragment } from '../../cluster/mesh/fragment.ts';
-import { isLocalHost } from '../../cluster/mesh/network-permission.ts';
+import { mayHaveLostItsCase, parseFragment, isLocalHost } from '../../cluster/extend.ts';
 import type { Action } from '../components/action.ts';
 import { openTab, restart, resume } from './actions.ts';
 import { plural, sentence } from './format.ts';

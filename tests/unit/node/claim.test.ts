@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { claimMember } from '../../../src/node/claim.ts';
+import { BROWSER_WORKER } from '../../../src/node/browser-platform.ts';
 
 const CLUSTER = 'cluster-of-tests';
 /** The names of the locks that are held. */
@@ -43,7 +44,10 @@ const claim = (
   isSameMember: boolean,
   stored: readonly string[],
   lastLeader: string | null = null,
-) => claimMember(CLUSTER, { preferredMember, lastLeader, isSameMember }, () => Promise.resolve(stored));
+) =>
+  claimMember(BROWSER_WORKER, CLUSTER, { preferredMember, lastLeader, isSameMember }, () =>
+    Promise.resolve(stored),
+  );
 
 describe('a tab', () => {
   it('claims the member that it ran before, else any free one, else a new one', async () => {

@@ -4,6 +4,7 @@ import type { LinkCommand, LinkEvent } from '../../../src/node/contract.ts';
 import { LinkTable } from '../../../src/node/links.ts';
 import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';
 import { id, nameOf } from '../../support/core-cluster.ts';
+import { BROWSER_WORKER } from '../../../src/node/browser-platform.ts';
 
 interface Worker {
   readonly table: LinkTable;
@@ -19,7 +20,7 @@ function createWorker(name: string): Worker {
   const heard: string[] = [];
   const reports: LinkEvent['type'][] = [];
   page.onmessage = ({ data }: MessageEvent<LinkEvent>) => reports.push(data.type);
-  const table = new LinkTable('cluster-of-tests', id(name), port, () => WITHOUT_STAMPS, {
+  const table = new LinkTable(BROWSER_WORKER, 'cluster-of-tests', id(name), port, () => WITHOUT_STAMPS, {
     onMessage: ({ from, type }) => heard.push(`${type} of ${nameOf(from)}`),
     onLinks: (linked) => heard.push(`linked to ${linked.map(nameOf).join(' ') || 'nobody'}`),
     onReads: (member, { level }) => heard.push(`${nameOf(member)} reads level ${level}`),

@@ -47,7 +47,7 @@ afterEach(() => {
 });
 
 function follow(watch: Watch, node: WatchedNode): void {
-  watch.follow((scope, port) => node.watches.add(scope, port));
+  watch.follow(new MessageChannel(), (scope, port) => node.watches.add(scope, port));
 }
 
 function watchOf(
@@ -300,7 +300,7 @@ describe('the end of a watch', () => {
     const watch = watchOf(new WatchedNode());
     await watch.return();
     const later = vi.fn();
-    watch.follow(later);
+    watch.follow(new MessageChannel(), later);
     expect(later).not.toHaveBeenCalled();
     expect(await watch.next()).toEqual(DONE);
   });

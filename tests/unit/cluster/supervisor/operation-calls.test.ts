@@ -7,6 +7,7 @@ import {
 import { OperationCalls } from '../../../../src/cluster/supervisor/operation-calls.ts';
 import type { CallOf, OperationCall, OperationHandlers } from '../../../../src/node/contract.ts';
 import { serveOperations } from '../../../../src/node/operation-port.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 
 const WRITTEN = { outcome: 'ok', index: 7, term: 2 } as const;
 const set = (key: string): Instruction[] => [{ op: 'SET', key, val: 'v' }];
@@ -33,7 +34,7 @@ function connected(handlers: Partial<OperationHandlers>): {
     messages.count += 1;
     onmessage?.call(port2, event);
   };
-  calls = new OperationCalls(port1);
+  calls = new OperationCalls(port1, systemClock);
   return { calls, messages };
 }
 

@@ -1,12 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
-import {
-  Supervisor,
-  type MemberRun,
-  type RunOptions,
-} from '../../../../src/cluster/supervisor/supervisor.ts';
-import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
+import { Supervisor, type Supervised } from '../../../../src/cluster/supervisor/supervisor.ts';
+import { deriveKeys, createSecret } from '../../../../src/cluster/mesh/secret.ts';
 import type { BootstrapState } from '../../../../src/node/bootstrap-state.ts';
+import type { RunOptions } from '../../../../src/cluster/supervisor/node-handle.ts';
+import { deviceClock } from '../../../../src/runtime/clock.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 const APP = 'seats';
@@ -43,7 +41,7 @@ beforeEach(() => {
 /** Returns the events since the last call. */
 const happened = (): string[] => events.splice(0);
 
-class FakeRun implements MemberRun {
+class FakeRun implements Supervised {
   memberId: string | null = null;
   hasNode = true;
   stoppedReason: string | null = null;
@@ -95,11 +93,18 @@ async function createSupervisor({
   };
   let named: string | null = null;
   const deps = {
-    ...{ app: APP, catalog: catalog as ClusterCatalog, memoryKey: MEMORY_KEY },
-    memory: {
-      getItem: (key: string) => memory.get(key) ?? null,
-      setItem: (key: string, value: string) => void memory.set(key, value),
-      removeItem: (key: string) => void memory.delete(key),
+    app: APP,
+    catalog,
+    memoryKey: MEMORY_KEY,
+    platform: {
+      clock: { ...deviceClock, now: () => performance.now() },
+      createSecret,
+      deriveKeys,
+      tabStorage: {
+        getItem: (key: string) => memory.get(key) ?? null,
+        setItem: (key: string, value: string) => void memory.set(key, value),
+        removeItem: (key: string) => void memory.delete(key),
+      },
     },
     createRun: (options: RunOptions) => new FakeRun(options),
     onChange: () => onChange(supervisor.isChanging),

@@ -25,6 +25,7 @@ import {
   logOf,
   nameOf,
 } from '../../../support/core-cluster.ts';
+import { BROWSER_WORKER } from '../../../../src/node/browser-platform.ts';
 
 /** Capitals read level 2, the others level 1. All are voters, and A leads. */
 function clusterOf(names: string, overrides = {}): CoreCluster {
@@ -318,6 +319,7 @@ describe('a page that is older than what is stored', () => {
     const { port1: links } = new MessageChannel();
     const identity = { clusterId: 'cluster-of-tests', memberId: id('A') };
     const started = NetworkedReplica.start({
+      platform: BROWSER_WORKER,
       ...identity,
       config: {} as never,
       storage,

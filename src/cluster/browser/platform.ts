@@ -1,0 +1,61 @@
+import { deviceClock } from '../../runtime/clock.ts';
+import { Mesh } from '../mesh/mesh.ts';
+import { createSecret, deriveKeys } from '../mesh/secret.ts';
+import type { HintStorage, NodeWorker, PageEvent, Platform } from '../platform.ts';
+import { ClusterCatalog } from './catalog.ts';
+
+const usedKeys = new Set<string>();
+
+export function browserPlatform(startWorker: () => NodeWorker): Platform {
+  return {
+    clock: deviceClock,
+    createChannel: () => new MessageChannel(),
+    startWorker,
+    openMesh: (...parts) => new Mesh(...parts),
+    createSecret,
+    deriveKeys,
+    openCatalog: (app) => new ClusterCatalog(app),
+    tabStorage: hintStorage(() => sessionStorage),
+    browserStorage: hintStorage(() => localStorage),
+    usedKeys,
+    onPageEvent,
+  };
+}
+
+function onPageEvent(listener: (event: PageEvent) => void): () => void {
+  const onPageShow = ({ persisted }: PageTransitionEvent): void => {
+    if (persisted) listener('restored');
+  };
+  const onVisibility = (): void => {
+    if (document.visibilityState === 'visible') listener('visible');
+  };
+  addEventListener('pageshow', onPageShow);
+  document.addEventListener('visibilitychange', onVisibility);
+  return () => {
+    removeEventListener('pageshow', onPageShow);
+    document.removeEventListener('visibilitychange', onVisibility);
+  };
+}
+
+/** Web Storage may be blocked or full, and the app may clear it. So the page keeps a copy of its own hints. */
+function hintStorage(open: () => Storage): HintStorage {
+  const own = new Map<string, string>();
+  const attempt = <T>(use: (storage: Storage) => T): T | null => {
+    try {
+      return use(open());
+    } catch {
+      return null;
+    }
+  };
+  return {
+    getItem: (key) => attempt((storage) => storage.getItem(key)) ?? own.get(key) ?? null,
+    setItem(key, value) {
+      own.set(key, value);
+      attempt((storage) => storage.setItem(key, value));
+    },
+    removeItem(key) {
+      own.delete(key);
+      attempt((storage) => storage.removeItem(key));
+    },
+  };
+}

@@ -1,0 +1,61 @@
+/**
+ * The seam for code that builds on the library: another platform, configuration or worker, and messages between pages.
+ * The lab and the simulator import only this module and `index.ts`. The package does not export it.
+ */
+
+import type { Pairing } from './mesh/pairing.ts';
+
+// Opening a cluster
+export { AppCluster } from './app-cluster.ts';
+export { ClusterTab } from './cluster-tab.ts';
+export { parseOptions } from './options.ts';
+
+// Platforms
+export { findMissingNeed, hasWebRtc, type MissingNeed } from './browser/needs.ts';
+export { watchWorker } from './browser/node-worker.ts';
+export { browserPlatform } from './browser/platform.ts';
+export type {
+  Catalog,
+  HintStorage,
+  NodeWorker,
+  PageEvent,
+  PageMesh,
+  Platform,
+  WorkerFailure,
+} from './platform.ts';
+
+// The node in the worker
+export { NodeGone, nullIfGone } from './supervisor/node-calls.ts';
+export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
+export { ENDED, SILENT, WORKER_GRACE_MS, type OperationCalls } from './supervisor/operation-calls.ts';
+export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
+
+// Keys and locks
+export { ClusterError } from './cluster-error.ts';
+export { TEXT } from './data/codec.ts';
+export { SharedData } from './data/shared-data.ts';
+export { checkKey, checkValue } from './data/text-checks.ts';
+
+// Invitations and connections between pages
+export {
+  DAMAGED_LINK,
+  fragmentOf,
+  mayHaveLostItsCase,
+  offerIn,
+  parseFragment,
+  type Fragment,
+} from './mesh/fragment.ts';
+export { IceServers } from './mesh/ice-servers.ts';
+export { Mesh, type MeshHandlers, type MeshOptions, type PeerView } from './mesh/mesh.ts';
+export { Id, OWN_READS } from './mesh/messages.ts';
+export { isLocalHost } from './mesh/network-permission.ts';
+export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
+export type { LinkHost } from './mesh/remote.ts';
+export { createSecret, deriveKeys, SECRET_BYTES } from './mesh/secret.ts';
+export type { Acquaintance } from './mesh/switchboard.ts';
+export { FEW_TABS } from './mesh/topology.ts';
+
+/** Few pages connect without a signaling server, so that code is loaded on demand. */
+export async function loadPairing(): Promise<typeof Pairing> {
+  return (await import('./mesh/pairing.ts')).Pairing;
+}

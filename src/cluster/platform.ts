@@ -1,0 +1,71 @@
+import type { Endpoint } from 'comlink';
+import type { DeviceClock } from '../runtime/clock.ts';
+import type { Mesh } from './mesh/mesh.ts';
+import type { ClusterKeys } from './mesh/secret.ts';
+
+/** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
+export interface Platform {
+  readonly clock: DeviceClock;
+  createChannel(): MessageChannel;
+  /** Throws if the worker cannot be created. */
+  startWorker(): NodeWorker;
+  openMesh(...parts: ConstructorParameters<typeof Mesh>): PageMesh;
+  createSecret(): string;
+  deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
+  openCatalog(app: string | null): Catalog;
+  /** Survives a reload of this tab. */
+  readonly tabStorage: HintStorage;
+  /** Shared by all tabs of this browser. */
+  readonly browserStorage: HintStorage;
+  /** The keys of `tabStorage` that the open clusters of this page use. */
+  readonly usedKeys: Set<string>;
+  /** Returns a function that removes the listener. */
+  onPageEvent(listener: (event: PageEvent) => void): () => void;
+}
+
+/** `restored`: the page has returned from the back/forward cache. */
+export type PageEvent = 'visible' | 'restored';
+
+/** Storage for hints. It never throws, and may forget. */
+export type HintStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+
+/** The connections of a page to the other pages of its cluster. */
+export type PageMesh = Pick<
+  Mesh,
+  | 'self'
+  | 'peers'
+  | 'send'
+  | 'connectedPages'
+  | 'acquaintances'
+  | 'setMembers'
+  | 'isHeardByOthers'
+  | 'onLink'
+  | 'close'
+>;
+
+export interface NodeWorker {
+  readonly worker: Endpoint & Pick<Worker, 'terminate'>;
+  /** Resolves once the worker has failed. */
+  readonly failure: Promise<WorkerFailure>;
+}
+
+/** What happened to a worker, and what the user can do about it. */
+export interface WorkerFailure {
+  readonly reason: string;
+  readonly advice: string;
+}
+
+export const RELOAD = 'Reload the page.';
+
+/** The clusters of one app that this browser knows. */
+export interface Catalog {
+  /** Makes the cluster the most recent one. The entry is durable when this resolves. */
+  remember(secret: string): Promise<void>;
+  /** Makes the cluster the most recent one, if the browser knows it already. */
+  rememberKnown(secret: string): Promise<void>;
+  /**
+   * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so tabs
+   * that start together end up in one cluster.
+   */
+  withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T>;
+}

@@ -1,0 +1,39 @@
+import { createId } from '../runtime/base64url.ts';
+import { deviceClock } from '../runtime/clock.ts';
+import { inShortTasks } from '../storage/tasks.ts';
+import { BroadcastNetwork } from '../transport/broadcast.ts';
+import type { WorkerPlatform } from './platform.ts';
+import { SharedSpace } from './shared-space.ts';
+import { deleteMember, listMembers, openMember } from './stores.ts';
+
+export const BROWSER_WORKER: WorkerPlatform = {
+  clock: deviceClock,
+  randomSeed: () => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
+  createId,
+  acquireLock,
+  listMembers,
+  openMember,
+  deleteMember,
+  watchSpace: (deps) => new SharedSpace(deps),
+  openLocalLinks: (name) => new BroadcastNetwork(name),
+  inShortTasks,
+};
+
+async function acquireLock(name: string, timeoutMs: number): Promise<(() => void) | null> {
+  const options: LockOptions =
+    timeoutMs === 0 ? { ifAvailable: true } : { signal: AbortSignal.timeout(timeoutMs) };
+  return new Promise((resolve, reject) => {
+    navigator.locks
+      .request(name, options, (lock) => {
+        if (lock === null) {
+          resolve(null);
+          return;
+        }
+        return new Promise<void>((release) => resolve(() => release()));
+      })
+      .catch((error: unknown) => {
+        if (error instanceof DOMException && error.name === 'TimeoutError') resolve(null);
+        else reject(error instanceof Error ? error : new Error(String(error)));
+      });
+  });
+}
