@@ -1,0 +1,88 @@
+import type { Catalog, HintStorage } from '../../../cluster/extend.ts';
+import { SiteStorage } from './site-storage.ts';
+import type { Device, Thread } from './thread.ts';
+import type { Span, VirtualTime } from './virtual-time.ts';
+import { WebLocks } from './web-locks.ts';
+
+export function hintStorage(items: Map<string, string>): HintStorage {
+  return {
+    getItem: (key) => items.get(key) ?? null,
+    setItem: (key, value) => void items.set(key, value),
+    removeItem: (key) => void items.delete(key),
+  };
+}
+
+/** One browser on a device of its own. */
+export class SimBrowser implements Device {
+  readonly storage: SiteStorage;
+  readonly locks = new WebLocks();
+  readonly localStorage = new Map<string, string>();
+  /** The browser reaches no other one. */
+  isOffline = false;
+  /** The device's date at virtual time zero. Changing it sets the clock. */
+  epochMs: number;
+  /** The secrets that each app knows. The most recent one is last. */
+  readonly #catalogs = new Map<string | null, string[]>();
+  #sleptMs = 0;
+  #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
+
+  constructor(
+    private readonly time: VirtualTime,
+    diskMs: Span,
+  ) {
+    this.storage = new SiteStorage(time, diskMs);
+    this.epochMs = 1e12 + time.draw([0, 3_600_000]);
+  }
+
+  get awakeMs(): number {
+    return (this.#sleep?.since ?? this.time.now) - this.#sleptMs;
+  }
+
+  get dateMs(): number {
+    return this.epochMs + this.time.now;
+  }
+
+  get isAsleep(): boolean {
+    return this.#sleep !== null;
+  }
+
+  whenAwake(task: () => void): void {
+    if (this.#sleep === null) task();
+    else this.#sleep.tasks.push(task);
+  }
+
+  sleep(): void {
+    this.#sleep ??= { since: this.time.now, tasks: [] };
+  }
+
+  wake(): void {
+    if (this.#sleep === null) return;
+    this.#sleptMs += this.time.now - this.#sleep.since;
+    for (const task of this.#sleep.tasks) this.time.after(0, () => this.whenAwake(task));
+    this.#sleep = null;
+  }
+
+  clearSiteData(): void {
+    this.storage.clear();
+    this.localStorage.clear();
+    this.#catalogs.clear();
+  }
+
+  openCatalog(page: Thread, app: string | null): Catalog {
+    const known = (): string[] => this.#catalogs.get(app) ?? [];
+    const remember = async (secret: string): Promise<void> => {
+      await page.sleep(1);
+      this.#catalogs.set(app, [...known().filter((other) => other !== secret), secret]);
+    };
+    return {
+      remember,
+      rememberKnown: async (secret) => {
+        if (known().includes(secret)) await remember(secret);
+      },
+      withMostRecent: async (open) => {
+        const release = await this.locks.acquire(page, `catalog/${app}`, null);
+        return open(known().at(-1) ?? null).finally(release);
+      },
+    };
+  }
+}

@@ -1,0 +1,37 @@
+import { NODE_DEFAULTS } from '../../../config/node-config.ts';
+import { SimBrowser } from './browser.ts';
+import { SimLinks } from './links.ts';
+import { SimTab, type TabOptions } from './tab.ts';
+import { VirtualTime, type Span } from './virtual-time.ts';
+
+export interface NetworkOptions extends TabOptions {
+  readonly seed: number;
+  readonly networkMs: Span;
+  readonly diskMs: Span;
+}
+
+const DEFAULTS: NetworkOptions = {
+  seed: 1,
+  config: NODE_DEFAULTS,
+  portMs: [0, 2],
+  networkMs: [2, 20],
+  diskMs: [1, 10],
+};
+
+/** Simulated browsers and their tabs. The same seed and the same calls give the same run. */
+export class TabNetwork {
+  readonly time: VirtualTime;
+  readonly links: SimLinks;
+  readonly #options: NetworkOptions;
+
+  constructor(options: Partial<NetworkOptions> = {}) {
+    this.#options = { ...DEFAULTS, ...options };
+    this.time = new VirtualTime(this.#options.seed);
+    this.links = new SimLinks(this.time, this.#options.networkMs);
+  }
+
+  /** Without `browser`, the tab is on a new device. */
+  openTab(browser = new SimBrowser(this.time, this.#options.diskMs)): SimTab {
+    return new SimTab(this.time, this.links, browser, this.#options);
+  }
+}

@@ -1,0 +1,181 @@
+import { expose } from 'comlink';
+import {
+  AppCluster,
+  IceServers,
+  parseOptions,
+  type NodeWorker,
+  type PageEvent,
+  type Platform,
+  type WorkerFailure,
+} from '../../../cluster/extend.ts';
+import type { Cluster, ClusterOptions } from '../../../cluster/index.ts';
+import { SIGNALING_RECONNECT_MS, type NodeConfig } from '../../../config/node-config.ts';
+import { mixSeed } from '../../../core/random.ts';
+import { NetworkedReplica, type RunningParts } from '../../../node/networked-replica.ts';
+import type { WorkerPlatform } from '../../../node/platform.ts';
+import type { Replica } from '../../../node/replica.ts';
+import { gistOf, WorkerMain } from '../../../node/worker-main.ts';
+import { hintStorage, type SimBrowser } from './browser.ts';
+import type { SimLinks } from './links.ts';
+import { SimMesh } from './mesh.ts';
+import { createChannel } from './port.ts';
+import { Thread } from './thread.ts';
+import type { Span, VirtualTime } from './virtual-time.ts';
+
+export interface TabOptions {
+  readonly config: NodeConfig;
+  /** The delay of each message between page and worker. */
+  readonly portMs: Span;
+  readonly limits?: RunningParts['limits'];
+  /** Called for each node that starts. */
+  readonly onReplica?: (replica: Replica) => void;
+}
+
+interface SimWorker {
+  readonly thread: Thread;
+  /** Null: the node is starting. */
+  replica: Replica | null;
+  /** Ends the worker with an uncaught error, which the page hears of. */
+  crash(): void;
+}
+
+const WORKER_LOAD_MS: Span = [5, 150];
+const ITEMS_IN_A_TASK = 32;
+
+/** A browser tab. Its page and its workers run the production code of the library. */
+export class SimTab {
+  /** Each reload brings a new page. */
+  page: Thread;
+  portMs: Span;
+  /** What the library has written to the console. */
+  readonly notices: string[] = [];
+  #worker: SimWorker | null = null;
+  readonly #sessionStorage = new Map<string, string>();
+  readonly #listeners = new Set<(event: PageEvent) => void>();
+  readonly #usedKeys = new Set<string>();
+
+  constructor(
+    private readonly time: VirtualTime,
+    private readonly links: SimLinks,
+    readonly browser: SimBrowser,
+    private readonly options: TabOptions,
+  ) {
+    this.page = new Thread(time, browser);
+    this.portMs = options.portMs;
+  }
+
+  /** The worker that started last. */
+  get worker(): SimWorker | null {
+    return this.#worker;
+  }
+
+  async openCluster<V = string>(options: ClusterOptions<V>): Promise<Cluster<V>> {
+    const { app, secret, codec, signalingUrl } = parseOptions<V>(options, 'https://app.test/');
+    const iceServers = new IceServers([], null, () => undefined);
+    return AppCluster.open({
+      platform: this.#platform(this.page),
+      config: this.options.config,
+      app,
+      secret,
+      codec,
+      network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
+      onNotice: ({ text }) => this.notices.push(text),
+    });
+  }
+
+  dispatch(event: PageEvent): void {
+    this.page.run(() => {
+      for (const listener of this.#listeners) listener(event);
+    });
+  }
+
+  /** Ends the page and its workers without notice. */
+  close(): void {
+    this.page.kill();
+    this.#listeners.clear();
+    this.#usedKeys.clear();
+  }
+
+  /** The new page has no cluster open. */
+  reload(): void {
+    this.close();
+    this.links.reset(this.page);
+    this.page = new Thread(this.time, this.browser);
+  }
+
+  readonly #portDelay = (): number => this.time.draw(this.portMs);
+
+  #platform(page: Thread): Platform {
+    const { time, browser, links } = this;
+    return {
+      clock: page,
+      createChannel: () => createChannel(page, page, this.#portDelay),
+      startWorker: () => this.#startWorker(page),
+      openMesh: (...parts) => links.add(new SimMesh(page, browser, ...parts)),
+      createSecret: () => time.createId(),
+      // WebCrypto takes real time. Only signaling uses the key, and it is not simulated.
+      deriveKeys: (secret, app) => {
+        const clusterId = `${mixSeed(1, app ?? '') >>> 0}${secret}`.slice(0, secret.length);
+        return Promise.resolve({ secret, clusterId, sealKey: {} as CryptoKey });
+      },
+      openCatalog: (app) => browser.openCatalog(page, app),
+      tabStorage: hintStorage(this.#sessionStorage),
+      browserStorage: hintStorage(browser.localStorage),
+      usedKeys: this.#usedKeys,
+      onPageEvent: (listener) => {
+        this.#listeners.add(listener);
+        return () => this.#listeners.delete(listener);
+      },
+    };
+  }
+
+  #startWorker(page: Thread): NodeWorker {
+    const thread = new Thread(this.time, this.browser);
+    const terminate = (): void => thread.kill();
+    page.onEnd(terminate);
+    let onFailure: (failure: WorkerFailure) => void = () => undefined;
+    const worker: SimWorker = {
+      thread,
+      replica: null,
+      crash: () => {
+        if (!thread.isAlive) return;
+        terminate();
+        page.after(this.#portDelay(), () => onFailure({ reason: 'it has crashed.', advice: '' }));
+      },
+    };
+    this.#worker = worker;
+    const { limits, onReplica } = this.options;
+    const start = async (parts: RunningParts): Promise<NetworkedReplica> => {
+      const node = await NetworkedReplica.start({ ...parts, ...(limits && { limits }) });
+      worker.replica = node.core;
+      onReplica?.(node.core);
+      return node;
+    };
+    const { port1, port2 } = createChannel(page, thread, this.#portDelay);
+    thread.after(this.time.draw(WORKER_LOAD_MS), () => {
+      expose(new WorkerMain(this.#workerPlatform(thread), { start, gist: gistOf }, false).api, port2);
+    });
+    return {
+      worker: Object.assign(port1, { terminate }),
+      failure: new Promise((resolve) => (onFailure = resolve)),
+    };
+  }
+
+  #workerPlatform(thread: Thread): WorkerPlatform {
+    const { time, browser } = this;
+    return {
+      ...browser.storage.platformOf(thread),
+      clock: thread,
+      randomSeed: () => time.draw([0, 2 ** 32 - 1]),
+      createId: () => time.createId(),
+      acquireLock: (name, timeoutMs) => browser.locks.acquire(thread, name, timeoutMs),
+      openLocalLinks: () => this.links.linksOf(thread),
+      inShortTasks: async (items, work) => {
+        for (const [at, item] of [...items].entries()) {
+          if (at % ITEMS_IN_A_TASK === 0) await thread.sleep(1);
+          work(item);
+        }
+      },
+    };
+  }
+}

@@ -1,0 +1,73 @@
+import { createRandom, nextInteger, type Random } from '../../../core/random.ts';
+import { toBase64Url } from '../../../runtime/base64url.ts';
+import { Scheduler } from '../../scheduler.ts';
+
+export type Span = readonly [minMs: number, maxMs: number];
+
+/** How much virtual time `until` and `run` allow by default. */
+const LIMIT_MS = 120_000;
+
+/** The event loop of all simulated pages and workers. Each event is one task, followed by all its microtasks. */
+export class VirtualTime {
+  readonly scheduler = new Scheduler();
+  readonly random: Random;
+  readonly #uncaught: unknown[] = [];
+
+  constructor(seed: number) {
+    this.random = createRandom(seed);
+  }
+
+  get now(): number {
+    return this.scheduler.now;
+  }
+
+  draw([min, max]: Span): number {
+    return nextInteger(this.random, min, max);
+  }
+
+  /** An id or secret in the format of the real ones. */
+  createId(): string {
+    return toBase64Url(Uint8Array.from({ length: 16 }, () => nextInteger(this.random, 0, 255)));
+  }
+
+  after(delayMs: number, task: () => void): void {
+    this.scheduler.at(this.now + delayMs, task);
+  }
+
+  /** Resolves after virtual time has passed. It does not move time itself, so use it inside `run`. */
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.after(delayMs, resolve));
+  }
+
+  /** A page or a worker has not caught this error. The running `advance` rejects with it. */
+  fail(error: unknown): void {
+    this.#uncaught.push(error);
+  }
+
+  /** Runs tasks for this long, or until `isDone` holds. Returns whether it holds. */
+  async advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
+    const end = this.now + forMs;
+    do {
+      await new Promise((resolve) => setImmediate(resolve));
+      if (this.#uncaught.length > 0) throw this.#uncaught.shift();
+      if (isDone()) return true;
+    } while (this.scheduler.step(end));
+    return false;
+  }
+
+  async until(isDone: () => boolean, limitMs = LIMIT_MS): Promise<void> {
+    if (!(await this.advance(limitMs, isDone)))
+      throw new Error(`Still waiting after ${limitMs} ms of virtual time.`);
+  }
+
+  /** Runs tasks until the promise has settled. */
+  async run<T>(work: Promise<T>, limitMs = LIMIT_MS): Promise<T> {
+    let isSettled = false;
+    const settle = (): void => {
+      isSettled = true;
+    };
+    work.then(settle, settle);
+    await this.until(() => isSettled, limitMs);
+    return work;
+  }
+}

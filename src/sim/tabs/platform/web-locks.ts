@@ -1,0 +1,29 @@
+import type { Thread } from './thread.ts';
+
+/** The exclusive Web Locks of one browser. A lock is released when its thread ends. */
+export class WebLocks {
+  /** The first request of each queue holds the lock. */
+  readonly #queues = new Map<string, (() => void)[]>();
+
+  /** Resolves with the function that releases the lock, or with null after `timeoutMs`. */
+  acquire(thread: Thread, name: string, timeoutMs: number | null): Promise<(() => void) | null> {
+    const queue = this.#queues.get(name) ?? [];
+    this.#queues.set(name, queue);
+    return new Promise((resolve) => {
+      const grant = (): void => void thread.after(1, () => resolve(release));
+      const release = (): void => {
+        const at = queue.indexOf(grant);
+        if (at !== -1) queue.splice(at, 1);
+        if (at === 0) queue[0]?.();
+      };
+      thread.onEnd(release);
+      if (queue.push(grant) === 1) grant();
+      else if (timeoutMs !== null)
+        thread.after(timeoutMs, () => {
+          if (queue[0] === grant) return;
+          release();
+          resolve(null);
+        });
+    });
+  }
+}

@@ -1,0 +1,52 @@
+import type { Cluster } from '../../src/cluster/index.ts';
+import { TabNetwork, type NetworkOptions } from '../../src/sim/tabs/platform/network.ts';
+import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
+
+export interface OpenTab {
+  readonly tab: SimTab;
+  readonly cluster: Cluster;
+}
+
+/** Whole tabs on the simulated platform. */
+export class SimTabs extends TabNetwork {
+  invitation = '';
+
+  sleep(ms: number): Promise<void> {
+    return this.time.sleep(ms);
+  }
+
+  async until(holds: () => boolean | Promise<boolean>): Promise<void> {
+    while (!(await holds())) await this.sleep(5);
+  }
+
+  /** Opens the test's cluster, by default on a new device. */
+  async open(tab = this.openTab()): Promise<OpenTab> {
+    const cluster = await tab.openCluster({
+      app: 'test',
+      signaling: '/signaling',
+      invitation: this.invitation,
+    });
+    this.invitation = cluster.invitation;
+    return { tab, cluster };
+  }
+
+  /** Three voters on three devices. The first one leads. */
+  async openThree(): Promise<[OpenTab, OpenTab, OpenTab]> {
+    const all: [OpenTab, OpenTab, OpenTab] = [await this.open(), await this.open(), await this.open()];
+    const voters = ({ cluster }: OpenTab) => cluster.status.members.filter(({ kind }) => kind === 'voter');
+    await this.until(() => all.every((each) => voters(each).length === 3));
+    await this.sleep(500);
+    return all;
+  }
+}
+
+/** A test in which virtual time passes while the body waits. It fails after ten virtual minutes. */
+export function inTabs(
+  body: (tabs: SimTabs) => Promise<void>,
+  options?: Partial<NetworkOptions>,
+): () => Promise<void> {
+  return () => {
+    const tabs = new SimTabs(options);
+    return tabs.time.run(body(tabs), 600_000);
+  };
+}
