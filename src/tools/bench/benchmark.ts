@@ -6,6 +6,10 @@ export interface Benchmark {
   readonly about: string;
   /** Runs only if the command line names it. */
   readonly isLong?: true;
+  /** Explains the saved table. */
+  readonly note?: string;
+  /** The file that records these figures. The saved page links to it and has no copy. */
+  readonly recordedIn?: string;
   readonly run: (context: BenchContext) => Promise<Row[]>;
 }
 

@@ -18,6 +18,8 @@ interface Failover {
 export const failover: Benchmark = {
   name: 'failover',
   about: `the leader's tab is killed, ${KILLS} times: the time without a commit`,
+  note: `The second row is the first minus the election timeout. The client measures from its last acknowledged write, and the
+new leader from the last message of the old one. These moments differ, so a single run can be negative.`,
   run: (context) =>
     context.lab.withBoth({ tabs: TABS }, async (cluster, floor) => {
       await warm(context, cluster, floor);

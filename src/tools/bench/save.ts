@@ -19,16 +19,18 @@ export async function save(
     (row) => !results.rows.some(({ benchmark }) => benchmark === row.benchmark),
   );
   const all = [...kept, ...withMachine(results)];
-  const rows = benchmarks.flatMap(({ name }) => all.filter(({ benchmark }) => benchmark === name));
+  const rows = benchmarks
+    .filter(({ recordedIn }) => recordedIn === undefined)
+    .flatMap(({ name }) => all.filter(({ benchmark }) => benchmark === name));
   await writeFile(file, `${JSON.stringify({ ...results, rows }, null, 2)}\n`);
   const sections: string[] = [];
-  for (const { name, about } of benchmarks) {
+  for (const entry of benchmarks) {
+    const { name, about } = entry;
     const own = rows.filter(({ benchmark }) => benchmark === name);
-    if (own.length === 0) continue;
     const beside = own.filter(({ floor }) => floor !== undefined);
     if (beside.length > 0)
       await writeFile(join(directory, `${name}.svg`), barsOf(`${name}: ${about}`, beside));
-    sections.push(sectionOf(name, about, own));
+    sections.push(own.length === 0 ? emptySectionOf(entry) : sectionOf(entry, own));
   }
   const members = rows.filter(({ benchmark }) => benchmark === 'members');
   if (members.length > 0) await writeFile(join(directory, 'members-curve.svg'), membersCurve(members));
@@ -50,9 +52,11 @@ function introduction(): string {
   return `# What the cluster costs
 
 Written by \`npm run bench -- --save\`, which measures in real tabs of an installed browser. Each section names
-its machine. Compare ratios between sections, not times.
+its date and machine, and describes the code of that date. Where two sections differ in either, neither their times nor
+their ratios are comparable, even for the same load.
 
-Each figure is the median of several runs, with the extremes. Beside it is its floor: what the same tabs, channels and
+Each figure is the median of the runs that its row counts, with the extremes. Some rows have only one run.
+Beside most figures is a floor: what the same tabs, channels and
 disks do without Raft, measured in turn with it in the same browser. The numbers are in [results.json](results.json).
 \`npm run bench -- --compare docs/performance/results.json\` shows what has changed since.
 
@@ -67,12 +71,24 @@ floor, and a dashed mark the aim. Each pair has its own scale.
 - The tab that asks is in front, and draws all the while, as a cluster's page does. The measurement begins after it has
   drawn what it missed in the background. The floor has nothing to draw.
 - *Hidden* figures are measured behind an empty page, and so are their floors. What is left is what Raft costs.
-- Watches and locks are measured in three tabs of an app that has only the library and draws nothing.
+- The benchmarks \`watch\` and \`lock\` run in three tabs of an app that has only the library and draws nothing.
 
 More about [the core](core.md), [the disk](storage.md), and [which aims are not met, and why](unmet.md).`;
 }
 
-function sectionOf(name: string, about: string, rows: readonly SavedRow[]): string {
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+function emptySectionOf({ name, about, recordedIn }: Benchmark): string {
+  const where =
+    recordedIn === undefined
+      ? 'No figures are saved'
+      : `The figures are in [${recordedIn}](../../${recordedIn})`;
+  return `## ${name}\n\n${capitalized(about)}.\n${where}. \`npm run bench -- ${name}\` measures them.`;
+}
+
+function sectionOf({ name, about, note }: Benchmark, rows: readonly SavedRow[]): string {
   const [first] = rows;
   const pictures = [
     ...(rows.some(({ floor }) => floor !== undefined)
@@ -82,13 +98,14 @@ function sectionOf(name: string, about: string, rows: readonly SavedRow[]): stri
   ];
   return [
     `## ${name}`,
-    `${about.charAt(0).toUpperCase()}${about.slice(1)} (${first?.measured ?? ''}; ${first?.machine ?? ''}).`,
+    `${capitalized(about)} (${first?.measured ?? ''}; ${first?.machine ?? ''}).`,
     ...pictures,
     [
       '| | median | from – to | runs | floor | ratio | aim |',
       '| --- | --- | --- | --- | --- | --- | --- |',
       ...rows.map(lineOf),
     ].join('\n'),
+    ...(note === undefined ? [] : [note]),
   ].join('\n\n');
 }
 

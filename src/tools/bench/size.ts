@@ -13,6 +13,7 @@ const KB = 1024;
 export const size: Benchmark = {
   name: 'size',
   about: 'JavaScript that the lab’s page loads at first, and what an app gets of the library, compressed',
+  recordedIn: 'scripts/size.mjs',
   run: async () => {
     // The script fails if a size is over its limit, but prints the sizes all the same.
     const command = [join(ROOT, 'scripts/size.mjs'), '--json'];

@@ -17,7 +17,7 @@ const LONG = BENCHMARKS.filter(({ isLong }) => isLong)
 const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--json] [--compare FILE] [--save] [NAME...]]
 
 Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
-the median of several runs, with its spread. Beside it is its floor: the lowest possible value, measured
+the median of its runs, with its spread. Beside it is its floor: the lowest possible value, measured
 alternately with the figure in the same browser.
 
 ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}

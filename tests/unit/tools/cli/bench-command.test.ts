@@ -141,6 +141,14 @@ describe('what is saved', () => {
     expect(page.match(/; [a-z ]+\)\.$/gm)).toEqual(['; this).', '; another).', '; a third).']);
   });
 
+  it('the page names what was not measured, and links to the sizes instead of copying them', async () => {
+    await save(directory, resultsOf('this', row('read', 1), row('size', 2)), BENCHMARKS);
+    expect(saved()).toEqual(['read 1']);
+    const page = readFileSync(join(directory, 'README.md'), 'utf8');
+    expect(page).toContain('No figures are saved. `npm run bench -- watch`');
+    expect(page).toContain('(../../scripts/size.mjs)');
+  });
+
   it('saving writes a page with pictures', async () => {
     const figures = ['3: p50', '5: p50', '3: 256 in flight', '5: 256 in flight', '5: p50 & <more>'];
     const rows = figures.map((figure, position) => row('members', position + 1, figure));
