@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 import { buildLibrary } from './build-library.mjs';
+import { reportUsageError, USAGE_STATUS } from './usage-error.mjs';
 
 const KB = 1024;
 /**
@@ -39,8 +40,8 @@ try {
     options: { help: { type: 'boolean', short: 'h' }, json: { type: 'boolean' } },
   }).values;
 } catch (error) {
-  console.error(`${error.message}: see npm run size -- --help`);
-  process.exit(2);
+  if (!reportUsageError(error, 'npm run size -- --help')) throw error;
+  process.exit(USAGE_STATUS);
 }
 if (options.help) console.log(HELP);
 else await main();
