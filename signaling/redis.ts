@@ -22,9 +22,7 @@ export interface BusHandlers {
 /** The package of the Redis client is not installed. */
 export class MissingClient extends Error {
   constructor() {
-    super(
-      'Redis needs the package @redis/client, which tabraft does not install: npm install @redis/client, or npx -p tabraft -p @redis/client tabraft',
-    );
+    super('Redis needs the package @redis/client, which tabraft does not install: npm install @redis/client');
   }
 }
 

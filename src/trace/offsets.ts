@@ -90,7 +90,7 @@ interface Found {
 const delayOf = ({ sentAt, receivedAt }: Passage): number => receivedAt - sentAt;
 
 /**
- * Estimates how far the clocks of all nodes are apart, from the messages in their traces (`lead.ts` has the method). Where
+ * Estimates how far the clocks of all nodes are apart, from the messages in their traces (`clock-offset.ts` has the method). Where
  * a clock has stood still, it gets another offset. Each stretch between two sleeps counts as a clock of its own.
  */
 export class ClockOffsets {

@@ -29,7 +29,7 @@ const ControlSchema = v.variant('type', [
   /**
    * The first message on every connection. It names the member that this page runs. `reads` lists the types of later
    * releases that the page understands. Nobody may send it others, because it would report them as damaged. `node`
-   * says what its node reads (`Reads`).
+   * says what its node reads (`Capabilities`).
    */
   v.object({
     type: v.literal('hello'),
