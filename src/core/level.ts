@@ -5,20 +5,23 @@ import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
  * that all of them read (docs/decisions/0032).
  */
 
-/** What dc71417, the first release, reads. No entry says it, and no snapshot. */
+/** What the first release reads. No entry says it, and no snapshot. */
 export const FIRST_LEVEL = 1;
 
 /**
  * The highest level that this release reads. A new command, kind of entry or section of a snapshot needs the next one,
  * and is used only once the cluster has that level.
  */
-export const LEVEL = 3;
+export const LEVEL = 4;
 
 /** From this level on there are revisions, keys that go with a session, and locks. */
 export const COORDINATION_LEVEL = 2;
 
 /** From this level on, large commands are compressed. */
 export const COMPRESSION_LEVEL = 3;
+
+/** From this level on, a command can name the command of its session that must take effect before it. */
+export const ORDER_LEVEL = 4;
 
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
@@ -49,8 +52,9 @@ export class NotYetError extends DecodeError {
 
 /**
  * Decides about a command in the log that cannot be decoded. Returns the reason if the command changes nothing, on all
- * nodes alike. On the first level that is always so: dc71417 ignores whatever it cannot decode and, as a leader, lets it
- * in. On later levels leaders refuse such commands, so one of unknown kind shows that this node is too old.
+ * nodes alike. On the first level that is always so: the first release ignores whatever it cannot decode and, as a
+ * leader, lets it in. On later levels leaders refuse such commands, so one of unknown kind shows that this node is too
+ * old.
  */
 export function judgeUndecodable(error: unknown, level: number): string {
   if (!(error instanceof DecodeError)) throw error;
@@ -61,8 +65,8 @@ export function judgeUndecodable(error: unknown, level: number): string {
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Starts a snapshot of a later level than the first. dc71417 expects a time here, and no time has these bytes. So it
- * stops before it stores the snapshot.
+ * Starts a snapshot of a later level than the first. The first release expects a time here, and no time has these
+ * bytes. So it stops before it stores the snapshot.
  */
 const MARK = new Uint8Array(8).fill(0xff);
 

@@ -95,7 +95,7 @@ export interface Replica {
   readonly values: KeyValueMachine;
   readonly machine: SessionMachine;
   readonly registers: RegisterRouter | null;
-  /** Runs this node's own commands, each at most once. */
+  /** Runs this node's own commands, each at most once and in the order of the calls. */
   readonly session: NodeSession;
   /** The session with which keys and locks of this node go. */
   readonly lease: Lease;
@@ -163,7 +163,7 @@ export function createReplica(parts: NodeParts): Replica {
     (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
     (message) => driver.send(message),
   );
-  const session = new NodeSession(clock, request);
+  const session = new NodeSession({ clock, request, maxPending: options.maxPendingRequests, level: () => machine.level });
   const expiry = new Expiry(clock, raft, machine, request);
   const { lockRules = LOCK_RULES } = parts;
   const locks: HeldLocks = new HeldLocks({

@@ -1,13 +1,15 @@
-import { ClientSession, encodeInSession } from '../core/session/client.ts';
+import { encodeTransaction } from '../core/kv/instruction.ts';
+import { ORDER_LEVEL } from '../core/level.ts';
+import { encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';
 import { refused } from '../core/raft/requests.ts';
 import type { Clock } from './clock.ts';
 import type { Failure } from './results.ts';
+import { CommandQueue, type CommandResult, type OnResult, type QueuedCommand } from './command-queue.ts';
+import { SendWindow } from './send-window.ts';
 
-/** `revision`: the entry with which the command was applied, if the result's own entry has only repeated it. */
-export type CommandResult = OperationResult & { readonly revision?: number };
-export type OnResult = (result: CommandResult) => void;
+export type { CommandResult, OnResult };
 
 /** What a session needs from the driver. */
 export type Request = (
@@ -21,106 +23,215 @@ export type Request = (
  * clock.
  */
 export const SESSION_TTL_MS = 3_600_000;
-/** A session that was idle for longer is replaced, before it can have expired. */
+/** A session that was idle for longer may have expired, so the node probes it before the next command. */
 const MAX_IDLE_MS = SESSION_TTL_MS / 4;
+/** How long the node waits before it sends a command again that found the node or the leader overloaded. */
+const BACKOFF_MS = 50;
 
-interface Waiting {
-  readonly command: Uint8Array;
-  readonly deadline: number;
-  readonly onResult: OnResult;
-  /** Cancels the timer that ends the command if no session opens in time. */
-  readonly cancel: () => void;
+export interface SessionDeps {
+  readonly clock: Clock;
+  readonly request: Request;
+  /** How many commands may be pending. Further ones fail as `overloaded`. */
+  readonly maxPending: number;
+  /** The cluster's level at the last entry that this node has applied. No later leader has a lower one. */
+  level(): number;
 }
 
 /**
- * Runs this node's commands in a session, which the first command opens. So the node can retry a command that got
- * lost on the way to a leader, and the state machine applies it only once.
+ * Runs this node's commands in a session, which the first command opens. Each takes effect at most once, and in the
+ * order of the calls (docs/decisions/0044). A command that ends as `unknown` takes effect in its place or never.
  */
 export class NodeSession {
-  #session: ClientSession | null = null;
+  /** It is replaced only after it has expired. Until then, a late copy of one of its commands can take effect. */
+  #id: number | null = null;
+  /** The sequence number of the empty command that probes an idle session. Null: no probe is needed. */
+  #probe: number | null = null;
   #usedAt = 0;
   #isOpening = false;
-  #waiting: Waiting[] = [];
+  #isSending = false;
+  #isBackingOff = false;
+  readonly #queue = new CommandQueue();
+  readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly request: Request,
-  ) {}
+  constructor(private readonly deps: SessionDeps) {}
 
-  /** Like `Driver.request`, but the value of an `ok` is the state machine's own answer. */
-  command(command: Uint8Array, timeoutMs: number, onResult: OnResult): void {
-    const now = this.clock.now();
-    if (this.#session !== null && now - this.#usedAt <= MAX_IDLE_MS) {
-      this.#run(this.#session, command, timeoutMs, onResult);
+  /**
+   * Like `Driver.request`, but the value of an `ok` is the state machine's own answer. Results may arrive in another
+   * order than the commands took effect.
+   */
+  command(bytes: Uint8Array, timeoutMs: number, onResult: OnResult): void {
+    const { size } = this.#queue;
+    if (size >= this.deps.maxPending) {
+      const reason = `This node already has ${size} operations in progress.`;
+      this.deps.clock.soon(() => onResult({ outcome: 'failed', code: 'overloaded', reason }));
       return;
     }
-    this.#session = null;
-    const waiting: Waiting = {
-      command,
-      deadline: now + timeoutMs,
-      onResult,
-      cancel: this.clock.after(timeoutMs, () => {
-        this.#waiting = this.#waiting.filter((other) => other !== waiting);
-        onResult(NOT_HANDED_OVER);
-      }),
-    };
-    this.#waiting.push(waiting);
-    if (!this.#isOpening) this.#open(timeoutMs);
+    const now = this.deps.clock.now();
+    if (size === 0) {
+      this.#window.onIdle();
+      if (this.#id !== null && now - this.#usedAt > MAX_IDLE_MS) this.#probe ??= this.#queue.takeSequence();
+    }
+    const command = this.#queue.add(bytes, now + timeoutMs, onResult);
+    this.#sendQueued();
+    this.#watchDeadline(command);
   }
 
   /** Opens the session in advance, so that the first command need not wait for it. */
   prepare(timeoutMs: number): void {
-    if (this.#session === null && !this.#isOpening) this.#open(timeoutMs);
+    if (this.#id === null && !this.#isOpening) this.#open(timeoutMs);
   }
 
-  #run(session: ClientSession, command: Uint8Array, timeoutMs: number, onResult: OnResult): void {
-    this.#usedAt = this.clock.now();
-    const place = session.begin();
-    const bytes = encodeInSession(place, command);
-    this.request({ kind: 'command', command: bytes, repeatable: true }, timeoutMs, (result) => {
-      session.end(place);
-      onResult(result.outcome === 'ok' ? this.#read(session, result) : result);
-    });
-  }
-
-  #read(session: ClientSession, result: OperationResult & { outcome: 'ok' }): CommandResult {
-    const reply = this.#replies.decode(result.value);
-    if (reply.kind === 'done') return resultOf(result, reply);
-    if (this.#session === session) this.#session = null;
-    return refusal(reply, 'This node’s');
-  }
-
-  /** Opening two sessions does no harm: the unused one expires. */
-  #open(timeoutMs: number): void {
-    this.#isOpening = true;
-    const command = encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS });
-    this.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {
-      this.#isOpening = false;
-      const reply = result.outcome === 'ok' ? this.#replies.decode(result.value) : null;
-      if (reply?.kind === 'opened') {
-        this.#session = new ClientSession(reply.session);
-        this.#usedAt = this.clock.now();
-      }
-      this.#continue(result);
-    });
-  }
-
-  #continue(opened: OperationResult): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    const now = this.clock.now();
-    for (const { command, deadline, onResult, cancel } of waiting) {
-      cancel();
-      const leftMs = deadline - now;
-      if (leftMs <= 0) onResult(NOT_HANDED_OVER);
-      else if (this.#session !== null) this.#run(this.#session, command, leftMs, onResult);
-      else if (isWorthTrying(opened)) this.command(command, leftMs, onResult);
-      // Whatever happened to the session, the command itself was never handed to a leader.
-      else onResult(opened.outcome === 'ok' ? NOT_HANDED_OVER : { ...opened, outcome: 'failed' });
+  #sendQueued(): void {
+    // A driver that does not run answers within the call.
+    if (this.#isSending) return;
+    this.#isSending = true;
+    try {
+      let hasAdvanced = true;
+      while (hasAdvanced) hasAdvanced = this.#advance();
+    } finally {
+      this.#isSending = false;
     }
   }
+
+  /** Takes the next step for the command at the cursor. False: there is none, or it has to wait. */
+  #advance(): boolean {
+    const { first, cursor: command } = this.#queue;
+    if (first === null || command === null || this.#isOpening || this.#isBackingOff) return false;
+    const leftMs = command.deadline - this.deps.clock.now();
+    if (leftMs <= 0) this.#timeOut(command);
+    else if (this.#id === null || this.#probe !== null) this.#open(leftMs);
+    else if (this.#window.awaitsReply(command)) this.#queue.cursor = command.next;
+    // An older state machine keeps no order, so it gets one command at a time.
+    else if (command !== first && this.deps.level() < ORDER_LEVEL) return false;
+    else if (!this.#window.admits(command, first.sequence)) return false;
+    else this.#send(command, envelopeOf(command, this.#id, first.sequence), leftMs);
+    return true;
+  }
+
+  #send(command: QueuedCommand, envelope: Uint8Array, timeoutMs: number): void {
+    const { round } = this.#window;
+    this.#queue.cursor = command.next;
+    command.attempts += 1;
+    command.inFlight += 1;
+    command.cancelTimer?.();
+    command.cancelTimer = null;
+    this.deps.request({ kind: 'command', command: envelope, repeatable: true }, timeoutMs, (result) => {
+      command.inFlight -= 1;
+      if (command.isEnded) return;
+      if (result.outcome === 'ok') this.#onReply(command, result, round);
+      else this.#onFailure(command, result);
+      this.#sendQueued();
+      this.#watchDeadline(command);
+    });
+  }
+
+  #onReply(command: QueuedCommand, result: OperationResult & { outcome: 'ok' }, round: number): void {
+    const reply = this.#replies.decode(result.value);
+    if (reply.kind === 'done') {
+      this.#usedAt = this.deps.clock.now();
+      this.#window.onApplied(command.sequence);
+      this.#end(command, resultOf(result, reply));
+    } else if (reply.kind === 'early') {
+      const isStranded = command.inFlight === 0 && !this.#queue.isToBeSent(command);
+      if (round === this.#window.round || isStranded) this.#rewind(reply.lastApplied);
+    } else if (reply.kind === 'expired') {
+      // The next session would not recognise a command that this one has applied.
+      const sent = this.#queue.all().filter(({ attempts }) => attempts > 0);
+      this.#id = null;
+      this.#endAll(sent, refusal(reply, 'This node’s'));
+    } else {
+      this.#end(command, refusal(reply, 'This node’s'));
+    }
+  }
+
+  /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
+  #onFailure(command: QueuedCommand, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
+    if (command.attempts === 1) this.#end(command, failure);
+    // The earlier attempts of this session may be the load.
+    else if (failure.code === 'overloaded') this.#backOff();
+    else if (command.inFlight === 0)
+      this.#end(command, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
+  }
+
+  /** Sends the pending commands again, from the oldest on. */
+  #rewind(lastApplied?: number): void {
+    this.#window.onGap(lastApplied);
+    this.#queue.cursor = this.#queue.first;
+  }
+
+  #backOff(): void {
+    if (this.#isBackingOff) return;
+    this.#isBackingOff = true;
+    this.#rewind();
+    this.deps.clock.after(BACKOFF_MS, () => {
+      this.#isBackingOff = false;
+      this.#sendQueued();
+    });
+  }
+
+  /** Only a command that waits here needs a timer. The driver ends the others. */
+  #watchDeadline(command: QueuedCommand): void {
+    if (command.isEnded || command.inFlight > 0) return;
+    const { clock } = this.deps;
+    command.cancelTimer ??= clock.after(Math.max(0, command.deadline - clock.now()), () => {
+      this.#timeOut(command);
+      this.#sendQueued();
+    });
+  }
+
+  #timeOut(command: QueuedCommand): void {
+    this.#end(command, command.attempts === 0 ? NOT_HANDED_OVER : TIMED_OUT);
+  }
+
+  #end(command: QueuedCommand, result: CommandResult): void {
+    this.#queue.remove(command);
+    command.onResult(result);
+  }
+
+  /** Removes all commands before the first callback runs, because a callback may start the next command. */
+  #endAll(commands: readonly QueuedCommand[], result: CommandResult): void {
+    for (const command of commands) this.#queue.remove(command);
+    for (const { onResult } of commands) onResult(result);
+  }
+
+  /** Opens a session, or probes the idle one. Opening two sessions does no harm: the unused one expires. */
+  #open(timeoutMs: number): void {
+    this.#isOpening = true;
+    const [id, sequence] = [this.#id, this.#probe];
+    const command = id === null || sequence === null
+        ? encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS })
+        : encodeInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
+    this.deps.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {
+      this.#isOpening = false;
+      if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
+      // Whatever happened to the session, the commands themselves were never handed to a leader.
+      else if (!isWorthTrying(result)) this.#endAll(this.#queue.all(), { ...result, outcome: 'failed' });
+      this.#sendQueued();
+    });
+  }
+
+  #onOpened(reply: Reply): void {
+    this.#probe = null;
+    this.#usedAt = this.deps.clock.now();
+    if (reply.kind === 'opened') this.#id = reply.session;
+    else if (reply.kind === 'expired') this.#id = null;
+    else if (reply.kind !== 'done') this.#endAll(this.#queue.all(), NOT_HANDED_OVER);
+  }
 }
+
+/** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */
+function envelopeOf({ sequence, previous, bytes: command }: QueuedCommand, session: number, lowestPending: number): Uint8Array {
+  return encodeEnvelope(previous === null
+      ? { kind: 'session', session, sequence, lowestPending, command }
+      : { kind: 'ordered', session, sequence, lowestPending, after: previous.sequence, command });
+}
+
+const TIMED_OUT = {
+  outcome: 'unknown',
+  code: 'timed-out',
+  reason: 'No answer came in the time given. The operation may have happened, or may still happen.',
+} as const;
 
 /**
  * Whether to ask for a session again. No server refused it, and the command that asked may have had less time than

@@ -29,7 +29,7 @@ interface Tab {
   readonly raft: Raft;
   readonly driver: Driver;
   readonly values: KeyValueMachine;
-  readonly session: NodeSession;
+  readonly session: Pick<NodeSession, 'command'>;
   /** dc71417 has none. */
   readonly locks?: HeldLocks;
   /** Why the node has stopped. */

@@ -1,6 +1,6 @@
 import { DecodeError, encoded, encodedTogether, Reader } from '../bytes.ts';
 import { compress, readCompressed, readCompressedLength } from '../compression.ts';
-import { COMPRESSION_LEVEL, LEVEL, NotYetError, UnknownKindError } from '../level.ts';
+import { COMPRESSION_LEVEL, LEVEL, NotYetError, ORDER_LEVEL, UnknownKindError } from '../level.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 
 /**
@@ -24,6 +24,18 @@ export type Envelope =
       readonly sequence: number;
       readonly lowestPending: number;
       readonly command: Uint8Array;
+    }
+  /**
+   * A command of a session that keeps its place in the order. It is applied only once the session has reached the
+   * sequence number `after`, and never after a command with a higher number than its own.
+   */
+  | {
+      readonly kind: 'ordered';
+      readonly session: number;
+      readonly sequence: number;
+      readonly lowestPending: number;
+      readonly after: number;
+      readonly command: Uint8Array;
     };
 
 /**
@@ -35,13 +47,15 @@ export type Reply =
   | { readonly kind: 'done'; readonly value: Uint8Array; readonly index?: number }
   | { readonly kind: 'opened'; readonly session: number }
   | { readonly kind: 'expired' }
+  /** This copy of an ordered command came before its predecessor, and was not applied. Another copy still may be. */
+  | { readonly kind: 'early'; readonly lastApplied: number }
   /** The bytes cannot be decoded. Nothing changes, on all nodes alike. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
-const ENVELOPE_KINDS = ['plain', 'open', 'session', 'epochs'] as const;
-/** In place of the kind: a compressed envelope of one of these kinds follows. */
-const COMPRESSED = 4;
-const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated'] as const;
+/** The position is the tag. An envelope of one of the other kinds follows the tag `compressed`. */
+const ENVELOPE_KINDS = ['plain', 'open', 'session', 'epochs', 'compressed', 'ordered'] as const;
+const COMPRESSED = ENVELOPE_KINDS.indexOf('compressed');
+const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated', 'early'] as const;
 const MAX_REASON_BYTES = 4096;
 
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
@@ -51,11 +65,12 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
       writer.integer(envelope.ttlMs);
       return;
     }
-    if (envelope.kind === 'session') {
+    if (envelope.kind === 'session' || envelope.kind === 'ordered') {
       writer.integer(envelope.session);
       writer.integer(envelope.sequence);
       writer.integer(envelope.lowestPending);
     }
+    if (envelope.kind === 'ordered') writer.integer(envelope.after);
     writer.bytes(envelope.command);
   });
 }
@@ -89,7 +104,7 @@ export function uncompressedLength(bytes: Uint8Array): number {
  * know the envelope.
  */
 export function decodeEnvelope(bytes: Uint8Array, level = LEVEL): Envelope {
-  return decodeUncompressed(bytes[0] === COMPRESSED ? uncompressed(bytes, level) : bytes);
+  return decodeUncompressed(bytes[0] === COMPRESSED ? uncompressed(bytes, level) : bytes, level);
 }
 
 function uncompressed(bytes: Uint8Array, level: number): Uint8Array {
@@ -101,27 +116,33 @@ function uncompressed(bytes: Uint8Array, level: number): Uint8Array {
   return envelope;
 }
 
-function decodeUncompressed(bytes: Uint8Array): Envelope {
+function decodeUncompressed(bytes: Uint8Array, level: number): Envelope {
   const reader = new Reader(bytes);
-  const envelope = readEnvelope(reader, ENVELOPE_KINDS[reader.byte()]);
+  const kind = ENVELOPE_KINDS[reader.byte()];
+  if (kind === 'ordered' && level < ORDER_LEVEL) throw new NotYetError();
+  const envelope = readEnvelope(reader, kind);
   reader.end();
   return envelope;
 }
 
-function readEnvelope(reader: Reader, kind: Envelope['kind'] | undefined): Envelope {
+function readEnvelope(reader: Reader, kind: (typeof ENVELOPE_KINDS)[number] | undefined): Envelope {
   switch (kind) {
     case 'plain':
     case 'epochs':
       return { kind, command: reader.bytes(MAX_COMMAND_BYTES) };
     case 'open':
       return { kind, ttlMs: reader.integer() };
-    case 'session': {
+    case 'session':
+ case 'ordered': {
       const session = reader.integer();
       const sequence = reader.integer();
       const lowestPending = reader.integer();
       if (sequence < 1 || lowestPending > sequence)
         throw new DecodeError('a sequence number is out of range');
-      return { kind, session, sequence, lowestPending, command: reader.bytes(MAX_COMMAND_BYTES) };
+if (kind === 'session') return { kind, session, sequence, lowestPending, command: reader.bytes(MAX_COMMAND_BYTES) };
+const after = reader.integer();
+if (after >= sequence) throw new DecodeError('a command waits for itself or a later one');
+return { kind, session, sequence, lowestPending, after, command: reader.bytes(MAX_COMMAND_BYTES) };
     }
     default:
       throw new UnknownKindError('the kind of the command is unknown');
@@ -135,6 +156,7 @@ export function encodeReply(reply: Reply): Uint8Array {
     if (isRepeated) writer.integer(reply.index);
     if (reply.kind === 'done') writer.bytes(reply.value);
     if (reply.kind === 'opened') writer.integer(reply.session);
+if (reply.kind === 'early') writer.integer(reply.lastApplied);
     if (reply.kind === 'malformed') writer.text(reply.reason);
   });
 }
@@ -168,6 +190,8 @@ function readReply(reader: Reader, kind: (typeof REPLY_KINDS)[number] | undefine
     }
     case 'opened':
       return { kind, session: reader.integer() };
+case 'early':
+return { kind, lastApplied: reader.integer() };
     case 'expired':
       return { kind };
     case 'malformed':

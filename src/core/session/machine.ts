@@ -42,7 +42,11 @@ interface Session {
   readonly replies: IntegerMap<Known>;
   /** All commands below this number were answered. A late copy of one is not applied again. */
   lowestPending: number;
+  /** The highest sequence number that was applied. Its reply is always kept, so a snapshot need not store it. */
+  lastApplied: number;
 }
+
+type SessionCommand = Extract<Envelope, { kind: 'session' | 'ordered' }>;
 
 /**
  * Far more than a well-behaved cluster has. At the limit, a new session replaces the least recently used one that owns
@@ -53,7 +57,7 @@ const MAX_SESSIONS = 4096;
 const PIECE_BYTES = 1024 * 1024;
 const MAX_TTL_MS = 30 * 24 * 3_600_000;
 /** Replies kept for one session. A client with more unanswered commands has given up on the oldest ones. */
-const MAX_REPLIES = 8192;
+export const MAX_REPLIES = 8192;
 
 /**
  * Exactly-once semantics around a state machine (§8; dissertation §6.3). If a session repeats a command that was
@@ -143,7 +147,7 @@ export class SessionMachine {
   growthBy(bytes: Uint8Array): number {
     try {
       const envelope = decodeEnvelope(bytes);
-      const isForInner = envelope.kind === 'plain' || envelope.kind === 'session';
+      const isForInner = envelope.kind !== 'open' && envelope.kind !== 'epochs';
       return isForInner ? this.inner.growthBy(envelope.command) : 0;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -211,6 +215,7 @@ export class SessionMachine {
       case 'open':
         return this.#open(envelope.ttlMs, index);
       case 'session':
+case 'ordered':
         return this.#applyOnce(envelope);
     }
   }
@@ -224,7 +229,7 @@ export class SessionMachine {
       this.#end([oldest]);
     }
     this.newest = index;
-    this.#sessions.set(index, { ttlMs, usedAtMs: this.#timeMs, replies: new IntegerMap(), lowestPending: 1 });
+    this.#sessions.set(index, { ttlMs, usedAtMs: this.#timeMs, replies: new IntegerMap(), lowestPending: 1, lastApplied: 0 });
     return { kind: 'opened', session: index };
   }
 
@@ -233,7 +238,8 @@ export class SessionMachine {
     return null;
   }
 
-  #applyOnce({ session: id, sequence, lowestPending, command }: Envelope & { kind: 'session' }): Reply {
+  #applyOnce(envelope: SessionCommand): Reply {
+const { session: id, sequence, lowestPending, command } = envelope;
     const session = this.#sessions.get(id);
     if (session === undefined) return { kind: 'expired' };
     this.#touch(id, session);
@@ -242,12 +248,23 @@ export class SessionMachine {
       return known.index === 0 ? { kind: 'done', value: known.value } : { kind: 'done', ...known };
     // The client already has the answer. This is a late copy, and nobody waits for a reply.
     if (sequence < session.lowestPending) return { kind: 'expired' };
+const { lastApplied } = session;
+if (envelope.kind === 'ordered') {
+if (this.isOvertaken(sequence, lastApplied)) return { kind: 'expired' };
+if (this.isEarly(envelope.after, lastApplied)) return { kind: 'early', lastApplied };
+}
+session.lastApplied = Math.max(lastApplied, sequence);
     const value = this.inner.apply(command, this.at);
     const hasRevisions = this.at.level >= COORDINATION_LEVEL;
     session.replies.set(sequence, { value, index: hasRevisions ? this.at.revision : 0 });
     forgetBelow(session, Math.max(lowestPending, sequence - MAX_REPLIES));
     return { kind: 'done', value };
   }
+
+/** The node has given the command up, and a later one has taken effect. */
+protected isOvertaken(sequence: number, lastApplied: number): boolean { return sequence < lastApplied; }
+
+protected isEarly(after: number, lastApplied: number): boolean { return lastApplied < after; }
 
   protected recall(session: Readonly<Pick<Session, 'replies'>>, sequence: number): Known | undefined {
     return session.replies.get(sequence);
@@ -294,6 +311,7 @@ export class SessionMachine {
         ttlMs: reader.integer(),
         usedAtMs: reader.integer(),
         lowestPending: reader.integer(),
+lastApplied: 0,
         replies: new IntegerMap(),
       };
       for (let replies = reader.count(MAX_REPLIES + 1); replies > 0; replies -= 1) {
@@ -301,6 +319,7 @@ export class SessionMachine {
         const value = reader.bytes(MAX_COMMAND_BYTES).slice();
         const index = level >= COORDINATION_LEVEL ? reader.integer() : 0;
         session.replies.set(sequence, { value, index });
+session.lastApplied = Math.max(session.lastApplied, sequence);
       }
       sessions.set(id, session);
     }

@@ -6,8 +6,9 @@ import {
   type Envelope,
   type Reply,
 } from '../../../src/core/session/envelope.ts';
-import { NodeSession } from '../../../src/runtime/session.ts';
+import { NodeSession, type Request } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { LEVEL } from '../../../src/core/level.ts';
 
 interface Asked {
   readonly envelope: Envelope;
@@ -24,11 +25,12 @@ function rig(): {
 } {
   const clock = new ManualClock();
   const asked: Asked[] = [];
-  const session = new NodeSession(clock, (operation: Operation, timeoutMs, answer) => {
+  const request: Request = (operation: Operation, timeoutMs, answer) => {
     if (operation.kind !== 'command' || !operation.repeatable)
       throw new Error('expected a repeatable command');
     asked.push({ envelope: decodeEnvelope(operation.command), timeoutMs, answer });
-  });
+  };
+const session = new NodeSession({ clock, request, maxPending: 100, level: () => LEVEL });
   const put = (timeoutMs = 1000): OperationResult[] => {
     const results: OperationResult[] = [];
     session.command(Uint8Array.of(7), timeoutMs, (result) => results.push(result));
@@ -54,7 +56,7 @@ describe('a node’s session', () => {
     asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
     expect(asked.slice(1).map(({ envelope }) => envelope)).toMatchObject([
       { kind: 'session', session: 4, sequence: 1, lowestPending: 1 },
-      { kind: 'session', session: 4, sequence: 2, lowestPending: 1 },
+      { kind: 'ordered', session: 4, sequence: 2, lowestPending: 1, after: 1 },
     ]);
     asked[2]?.answer(done);
     asked[1]?.answer(done);
@@ -118,14 +120,20 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open', 'session', 'open']);
   });
 
-  it('is replaced after a long idle time, before it can have expired', () => {
-    const { clock, asked, put } = rig();
-    put();
-    asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
-    clock.advance(3_600_000);
-    put();
-    expect(kinds(asked)).toEqual(['open', 'session', 'open']);
-  });
+it('is probed after a long idle time, and replaced before the next command if it has expired', () => {
+const { clock, asked, put } = rig();
+put();
+asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
+asked[1]?.answer(done);
+clock.advance(3_600_000);
+const results = put();
+expect(asked.slice(2)).toMatchObject([{ envelope: { session: 4, command: Uint8Array.of(0) } }]);
+asked[2]?.answer(ok({ kind: 'expired' }));
+asked[3]?.answer(ok({ kind: 'opened', session: 8 }));
+expect(asked[4]?.envelope).toMatchObject({ session: 8, command: Uint8Array.of(7) });
+asked[4]?.answer(done);
+expect(results).toMatchObject([{ outcome: 'ok' }]);
+});
 
   it('passes on the driver’s answer to a command', () => {
     const { asked, put } = rig();

@@ -1,0 +1,47 @@
+import { MAX_REPLIES } from '../core/session/machine.ts';
+import type { QueuedCommand } from './command-queue.ts';
+
+/** How many commands are sent right after a gap. Each success adds one, so the window doubles every round trip. */
+const SIZE_AFTER_GAP = 8;
+/** Limits on the copies of one command in flight. A large command is more likely to be slow than lost. */
+const MAX_COPIES = 8;
+const MAX_COPIED_BYTES = 16 * 1024;
+
+/**
+ * Limits how far a node sends ahead of what the cluster has applied. Every command behind a gap wastes a log entry.
+ * Without a limit, a link that loses or reorders messages would make that waste quadratic.
+ */
+export class SendWindow {
+  /** Counts the gaps. All commands behind one gap report it, and only the first report counts. */
+  round = 0;
+  #size = Number.POSITIVE_INFINITY;
+  #lastApplied = 0;
+
+  onApplied(sequence: number): void {
+    this.#lastApplied = Math.max(this.#lastApplied, sequence);
+    this.#size += 1;
+  }
+
+  onGap(lastApplied = 0): void {
+    this.#lastApplied = Math.max(this.#lastApplied, lastApplied);
+    this.#size = SIZE_AFTER_GAP;
+    this.round += 1;
+  }
+
+  /** No command is pending. */
+  onIdle(): void {
+    this.#size = Number.POSITIVE_INFINITY;
+  }
+
+  /** The command has taken effect, and a request in flight will bring its reply. */
+  awaitsReply({ sequence, inFlight }: QueuedCommand): boolean {
+    return inFlight > 0 && sequence <= this.#lastApplied;
+  }
+
+  admits({ sequence, previous, inFlight, bytes }: QueuedCommand, lowestPending: number): boolean {
+    if (inFlight >= MAX_COPIES || inFlight * bytes.length > MAX_COPIED_BYTES) return false;
+    // The state machine would drop a reply that this node still needs.
+    if (sequence - lowestPending > MAX_REPLIES) return false;
+    return previous === null || previous.sequence < this.#lastApplied + this.#size;
+  }
+}
