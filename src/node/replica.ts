@@ -163,7 +163,12 @@ export function createReplica(parts: NodeParts): Replica {
     (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
     (message) => driver.send(message),
   );
-  const session = new NodeSession({ clock, request, maxPending: options.maxPendingRequests, level: () => machine.level });
+  const session = new NodeSession({
+    clock,
+    request,
+    maxPending: options.maxPendingRequests,
+    level: () => machine.level,
+  });
   const expiry = new Expiry(clock, raft, machine, request);
   const { lockRules = LOCK_RULES } = parts;
   const locks: HeldLocks = new HeldLocks({

@@ -38,7 +38,18 @@ export class CommandQueue {
 
   add(bytes: Uint8Array, deadline: number, onResult: OnResult): QueuedCommand {
     const previous = this.#last;
-    const command: QueuedCommand = { sequence: this.takeSequence(), bytes, deadline, onResult, attempts: 0, inFlight: 0, cancelTimer: null, isEnded: false, previous, next: null };
+    const command: QueuedCommand = {
+      sequence: this.takeSequence(),
+      bytes,
+      deadline,
+      onResult,
+      attempts: 0,
+      inFlight: 0,
+      cancelTimer: null,
+      isEnded: false,
+      previous,
+      next: null,
+    };
     if (previous === null) this.first = command;
     else previous.next = command;
     this.#last = command;
@@ -55,7 +66,7 @@ export class CommandQueue {
     else next.previous = previous;
     if (this.cursor === command) this.cursor = next;
     this.size -= 1;
-command.cancelTimer?.();
+    command.cancelTimer?.();
     command.isEnded = true;
     command.previous = null;
     command.next = null;

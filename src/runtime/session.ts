@@ -199,7 +199,8 @@ export class NodeSession {
   #open(timeoutMs: number): void {
     this.#isOpening = true;
     const [id, sequence] = [this.#id, this.#probe];
-    const command = id === null || sequence === null
+    const command =
+      id === null || sequence === null
         ? encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS })
         : encodeInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
     this.deps.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {
@@ -221,10 +222,16 @@ export class NodeSession {
 }
 
 /** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */
-function envelopeOf({ sequence, previous, bytes: command }: QueuedCommand, session: number, lowestPending: number): Uint8Array {
-  return encodeEnvelope(previous === null
+function envelopeOf(
+  { sequence, previous, bytes: command }: QueuedCommand,
+  session: number,
+  lowestPending: number,
+): Uint8Array {
+  return encodeEnvelope(
+    previous === null
       ? { kind: 'session', session, sequence, lowestPending, command }
-      : { kind: 'ordered', session, sequence, lowestPending, after: previous.sequence, command });
+      : { kind: 'ordered', session, sequence, lowestPending, after: previous.sequence, command },
+  );
 }
 
 const TIMED_OUT = {

@@ -132,6 +132,22 @@ function keepReplacedLog(files: LogFiles): LogFiles {
   return [kept(files[0]), kept(files[1])];
 }
 
+class AppliesAcrossGaps extends SessionMachine {
+  protected override isEarly(): boolean {
+    return false;
+  }
+
+  protected override isOvertaken(): boolean {
+    return false;
+  }
+}
+
+class AppliesLateCommands extends SessionMachine {
+  protected override isOvertaken(): boolean {
+    return false;
+  }
+}
+
 class ForgetfulSessions extends SessionMachine {
   protected override recall(): undefined {
     return undefined;
@@ -377,6 +393,16 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'applies-twice',
     bug: 'a retried request is applied twice (dissertation §6.3)',
     machine: (inner) => new ForgetfulSessions(inner),
+  },
+  {
+    name: 'retry-is-overtaken',
+    bug: 'a command takes effect before an earlier one of its node that was lost or delayed',
+    machine: (inner) => new AppliesAcrossGaps(inner),
+  },
+  {
+    name: 'unknown-comes-late',
+    bug: 'a command that timed out takes effect after a later one of its node',
+    machine: (inner) => new AppliesLateCommands(inner),
   },
   {
     name: 'sessions-not-in-snapshot',

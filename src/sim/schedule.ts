@@ -1,4 +1,4 @@
-import { FIRST_LEVEL, LEVEL } from '../core/level.ts';
+import { FIRST_LEVEL, LEVEL, ORDER_LEVEL } from '../core/level.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
 import { MAX_MEMBERS } from '../core/raft/log-entry.ts';
 import { LATER_LEVEL } from './later-release.ts';
@@ -64,6 +64,8 @@ export interface Mix {
   /** In some runs, the cluster is full with the first members. All other nodes are observers then. Null: it is never. */
   readonly limits: { readonly maxMembers: number; readonly maxChildren: number } | null;
   readonly clients: number;
+  /** One more client makes several writes at a time at one node. */
+  readonly hasBursts: boolean;
   readonly keys: number;
   readonly thinkMs: number;
   readonly networkMs: readonly [number, number];
@@ -167,6 +169,8 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 /** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with the first release. */
 function levelsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
   if (algorithm === 'coordination') return [seed % 16 < 8 ? FIRST_LEVEL : LEVEL, LEVEL];
+  // A quarter of the runs with bursts begin with a state machine that keeps no order.
+  if (algorithm === 'raft' && seed % 20 === 12) return [ORDER_LEVEL - 1, LEVEL];
   return [LEVEL, seed % 16 === 13 ? LATER_LEVEL : LEVEL];
 }
 
@@ -214,6 +218,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Algorithm
     // hide that the cluster lost touch with a member, because the member returns as a new one.
     removeLearnerMs: nextFraction(random) < 0.2 ? nextInteger(random, 12_000, 36_000) : 3_600_000,
     ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
+    hasBursts: algorithm === 'raft' && seed % 5 === 2,
     levels: levelsOf(seed, algorithm),
     pieceBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),

@@ -13,6 +13,7 @@ import type { Operation, OperationResult } from '../core/raft/message.ts';
 import { configurationInForce, configurationUpTo } from '../core/raft/state.ts';
 import { createRandom, nextInteger, type Random } from '../core/random.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
+import { BurstClient } from './burst-client.ts';
 import { SimClient } from './client.ts';
 import { Coordination } from './coordination/coordination.ts';
 import { SimDisk } from './disk.ts';
@@ -57,7 +58,7 @@ export class World {
   readonly network: SimNetwork;
   readonly nemesis: Nemesis;
   readonly invariants: Invariants;
-  readonly clients: (SimClient | RegisterClient)[] = [];
+  readonly clients: (SimClient | RegisterClient | BurstClient)[] = [];
   readonly history: HistoryEvent[] = [];
   readonly hash = new TraceHash();
   /** How often each kind of fault, and each event that counts for coverage, has happened. */
@@ -70,6 +71,7 @@ export class World {
   readonly #releases: Random;
   /** Null: nobody uses locks and what belongs to them. */
   readonly coordination: Coordination | null;
+  readonly #bursts: BurstClient | null;
   readonly #nodes = new Map<MemberId, SimNode>();
   /** All members of the run, including those with wiped disks. */
   readonly #everyone = new Map<MemberId, SimNode>();
@@ -117,6 +119,7 @@ export class World {
     this.#voterLinks = mix.learners === 0 ? null : this.#linkVoters();
     this.#found();
     for (let count = 1; count <= mix.clients; count += 1) this.#addClient(`c${count}`);
+    this.#bursts = mix.hasBursts ? this.#addBurstClient() : null;
   }
 
   /** The members that still have their disks, by age. */
@@ -230,11 +233,12 @@ export class World {
   }
 
   #relink(): void {
+    const { limits, hasBursts } = this.options.mix;
     const nodes = [...this.#nodes.values()];
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node && this.#areLinked(node.id, other.id));
       node.process.run(() => node.driver.setLinks(others.map(({ id }) => id)));
-      if (this.#mixesReleases || this.coordination !== null || this.options.mix.limits !== null)
+      if (this.#mixesReleases || this.coordination !== null || limits !== null || hasBursts)
         for (const other of others) this.#greetSoon(node, other);
     }
   }
@@ -263,6 +267,17 @@ export class World {
       node.level = newest;
       if (isOlder && this.#nodes.has(node.id)) node.restart();
     });
+  }
+
+  #addBurstClient(): BurstClient {
+    const client = new BurstClient({
+      scheduler: this.scheduler,
+      random: this.#random,
+      nodes: () => this.members().filter(({ isUp }) => isUp),
+      violate: (invariant, detail) => this.invariants.violate(invariant, detail),
+    });
+    this.clients.push(client);
+    return client;
   }
 
   #addClient(name: string): void {
@@ -438,6 +453,7 @@ export class World {
       onApply: (node, applied) => {
         invariants.machines.onApply(node, applied);
         this.coordination?.onApply(node);
+        this.#bursts?.onApply(node, applied.index);
       },
       onState: (node, index, snapshot) => {
         invariants.machines.onState(node, index, snapshot);

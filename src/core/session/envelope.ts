@@ -133,16 +133,17 @@ function readEnvelope(reader: Reader, kind: (typeof ENVELOPE_KINDS)[number] | un
     case 'open':
       return { kind, ttlMs: reader.integer() };
     case 'session':
- case 'ordered': {
+    case 'ordered': {
       const session = reader.integer();
       const sequence = reader.integer();
       const lowestPending = reader.integer();
       if (sequence < 1 || lowestPending > sequence)
         throw new DecodeError('a sequence number is out of range');
-if (kind === 'session') return { kind, session, sequence, lowestPending, command: reader.bytes(MAX_COMMAND_BYTES) };
-const after = reader.integer();
-if (after >= sequence) throw new DecodeError('a command waits for itself or a later one');
-return { kind, session, sequence, lowestPending, after, command: reader.bytes(MAX_COMMAND_BYTES) };
+      if (kind === 'session')
+        return { kind, session, sequence, lowestPending, command: reader.bytes(MAX_COMMAND_BYTES) };
+      const after = reader.integer();
+      if (after >= sequence) throw new DecodeError('a command waits for itself or a later one');
+      return { kind, session, sequence, lowestPending, after, command: reader.bytes(MAX_COMMAND_BYTES) };
     }
     default:
       throw new UnknownKindError('the kind of the command is unknown');
@@ -156,7 +157,7 @@ export function encodeReply(reply: Reply): Uint8Array {
     if (isRepeated) writer.integer(reply.index);
     if (reply.kind === 'done') writer.bytes(reply.value);
     if (reply.kind === 'opened') writer.integer(reply.session);
-if (reply.kind === 'early') writer.integer(reply.lastApplied);
+    if (reply.kind === 'early') writer.integer(reply.lastApplied);
     if (reply.kind === 'malformed') writer.text(reply.reason);
   });
 }
@@ -190,8 +191,8 @@ function readReply(reader: Reader, kind: (typeof REPLY_KINDS)[number] | undefine
     }
     case 'opened':
       return { kind, session: reader.integer() };
-case 'early':
-return { kind, lastApplied: reader.integer() };
+    case 'early':
+      return { kind, lastApplied: reader.integer() };
     case 'expired':
       return { kind };
     case 'malformed':

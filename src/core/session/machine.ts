@@ -215,7 +215,7 @@ export class SessionMachine {
       case 'open':
         return this.#open(envelope.ttlMs, index);
       case 'session':
-case 'ordered':
+      case 'ordered':
         return this.#applyOnce(envelope);
     }
   }
@@ -229,7 +229,13 @@ case 'ordered':
       this.#end([oldest]);
     }
     this.newest = index;
-    this.#sessions.set(index, { ttlMs, usedAtMs: this.#timeMs, replies: new IntegerMap(), lowestPending: 1, lastApplied: 0 });
+    this.#sessions.set(index, {
+      ttlMs,
+      usedAtMs: this.#timeMs,
+      replies: new IntegerMap(),
+      lowestPending: 1,
+      lastApplied: 0,
+    });
     return { kind: 'opened', session: index };
   }
 
@@ -239,7 +245,7 @@ case 'ordered':
   }
 
   #applyOnce(envelope: SessionCommand): Reply {
-const { session: id, sequence, lowestPending, command } = envelope;
+    const { session: id, sequence, lowestPending, command } = envelope;
     const session = this.#sessions.get(id);
     if (session === undefined) return { kind: 'expired' };
     this.#touch(id, session);
@@ -248,12 +254,12 @@ const { session: id, sequence, lowestPending, command } = envelope;
       return known.index === 0 ? { kind: 'done', value: known.value } : { kind: 'done', ...known };
     // The client already has the answer. This is a late copy, and nobody waits for a reply.
     if (sequence < session.lowestPending) return { kind: 'expired' };
-const { lastApplied } = session;
-if (envelope.kind === 'ordered') {
-if (this.isOvertaken(sequence, lastApplied)) return { kind: 'expired' };
-if (this.isEarly(envelope.after, lastApplied)) return { kind: 'early', lastApplied };
-}
-session.lastApplied = Math.max(lastApplied, sequence);
+    const { lastApplied } = session;
+    if (envelope.kind === 'ordered') {
+      if (this.isOvertaken(sequence, lastApplied)) return { kind: 'expired' };
+      if (this.isEarly(envelope.after, lastApplied)) return { kind: 'early', lastApplied };
+    }
+    session.lastApplied = Math.max(lastApplied, sequence);
     const value = this.inner.apply(command, this.at);
     const hasRevisions = this.at.level >= COORDINATION_LEVEL;
     session.replies.set(sequence, { value, index: hasRevisions ? this.at.revision : 0 });
@@ -261,10 +267,14 @@ session.lastApplied = Math.max(lastApplied, sequence);
     return { kind: 'done', value };
   }
 
-/** The node has given the command up, and a later one has taken effect. */
-protected isOvertaken(sequence: number, lastApplied: number): boolean { return sequence < lastApplied; }
+  /** The node has given the command up, and a later one has taken effect. */
+  protected isOvertaken(sequence: number, lastApplied: number): boolean {
+    return sequence < lastApplied;
+  }
 
-protected isEarly(after: number, lastApplied: number): boolean { return lastApplied < after; }
+  protected isEarly(after: number, lastApplied: number): boolean {
+    return lastApplied < after;
+  }
 
   protected recall(session: Readonly<Pick<Session, 'replies'>>, sequence: number): Known | undefined {
     return session.replies.get(sequence);
@@ -311,7 +321,7 @@ protected isEarly(after: number, lastApplied: number): boolean { return lastAppl
         ttlMs: reader.integer(),
         usedAtMs: reader.integer(),
         lowestPending: reader.integer(),
-lastApplied: 0,
+        lastApplied: 0,
         replies: new IntegerMap(),
       };
       for (let replies = reader.count(MAX_REPLIES + 1); replies > 0; replies -= 1) {
@@ -319,7 +329,7 @@ lastApplied: 0,
         const value = reader.bytes(MAX_COMMAND_BYTES).slice();
         const index = level >= COORDINATION_LEVEL ? reader.integer() : 0;
         session.replies.set(sequence, { value, index });
-session.lastApplied = Math.max(session.lastApplied, sequence);
+        session.lastApplied = Math.max(session.lastApplied, sequence);
       }
       sessions.set(id, session);
     }

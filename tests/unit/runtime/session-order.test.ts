@@ -27,10 +27,18 @@ class Rig {
   readonly #session: NodeSession;
 
   constructor(level = ORDER_LEVEL, maxPending = 10_000) {
-    const { clock, state: { machine, values } } = this;
+    const {
+      clock,
+      state: { machine, values },
+    } = this;
     machine.raise(level, 1);
     values.listener = { onSet: (key) => this.applied.push(Number(key)), onRestored: () => undefined };
-    this.#session = new NodeSession({ clock, request: this.#request, maxPending, level: () => machine.level });
+    this.#session = new NodeSession({
+      clock,
+      request: this.#request,
+      maxPending,
+      level: () => machine.level,
+    });
     this.#session.prepare(1000);
     this.flush();
   }
@@ -50,10 +58,14 @@ class Rig {
   put(count = 1, timeoutMs = 5000, val = ''): void {
     for (let left = count; left > 0; left -= 1) {
       const number = this.outcomes.push('') - 1;
-      this.#session.command(encodeTransaction([{ op: 'SET', key: String(number), val }]), timeoutMs, (result) => {
-        const outcome = result.outcome === 'ok' ? 'ok' : `${result.outcome} ${result.code}`;
-        this.outcomes[number] = this.outcomes[number] === '' ? outcome : 'answered twice';
-      });
+      this.#session.command(
+        encodeTransaction([{ op: 'SET', key: String(number), val }]),
+        timeoutMs,
+        (result) => {
+          const outcome = result.outcome === 'ok' ? 'ok' : `${result.outcome} ${result.code}`;
+          this.outcomes[number] = this.outcomes[number] === '' ? outcome : 'answered twice';
+        },
+      );
     }
   }
 
@@ -110,22 +122,28 @@ describe('the commands of a node', () => {
     rig.put(3);
     rig.refuse(code, rig.take(1));
     rig.flush();
-    expect([rig.applied, rig.outcomes]).toEqual([[0, 2], ['ok', `failed ${code}`, 'ok']]);
+    expect([rig.applied, rig.outcomes]).toEqual([
+      [0, 2],
+      ['ok', `failed ${code}`, 'ok'],
+    ]);
   });
 
-  it.each([1, 3, 4])('wait for a slow command until its deadline, and then exclude it, on level %i', (level) => {
-    const rig = new Rig(level);
-    rig.put(1, 100, 'x'.repeat(20_000));
-    rig.put();
-    const slow = rig.take();
-    rig.flush();
-    rig.clock.advance(99);
-    expect([rig.applied, rig.wire]).toEqual([[], []]);
-    rig.clock.advance(1);
-    rig.flush();
-    rig.deliver(slow);
-    expect([rig.applied, rig.outcomes]).toEqual([[1], ['unknown timed-out', 'ok']]);
-  });
+  it.each([1, 3, 4])(
+    'wait for a slow command until its deadline, and then exclude it, on level %i',
+    (level) => {
+      const rig = new Rig(level);
+      rig.put(1, 100, 'x'.repeat(20_000));
+      rig.put();
+      const slow = rig.take();
+      rig.flush();
+      rig.clock.advance(99);
+      expect([rig.applied, rig.wire]).toEqual([[], []]);
+      rig.clock.advance(1);
+      rig.flush();
+      rig.deliver(slow);
+      expect([rig.applied, rig.outcomes]).toEqual([[1], ['unknown timed-out', 'ok']]);
+    },
+  );
 
   it('exclude an unknown command between two pending ones, also after a snapshot', () => {
     const rig = new Rig();
@@ -159,7 +177,10 @@ describe('the commands of a node', () => {
     rig.refuse('too-large', rig.take(2));
     rig.flush();
     rig.deliver(early);
-    expect([rig.applied, rig.outcomes]).toEqual([[0, 1], ['ok', 'unknown too-large']]);
+    expect([rig.applied, rig.outcomes]).toEqual([
+      [0, 1],
+      ['ok', 'unknown too-large'],
+    ]);
   });
 
   it('are sent again after a pause if their second attempt finds the node overloaded', () => {
@@ -239,7 +260,8 @@ describe('the commands of a node', () => {
       }
       rig.clock.advance(500);
       const expected = rig.outcomes.flatMap((outcome, number) =>
-        outcome === 'ok' || (outcome.startsWith('unknown') && rig.applied.includes(number)) ? [number] : []);
+        outcome === 'ok' || (outcome.startsWith('unknown') && rig.applied.includes(number)) ? [number] : [],
+      );
       expect(rig.applied, `seed ${seed}`).toEqual(expected);
       expect(rig.outcomes.filter((outcome) => !/^(ok|failed|unknown)/.test(outcome))).toEqual([]);
     }

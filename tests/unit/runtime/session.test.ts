@@ -30,7 +30,7 @@ function rig(): {
       throw new Error('expected a repeatable command');
     asked.push({ envelope: decodeEnvelope(operation.command), timeoutMs, answer });
   };
-const session = new NodeSession({ clock, request, maxPending: 100, level: () => LEVEL });
+  const session = new NodeSession({ clock, request, maxPending: 100, level: () => LEVEL });
   const put = (timeoutMs = 1000): OperationResult[] => {
     const results: OperationResult[] = [];
     session.command(Uint8Array.of(7), timeoutMs, (result) => results.push(result));
@@ -120,20 +120,20 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open', 'session', 'open']);
   });
 
-it('is probed after a long idle time, and replaced before the next command if it has expired', () => {
-const { clock, asked, put } = rig();
-put();
-asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
-asked[1]?.answer(done);
-clock.advance(3_600_000);
-const results = put();
-expect(asked.slice(2)).toMatchObject([{ envelope: { session: 4, command: Uint8Array.of(0) } }]);
-asked[2]?.answer(ok({ kind: 'expired' }));
-asked[3]?.answer(ok({ kind: 'opened', session: 8 }));
-expect(asked[4]?.envelope).toMatchObject({ session: 8, command: Uint8Array.of(7) });
-asked[4]?.answer(done);
-expect(results).toMatchObject([{ outcome: 'ok' }]);
-});
+  it('is probed after a long idle time, and replaced before the next command if it has expired', () => {
+    const { clock, asked, put } = rig();
+    put();
+    asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
+    asked[1]?.answer(done);
+    clock.advance(3_600_000);
+    const results = put();
+    expect(asked.slice(2)).toMatchObject([{ envelope: { session: 4, command: Uint8Array.of(0) } }]);
+    asked[2]?.answer(ok({ kind: 'expired' }));
+    asked[3]?.answer(ok({ kind: 'opened', session: 8 }));
+    expect(asked[4]?.envelope).toMatchObject({ session: 8, command: Uint8Array.of(7) });
+    asked[4]?.answer(done);
+    expect(results).toMatchObject([{ outcome: 'ok' }]);
+  });
 
   it('passes on the driver’s answer to a command', () => {
     const { asked, put } = rig();
