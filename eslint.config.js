@@ -6,7 +6,7 @@ export default tseslint.config(
   {
     ignores: [
       ...['dist/', 'lib/', 'node_modules/', 'types/', 'test-results/', 'playwright-report/'],
-      'tests/fixtures/dc71417/node.js',
+      'tests/fixtures/*/node.js',
     ],
   },
   js.configs.recommended,

@@ -11,7 +11,7 @@ import type { StoredRun, StoredSnapshot } from './stored.ts';
 /**
  * Increases whenever the layout changes. A database with a higher version is refused. Version 2 added the snapshot
  * and the envelopes around commands; version 1 can no longer be read. Version 3 added the registers. Version 4 has the
- * same layout, and the log or the snapshot is of a later level than the first. dc71417 would call that damaged.
+ * same layout, and the log or the snapshot is of a later level than the first. The first release would call that damaged.
  */
 export const DATABASE_VERSION = 3;
 export const LATER_LEVEL_VERSION = 4;

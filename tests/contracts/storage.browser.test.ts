@@ -14,7 +14,7 @@ import type {
   StoreIdentity,
   WriteBatch,
 } from '../../src/storage/storage.ts';
-import firstDatabase from '../fixtures/dc71417/indexeddb.json';
+import firstDatabase from '../fixtures/level-1/indexeddb.json';
 import { FIRST_RELEASE, restoreDatabase, stateOf, WRITTEN } from '../support/first-release.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
 
@@ -412,7 +412,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('opens a database that dc71417 has written, and takes more', async () => {
+  it('opens a database that the first release has written, and takes more', async () => {
     await restoreDatabase(firstDatabase);
     const storage = await openIndexedDbStorage(FIRST_RELEASE, unexpected, true);
     expect(await stateOf(storage)).toEqual(WRITTEN);
@@ -423,7 +423,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('raises the version of a database with the cluster’s level, so that dc71417 calls it newer', async () => {
+  it('raises the version of a database with the cluster’s level, so that the first release calls it newer', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();

@@ -61,9 +61,9 @@ it('a log in files that were deleted says so, also where they read as damaged', 
   await expect(storage.load()).rejects.toMatchObject({ kind: 'deleted' });
 });
 
-it('a log in files that dc71417 has written opens, and takes more', async () => {
+it('a log in files that the first release has written opens, and takes more', async () => {
   const files = fakeFiles([
-    Uint8Array.from(readFileSync('tests/fixtures/dc71417/log.bin')),
+    Uint8Array.from(readFileSync('tests/fixtures/level-1/log.bin')),
     new Uint8Array(),
   ]);
   const options = { identity: FIRST_RELEASE, mustExist: true, maxDeadBytes: 0 };
@@ -75,8 +75,8 @@ it('a log in files that dc71417 has written opens, and takes more', async () => 
   expect((await openLogStorage(again, options).load()).entries.at(-1)?.index).toBe(17);
 });
 
-it('a log in files that 2ed3fa9 has written opens, and takes snapshots in pieces from then on', async () => {
-  const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/2ed3fa9/log.bin'))]);
+it('a log in files of version 2 opens, and takes snapshots in pieces from then on', async () => {
+  const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/level-2/log.bin'))]);
   const member = { clusterId: 'cluster-of-2ed3fa9', memberId: 'member-of-2ed3fa9' };
   const options = { identity: member, mustExist: true, maxDeadBytes: Number.POSITIVE_INFINITY };
   const storage = openLogStorage(files, options);

@@ -3,9 +3,9 @@ import { SessionMachine } from '../../src/core/session/machine.ts';
 import { applyEntry } from '../../src/runtime/state-machine.ts';
 import { wholeSnapshot } from '../../src/storage/extent.ts';
 import type { Storage, StoreIdentity } from '../../src/storage/storage.ts';
-import type firstDatabase from '../fixtures/dc71417/indexeddb.json';
+import type firstDatabase from '../fixtures/level-1/indexeddb.json';
 
-/** The member whose storage dc71417 has written (tests/fixtures/dc71417). */
+/** The member whose storage the first release has written (tests/fixtures/level-1). */
 export const FIRST_RELEASE: StoreIdentity = {
   clusterId: 'cluster-of-dc71417',
   memberId: 'member-of-dc71417',

@@ -17,12 +17,12 @@ import { createMemoryLink } from './memory-carrier.ts';
 import type { Carrier } from '../../src/transport/link.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
-import * as dc71417 from '../fixtures/dc71417/node.js';
+import * as first from '../fixtures/level-1/node.js';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 
 /** What a tab runs: the first release, or this one. A number is the level that this one reads. */
-export type Release = 'dc71417' | number;
+export type Release = 'first' | number;
 
 interface Tab {
   readonly release: Release;
@@ -30,7 +30,7 @@ interface Tab {
   readonly driver: Driver;
   readonly values: KeyValueMachine;
   readonly session: Pick<NodeSession, 'command'>;
-  /** dc71417 has none. */
+  /** The first release has none. */
   readonly locks?: HeldLocks;
   /** Why the node has stopped. */
   stopped: string | null;
@@ -52,7 +52,7 @@ export class ReleaseCluster {
     const disk = this.#disks.get(name) ?? new MemoryStorage();
     this.#disks.set(name, disk);
     if (founds) await found(disk, id(name));
-    const create = release === 'dc71417' ? createFirst : createNow;
+    const create = release === 'first' ? createFirst : createNow;
     const links: Tab['links'] = new Map();
     const tab: Tab = {
       release,
@@ -142,8 +142,8 @@ export class ReleaseCluster {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
-        if (tab.release !== 'dc71417') {
-          const isFirst = release === 'dc71417';
+        if (tab.release !== 'first') {
+          const isFirst = release === 'first';
           tab.driver.setLevel(member, isFirst ? 1 : release, !isFirst);
         }
         tab.driver.setLinks([...tab.links.keys()]);
@@ -155,8 +155,8 @@ export class ReleaseCluster {
       onClose: () => undefined,
     };
     const link =
-      tab.release === 'dc71417'
-        ? new dc71417.LinkSession(carrier, wiring, handlers)
+      tab.release === 'first'
+        ? new first.LinkSession(carrier, wiring, handlers)
         : new MemberLink(carrier, { ...wiring, stamps: WITHOUT_STAMPS }, handlers);
     tab.links.set(id(other), link);
   }
@@ -184,7 +184,7 @@ type Create = (
 ) => Parts;
 
 const optionsOf = (name: string, release: Release): RaftOptions =>
-  options(name, { replaceVoterTicks: 100, ...(release === 'dc71417' ? {} : { level: release }) });
+  options(name, { replaceVoterTicks: 100, ...(release === 'first' ? {} : { level: release }) });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
   createReplica({
@@ -194,15 +194,15 @@ const createNow: Create = (clock, name, release, stored, storage, { send, onStop
     observe: () => ({ onStop }),
   });
 
-/** As `src/worker/node.ts` of dc71417 puts a node together. */
+/** As `src/worker/node.ts` of the first release puts a node together. */
 const createFirst: Create = (clock, name, release, stored, storage, { send, onStop }) => {
-  const raft = dc71417.createRaft(optionsOf(name, release), stored);
-  const values = new dc71417.KeyValueMachine();
-  const driver: Driver = new dc71417.Driver(
+  const raft = first.createRaft(optionsOf(name, release), stored);
+  const values = new first.KeyValueMachine();
+  const driver: Driver = new first.Driver(
     raft,
     { tickMs: 50, firstRequest: 1, maxPausedMessages: 100 },
     {
-      ...{ clock, storage, send, onStop, machine: new dc71417.SessionMachine(values) },
+      ...{ clock, storage, send, onStop, machine: new first.SessionMachine(values) },
       onEvent: () => undefined,
       onTurn: () => undefined,
     },
@@ -211,7 +211,7 @@ const createFirst: Create = (clock, name, release, stored, storage, { send, onSt
     raft,
     driver,
     values,
-    session: new dc71417.NodeSession(clock, (...asked) => driver.request(...asked)),
+    session: new first.NodeSession(clock, (...asked) => driver.request(...asked)),
   };
 };
 

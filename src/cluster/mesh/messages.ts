@@ -67,10 +67,10 @@ const ControlSchema = v.variant('type', [
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** The types that dc71417, the first release, does not understand. */
+/** The types that the first release does not understand. */
 export const READS: readonly ControlMessage['type'][] = ['part', 'pages', 'unknown', 'forward', 'spare'];
 
-/** What the node of a page reads that does not say so. It is of dc71417, or only a little later. */
+/** What the node of a page reads that does not say so. It is of the first release, or only a little later. */
 export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };
 /** What this page's node reads. */
 export const OWN_READS: Capabilities = { level: LEVEL, frames: FRAME_VERSIONS.newest, observers: true };

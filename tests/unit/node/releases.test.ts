@@ -29,9 +29,9 @@ function newestCommandBytes(cluster: ReleaseCluster, name: string): number {
 const contents = (cluster: ReleaseCluster, name: string): Record<string, string> =>
   Object.fromEntries(cluster.tab(name).values.entries());
 
-describe('tabs of dc71417 and of a later release', () => {
+describe('tabs of the first release and of a later release', () => {
   it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
-    const cluster = await clusterOf('dc71417', 'dc71417', 2);
+    const cluster = await clusterOf('first', 'first', 2);
     const written: Record<string, string> = {};
     const write = async (): Promise<void> => {
       for (const name of 'ABC') {
@@ -62,7 +62,7 @@ describe('tabs of dc71417 and of a later release', () => {
   });
 
   it('compress large values once all read them, and not before', async () => {
-    const cluster = await clusterOf('dc71417', 2, 3);
+    const cluster = await clusterOf('first', 2, 3);
     const value = JSON.stringify(Array.from({ length: 1000 }, (_, id) => ({ id, isFree: true })));
     const written: Record<string, string> = {};
     const write = async (): Promise<number[]> => {
@@ -88,7 +88,7 @@ describe('tabs of dc71417 and of a later release', () => {
   });
 
   it('go on without one that was away while the level rose, which stops and keeps what it has', async () => {
-    const cluster = await clusterOf(1, 2, 'dc71417');
+    const cluster = await clusterOf(1, 2, 'first');
     expect(await cluster.put('C', 'a', '1')).toBe('ok');
     cluster.close('C');
     await cluster.open('A', 2);
@@ -96,9 +96,9 @@ describe('tabs of dc71417 and of a later release', () => {
     expect(await cluster.put('A', 'b', '2')).toBe('ok');
     const before = await cluster.stored('C');
 
-    await cluster.open('C', 'dc71417');
+    await cluster.open('C', 'first');
     await cluster.until(() => cluster.tab('C').stopped !== null);
-    // dc71417 shows this, with a button that reloads the tab.
+    // The first release shows this, with a button that reloads the tab.
     expect(cluster.tab('C').stopped).toBe('an integer is too large');
     const after = await cluster.stored('C');
     expect([after?.entries, after?.snapshot]).toEqual([before?.entries, before?.snapshot]);
@@ -109,7 +109,7 @@ describe('tabs of dc71417 and of a later release', () => {
   });
 
   it.each<[Release, string]>([
-    ['dc71417', 'an integer is too large'],
+    ['first', 'an integer is too large'],
     [1, 'This cluster uses a newer version. Reload the page.'],
   ])('do not let a new tab of %s in above its level, and it stops', async (release, reason) => {
     const cluster = await clusterOf(2, 2);
