@@ -157,8 +157,8 @@ function writeKeys(writer: Writer, of: readonly string[] | KeyRange): void {
   const isRange = 'limit' in of;
   writer.bool(isRange);
   if (isRange) {
-    writer.text(of.from);
-    writer.textOrNull(of.to);
+    // A bound may have half of a surrogate pair. UTF-8 would replace it, and JSON escapes it.
+    writer.text(JSON.stringify([of.from, of.to]));
     writer.integer(of.limit);
     writer.bool(of.isReversed);
   } else {
@@ -169,7 +169,7 @@ function writeKeys(writer: Writer, of: readonly string[] | KeyRange): void {
 
 function readKeys(reader: Reader): readonly string[] | KeyRange {
   if (!reader.bool()) return readTexts(reader);
-  const [from, to] = [reader.text(ANY_LENGTH), reader.textOrNull(ANY_LENGTH)];
+  const [from, to] = JSON.parse(reader.text(ANY_LENGTH)) as [string, string | null];
   return { from, to, limit: reader.integer(), isReversed: reader.bool() };
 }
 
