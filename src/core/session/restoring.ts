@@ -10,14 +10,32 @@ export interface Restoring {
 }
 
 export class PiecewiseRestoring implements Restoring {
+  /** The bytes that the last attempt left unread. */
   #unread = new Uint8Array();
+  /** The pieces that have arrived since that attempt. */
+  #added: Uint8Array[] = [];
+  #addedBytes = 0;
   #state: ArrivingState | null = null;
 
   /** `begin` reads the start of the snapshot. It changes nothing, because it is repeated until the start is there. */
   constructor(private readonly begin: (reader: Reader) => ArrivingState) {}
 
   add(piece: Uint8Array): void {
-    const reader = new Reader(this.#unread.length === 0 ? piece : concatenate([this.#unread, piece]));
+    this.#added.push(piece);
+    this.#addedBytes += piece.length;
+    // The sessions and the history are read as a whole, and may span many pieces. An attempt for each piece would take
+    // quadratic time, so the next one waits until the bytes have doubled.
+    if (this.#addedBytes >= this.#unread.length) this.#read();
+  }
+
+  #read(): void {
+    const [first] = this.#added;
+    if (first === undefined) return;
+    const reader = new Reader(
+      this.#unread.length === 0 ? first : concatenate([this.#unread, ...this.#added]),
+    );
+    this.#added = [];
+    this.#addedBytes = 0;
     this.#state ??= reader.whole(() => this.begin(reader));
     this.#state?.read(reader);
     // A copy, so that the piece does not stay in memory for its last bytes.
@@ -25,6 +43,7 @@ export class PiecewiseRestoring implements Restoring {
   }
 
   finish(): void {
+    this.#read();
     if (this.#state === null) throw new DecodeError('a snapshot lacks its start');
     this.#state.finish(new Reader(this.#unread));
   }
