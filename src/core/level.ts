@@ -23,6 +23,12 @@ export const COMPRESSION_LEVEL = 3;
 /** From this level on, a command can name the command of its session that must take effect before it. */
 export const ORDER_LEVEL = 4;
 
+/** From this level on, a condition can compare JSON values. */
+export const JSON_LEVEL = 4;
+
+/** From this level on, the reply to a failed condition holds only the start of each string. */
+export const SHORT_REPLY_LEVEL = 4;
+
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
 

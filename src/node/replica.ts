@@ -168,6 +168,7 @@ export function createReplica(parts: NodeParts): Replica {
     request,
     maxPending: options.maxPendingRequests,
     level: () => machine.level,
+    storedValue: (key) => values.get(key),
   });
   const expiry = new Expiry(clock, raft, machine, request);
   const { lockRules = LOCK_RULES } = parts;

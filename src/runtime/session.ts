@@ -1,5 +1,6 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
-import { ORDER_LEVEL } from '../core/level.ts';
+import { hasJsonConditions, withStringConditions } from '../core/kv/json-fallback.ts';
+import { JSON_LEVEL, ORDER_LEVEL } from '../core/level.ts';
 import { encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';
@@ -35,6 +36,8 @@ export interface SessionDeps {
   readonly maxPending: number;
   /** The cluster's level at the last entry that this node has applied. No later leader has a lower one. */
   level(): number;
+  /** Reads this node's own copy of a key. */
+  readonly storedValue: (key: string) => string | null;
 }
 
 /**
@@ -50,6 +53,7 @@ export class NodeSession {
   #isOpening = false;
   #isSending = false;
   #isBackingOff = false;
+  #isReading = false;
   readonly #queue = new CommandQueue();
   readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
@@ -97,16 +101,35 @@ export class NodeSession {
   /** Takes the next step for the command at the cursor. False: there is none, or it has to wait. */
   #advance(): boolean {
     const { first, cursor: command } = this.#queue;
-    if (first === null || command === null || this.#isOpening || this.#isBackingOff) return false;
+    if (first === null || command === null) return false;
+    if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
+    const level = this.deps.level();
     const leftMs = command.deadline - this.deps.clock.now();
     if (leftMs <= 0) this.#timeOut(command);
     else if (this.#id === null || this.#probe !== null) this.#open(leftMs);
     else if (this.#window.awaitsReply(command)) this.#queue.cursor = command.next;
     // An older state machine keeps no order, so it gets one command at a time.
-    else if (command !== first && this.deps.level() < ORDER_LEVEL) return false;
+    else if (command !== first && level < ORDER_LEVEL) return false;
+    else if (level < JSON_LEVEL && hasJsonConditions(command.bytes))
+      this.#replaceJsonConditions(command, leftMs);
     else if (!this.#window.admits(command, first.sequence)) return false;
     else this.#send(command, envelopeOf(command, this.#id, first.sequence), leftMs);
     return true;
+  }
+
+  /** A linearizable read brings this node's copy up to date first. It may also show that the level has risen. */
+  #replaceJsonConditions(command: QueuedCommand, timeoutMs: number): void {
+    this.#isReading = true;
+    this.deps.request({ kind: 'read' }, timeoutMs, (result) => {
+      this.#isReading = false;
+      if (result.outcome !== 'ok') {
+        if (!command.isEnded)
+          this.#end(command, isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
+      } else if (this.deps.level() < JSON_LEVEL) {
+        command.bytes = withStringConditions(command.bytes, this.deps.storedValue);
+      }
+      this.#sendQueued();
+    });
   }
 
   #send(command: QueuedCommand, envelope: Uint8Array, timeoutMs: number): void {

@@ -1,4 +1,5 @@
 import { checkTransaction } from '../core/kv/instruction.ts';
+import { withStringConditions } from '../core/kv/json-fallback.ts';
 import { LEVEL, NotYetError } from '../core/level.ts';
 import { levelInForce } from '../core/raft/levels.ts';
 import type { Raft } from '../core/raft/state.ts';
@@ -12,7 +13,11 @@ export function refuseTooNew(raft: Pick<Raft, 'levels'>, command: Uint8Array): F
   const level = levelInForce(raft);
   if (level >= LEVEL) return null;
   try {
-    checkTransaction(command, level);
+    // `NodeSession` replaces JSON conditions for an older cluster.
+    checkTransaction(
+      withStringConditions(command, () => null),
+      level,
+    );
   } catch (error) {
     if (!(error instanceof NotYetError)) return null;
     const reason = `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}.`;

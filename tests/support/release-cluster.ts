@@ -1,6 +1,6 @@
 import type { MemberId } from '../../src/core/ids.ts';
 import type { KeyValueMachine } from '../../src/core/kv/machine.ts';
-import { encodeTransaction } from '../../src/core/kv/instruction.ts';
+import { encodeTransaction, type Instruction } from '../../src/core/kv/instruction.ts';
 import type { Message } from '../../src/core/message.ts';
 import { firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
@@ -18,11 +18,17 @@ import type { Carrier } from '../../src/transport/link.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
 import * as first from '../fixtures/level-1/node.js';
+import * as second from '../fixtures/level-3/node.js';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
+import { decodeResult } from '../../src/core/kv/transaction.ts';
+import { refuseTooNew } from '../../src/runtime/version-gate.ts';
 
-/** What a tab runs: the first release, or this one. A number is the level that this one reads. */
-export type Release = 'first' | number;
+/** What a tab runs: an earlier release, or this one. A number is the level that this one reads. */
+export type Release = 'first' | 'second' | number;
+
+const levelOf = (release: Release): number =>
+  typeof release === 'number' ? release : { first: 1, second: 3 }[release];
 
 interface Tab {
   readonly release: Release;
@@ -43,6 +49,7 @@ const CLUSTER = 'cluster-of-releases';
 export class ReleaseCluster {
   readonly clock = new ManualClock();
   readonly tabs = new Map<string, Tab>();
+  isLost: (message: Message) => boolean = () => false;
   /** Outlives the tabs. */
   readonly #disks = new Map<string, MemoryStorage>();
 
@@ -59,7 +66,9 @@ export class ReleaseCluster {
       links,
       stopped: null,
       ...create(this.clock, name, release, await disk.load(), lasting(disk), {
-        send: (message) => links.get(message.to)?.send(message),
+        send: (message) => {
+          if (!this.isLost(message)) links.get(message.to)?.send(message);
+        },
         onStop: (reason) => {
           tab.stopped = reason;
           if (this.tabs.get(name) === tab) this.#unlink(name);
@@ -95,6 +104,23 @@ export class ReleaseCluster {
     this.tab(name).session.command(command, 5000, (result) => results.push(result));
     await this.until(() => results.length > 0);
     return results[0]?.outcome ?? 'unknown';
+  }
+
+  /** Starts all transactions without waiting. Returns for each whether it was applied, or why it has no result. */
+  async transact(name: string, ...transactions: Instruction[][]): Promise<(boolean | string)[]> {
+    const { raft, session } = this.tab(name);
+    const results: (boolean | string)[] = transactions.map(() => 'pending');
+    for (const [at, command] of transactions.map(encodeTransaction).entries()) {
+      const tooNew = refuseTooNew(raft, command);
+      if (tooNew !== null) results[at] = tooNew.code;
+      else
+        session.command(command, 5000, (result) => {
+          results[at] =
+            result.outcome === 'ok' ? decodeResult(result.value).applied : `${result.outcome} ${result.code}`;
+        });
+    }
+    await this.until(() => !results.includes('pending'));
+    return results;
   }
 
   /** Asks for the lock `job`, and returns what the tab hears first. */
@@ -142,10 +168,7 @@ export class ReleaseCluster {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
-        if (tab.release !== 'first') {
-          const isFirst = release === 'first';
-          tab.driver.setLevel(member, isFirst ? 1 : release, !isFirst);
-        }
+        if (tab.release !== 'first') tab.driver.setLevel(member, levelOf(release), release !== 'first');
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {
@@ -154,10 +177,11 @@ export class ReleaseCluster {
       onRefused: () => undefined,
       onClose: () => undefined,
     };
+    const Link = tab.release === 'second' ? second.MemberLink : MemberLink;
     const link =
       tab.release === 'first'
         ? new first.LinkSession(carrier, wiring, handlers)
-        : new MemberLink(carrier, { ...wiring, stamps: WITHOUT_STAMPS }, handlers);
+        : new Link(carrier, { ...wiring, stamps: WITHOUT_STAMPS }, handlers);
     tab.links.set(id(other), link);
   }
 
@@ -184,10 +208,10 @@ type Create = (
 ) => Parts;
 
 const optionsOf = (name: string, release: Release): RaftOptions =>
-  options(name, { replaceVoterTicks: 100, ...(release === 'first' ? {} : { level: release }) });
+  options(name, { replaceVoterTicks: 100, ...(release === 'first' ? {} : { level: levelOf(release) }) });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
-  createReplica({
+  (release === 'second' ? second.createReplica : createReplica)({
     ...{ clock, stored, storage, send, maxPausedMessages: 100 },
     options: optionsOf(name, release),
     random: createRandom(name.charCodeAt(0)),

@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { invalid } from '../cluster-error.ts';
-import type { Codec } from './codec.ts';
+import { JSON_CODEC, type Codec } from './codec.ts';
 import { checkKey, checkValue } from './text-checks.ts';
 import type { Change, Condition, Transaction } from '../types.ts';
 
@@ -63,12 +63,11 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteL
     );
   const key = isLock ? given.lock : given.key;
   check(checkKey(key, limits.keyBytes));
-  if (name === 'value')
-    return {
-      op: 'ASSERT',
-      key: String(key),
-      val: textOf(String(key), given.value as V | null, codec, limits),
-    };
+  if (name === 'value') {
+    const val = textOf(String(key), given.value as V | null, codec, limits);
+    if (val !== null && codec === JSON_CODEC) return { op: 'ASSERT_JSON', key: String(key), val };
+    return { op: 'ASSERT', key: String(key), val };
+  }
   const number = given[name];
   if (!Number.isSafeInteger(number) || Number(number) < 0)
     throw invalid(`${name}: expected an integer from 0, received ${String(number)}`);

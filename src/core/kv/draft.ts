@@ -1,5 +1,6 @@
 import type { Instruction } from './instruction.ts';
 import type { ItemTable } from './item-table.ts';
+import { isSameJson } from './json-equality.ts';
 import type { LockTable } from './locks.ts';
 import type { Refusal } from './transaction.ts';
 
@@ -44,6 +45,11 @@ export class Draft {
       case 'ASSERT': {
         const actual = this.#valueOf(key);
         return actual === instruction.val ? null : { applied: false, key, expected: instruction.val, actual };
+      }
+      case 'ASSERT_JSON': {
+        const actual = this.#valueOf(key);
+        if (actual !== null && isSameJson(actual, instruction.val)) return null;
+        return { applied: false, key, expected: instruction.val, actual };
       }
       case 'ASSERT_REVISION':
         return refusal(key, 'revision', instruction.revision, this.#revisionOf(key));

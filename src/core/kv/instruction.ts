@@ -1,5 +1,12 @@
 import { DecodeError, encodedTogether, Reader, type Writer } from '../bytes.ts';
-import { COORDINATION_LEVEL, FIRST_LEVEL, LEVEL, NotYetError, UnknownKindError } from '../level.ts';
+import {
+  COORDINATION_LEVEL,
+  FIRST_LEVEL,
+  JSON_LEVEL,
+  LEVEL,
+  NotYetError,
+  UnknownKindError,
+} from '../level.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES, type LockWish } from './locks.ts';
 
@@ -14,6 +21,8 @@ export interface ValueInstruction {
 
 export type Instruction =
   | ValueInstruction
+  /** The key must hold the same JSON value as `val`. The order of an object's keys does not matter. */
+  | { readonly op: 'ASSERT_JSON'; readonly key: string; readonly val: string }
   /** The key must have been changed last by the entry with this index. 0: it must not exist. */
   | { readonly op: 'ASSERT_REVISION'; readonly key: string; readonly revision: number }
   /** The key must have been set so often since it exists. 0: it must not exist. */
@@ -36,10 +45,14 @@ type Op = Instruction['op'];
 /** A tag never changes its meaning. A new instruction gets the next one, and is used from a later level on. */
 const OPS = [
   ...['ASSERT', 'SET', 'ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_LOCK', 'ELSE'],
-  ...['OWN', 'LOCK', 'UNLOCK', 'DISOWN'],
+  ...['OWN', 'LOCK', 'UNLOCK', 'DISOWN', 'ASSERT_JSON'],
 ] as readonly Op[];
 const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
-const levelOf = (op: Op): number => (op === 'ASSERT' || op === 'SET' ? FIRST_LEVEL : COORDINATION_LEVEL);
+
+function levelOf(op: Op): number {
+  if (op === 'ASSERT' || op === 'SET') return FIRST_LEVEL;
+  return op === 'ASSERT_JSON' ? JSON_LEVEL : COORDINATION_LEVEL;
+}
 
 /** Far more than a client may send. It only bounds what a damaged command can do. */
 const MAX_INSTRUCTIONS = 65_536;
@@ -60,6 +73,9 @@ function writeRest(writer: Writer, instruction: Instruction): void {
     case 'ASSERT':
     case 'SET':
       writer.textOrNull(instruction.val);
+      return;
+    case 'ASSERT_JSON':
+      writer.text(instruction.val);
       return;
     case 'ASSERT_REVISION':
       writer.integer(instruction.revision);
@@ -154,6 +170,8 @@ function readRest(reader: Reader, op: Op, key: string): Instruction {
     case 'ASSERT':
     case 'SET':
       return { op, key, val: reader.textOrNull(MAX_TEXT_BYTES) };
+    case 'ASSERT_JSON':
+      return { op, key, val: reader.text(MAX_TEXT_BYTES) };
     case 'ASSERT_REVISION':
       return { op, key, revision: reader.integer() };
     case 'ASSERT_VERSION':

@@ -1,5 +1,5 @@
 import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
-import { COORDINATION_LEVEL, judgeUndecodable } from '../level.ts';
+import { COORDINATION_LEVEL, judgeUndecodable, SHORT_REPLY_LEVEL } from '../level.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
 import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
@@ -9,7 +9,7 @@ import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemPieces } from './pieces.ts';
 import type { KeyRange } from './range.ts';
-import { encodeResult, type TransactionResult } from './transaction.ts';
+import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
 
 /** Hears of every change in the order of the log. It must not change the machine. */
 export interface KeyValueListener {
@@ -52,7 +52,12 @@ export class KeyValueMachine {
     } catch (error) {
       return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.level) });
     }
-    return encodeResult(this.transact(instructions, at, command));
+    const result = this.transact(instructions, at, command);
+    return encodeResult(at.level >= SHORT_REPLY_LEVEL ? shortened(result) : result);
+  }
+
+  shorten(result: Uint8Array): Uint8Array {
+    return encodeResult(shortened(decodeResult(result)));
   }
 
   /**

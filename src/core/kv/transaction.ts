@@ -1,4 +1,4 @@
-import { DecodeError, encodedTogether, Reader, type Writer } from '../bytes.ts';
+import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** What a condition compared, other than a value. */
@@ -29,9 +29,33 @@ const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;
 const APPLIED = Uint8Array.of(TAGS.applied);
 const APPLIED_RESULT: TransactionResult = { applied: true };
 
+/** A message shows 60 characters of a string. One more tells it that the string continues. */
+const EXCERPT_LENGTH = 61;
+
+/** Cuts the strings of a refusal to what a message needs. Sessions keep results, and so do snapshots. */
+export function shortened(result: TransactionResult): TransactionResult {
+  if (result.applied || 'malformed' in result) return result;
+  const key = excerpt(result.key);
+  if ('measure' in result) return { ...result, key };
+  const { expected, actual } = result;
+  return {
+    applied: false,
+    key,
+    expected: expected === null ? null : excerpt(expected),
+    actual: actual === null ? null : excerpt(actual),
+  };
+}
+
+/** Never splits a surrogate pair. */
+function excerpt(text: string): string {
+  const endsInPair = (text.codePointAt(EXCERPT_LENGTH - 1) ?? 0) > 0xffff;
+  return text.slice(0, endsInPair ? EXCERPT_LENGTH + 1 : EXCERPT_LENGTH);
+}
+
 export function encodeResult(result: TransactionResult): Uint8Array {
   if (result.applied) return APPLIED;
-  return encodedTogether((writer) => {
+  // A session may keep the result for an hour, so it must not keep a shared buffer alive.
+  return encoded((writer) => {
     if ('malformed' in result) {
       writer.byte(TAGS.malformed);
       writer.text(result.malformed);

@@ -1,7 +1,14 @@
 import { EpochMachine } from '../abd/epochs.ts';
 import { concatenate, DecodeError, encoded, Writer, type Reader } from '../bytes.ts';
 import { IntegerMap } from '../integer-map.ts';
-import { COORDINATION_LEVEL, FIRST_LEVEL, judgeUndecodable, readLevel, writeLevel } from '../level.ts';
+import {
+  COORDINATION_LEVEL,
+  FIRST_LEVEL,
+  judgeUndecodable,
+  readLevel,
+  SHORT_REPLY_LEVEL,
+  writeLevel,
+} from '../level.ts';
 import type { EntryContext } from '../kv/draft.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 import { followedBy } from '../kv/pieces.ts';
@@ -12,6 +19,8 @@ import { PiecewiseRestoring, type Restoring } from './restoring.ts';
 /** A deterministic state machine that knows nothing of sessions. */
 export interface InnerMachine {
   apply(command: Uint8Array, at: EntryContext): Uint8Array;
+  /** Converts a result from below `SHORT_REPLY_LEVEL` to the form of that level. */
+  shorten(result: Uint8Array): Uint8Array;
   /** The size of the state. */
   readonly bytes: number;
   /** By how much the command would change `bytes` now, at most. Negative: it frees room. */
@@ -109,7 +118,14 @@ export class SessionMachine {
   /** The cluster has a higher level from here on. */
   raise(level: number, index: number): void {
     this.inner.raise(this.at.level, level, index);
+    if (this.at.level < SHORT_REPLY_LEVEL && level >= SHORT_REPLY_LEVEL) this.#shortenReplies();
     this.at.level = level;
+  }
+
+  #shortenReplies(): void {
+    for (const { replies } of this.#sessions.values())
+      for (const [sequence, { value, index }] of replies)
+        replies.set(sequence, { value: this.inner.shorten(value), index });
   }
 
   /** The cluster's level at the last entry that was applied. */

@@ -2,6 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { levelInForce } from '../../../src/core/raft/levels.ts';
 import type { Member } from '../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, type Release } from '../../support/release-cluster.ts';
+import { NODE_DEFAULTS } from '../../../src/config/node-config.ts';
+import { JSON_CODEC } from '../../../src/cluster/data/codec.ts';
+import { instructionsOf } from '../../../src/cluster/data/instructions.ts';
+import type { Instruction } from '../../../src/core/kv/instruction.ts';
 
 /** Opens A, B, C, … one after the other. Three of them all vote. */
 async function clusterOf(...releases: Release[]): Promise<ReleaseCluster> {
@@ -120,5 +124,85 @@ describe('tabs of the first release and of a later release', () => {
     expect(membersOf(cluster)).toHaveLength(2);
     expect((await cluster.stored('C'))?.entries).toEqual([]);
     expect(await cluster.put('A', 'a', '1')).toBe('ok');
+  });
+});
+
+/** A compare-and-set of the key `k`, as the page encodes it with the JSON codec. */
+const swap = (from: unknown, to: unknown): Instruction[] =>
+  instructionsOf(
+    { if: [{ key: 'k', value: from }], then: [{ put: 'k', value: to }] },
+    JSON_CODEC,
+    NODE_DEFAULTS.limits,
+  );
+
+describe.each<[Release, number]>([
+  ['first', 1],
+  ['second', 3],
+  [4, 4],
+])('a follower of a leader of release %s, on level %i', (release, level) => {
+  it('keeps the order of its writes when one is lost', async () => {
+    const cluster = await clusterOf(release, 4, 4);
+    expect(await cluster.put('B', 'k', '0')).toBe('ok');
+    let forwards = 0;
+    cluster.isLost = ({ type }) => type === 'forwardRequest' && (forwards += 1) === 2;
+    const steps = [0, 1, 2, 3].map((from): Instruction[] => [
+      { op: 'ASSERT', key: 'k', val: `${from}` },
+      { op: 'SET', key: 'k', val: `${from + 1}` },
+    ]);
+    expect(await cluster.transact('B', ...steps)).toEqual([true, true, true, true]);
+    expect(forwards).toBeGreaterThan(steps.length);
+    expect(levelInForce(cluster.tab('B').raft)).toBe(level);
+  });
+
+  it('matches equal JSON values, also while its own copy is behind', async () => {
+    const cluster = await clusterOf(release, 4, 4);
+    const healedAt = cluster.clock.now() + 500;
+    cluster.isLost = ({ type, to }) =>
+      type === 'appendRequest' && to === cluster.tab('B').raft.id && cluster.clock.now() < healedAt;
+    expect(await cluster.put('A', 'k', '{"x":1,"y":2}')).toBe('ok');
+    expect(cluster.tab('B').values.get('k')).toBeNull();
+    const results = await cluster.transact(
+      'B',
+      swap({ y: 2, x: 1 }, { b: 1, a: 2 }),
+      swap({ a: 1, b: 2 }, 'wrong'),
+      swap({ a: 2, b: 1 }, { z: 1, c: 2 }),
+    );
+    expect(results).toEqual([true, false, true]);
+    await cluster.pass(1000);
+    for (const name of 'ABC') expect(contents(cluster, name)).toEqual({ k: '{"z":1,"c":2}' });
+  });
+});
+
+describe('tabs of the second release and of a later one', () => {
+  it('reach level 4 once the last of them is reloaded, and lose nothing', async () => {
+    const cluster = await clusterOf('second', 'second', 'second');
+    const written: Record<string, string> = {};
+    for (const reloaded of 'ABC') {
+      expect(levelInForce(cluster.tab('A').raft)).toBe(3);
+      await cluster.open(reloaded, 4);
+      for (const name of 'ABC') {
+        expect(await cluster.put(name, reloaded + name, name)).toBe('ok');
+        written[reloaded + name] = name;
+      }
+    }
+    await cluster.pass(1000);
+    for (const name of 'ABC')
+      expect([levelInForce(cluster.tab(name).raft), contents(cluster, name)]).toEqual([4, written]);
+  });
+
+  it('fail a JSON condition that was never sent, because the read before it timed out', async () => {
+    const cluster = await clusterOf('second', 4, 4);
+    expect(await cluster.put('B', 'k', '1')).toBe('ok');
+    cluster.isLost = ({ type }) => type === 'readIndexRequest';
+    expect(await cluster.transact('B', swap(1, 2))).toEqual(['failed no-leader']);
+    cluster.isLost = () => false;
+    expect(await cluster.transact('B', swap(1, 3))).toEqual([true]);
+  });
+
+  it('tell a tab of the second release to reload if it joins on level 4', async () => {
+    const cluster = await clusterOf(4, 4);
+    await cluster.open('C', 'second');
+    await cluster.until(() => cluster.tab('C').stopped !== null);
+    expect(cluster.tab('C').stopped).toBe('This cluster uses a newer version. Reload the page.');
   });
 });

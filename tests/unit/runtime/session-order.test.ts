@@ -38,6 +38,7 @@ class Rig {
       request: this.#request,
       maxPending,
       level: () => machine.level,
+      storedValue: () => null,
     });
     this.#session.prepare(1000);
     this.flush();

@@ -30,7 +30,13 @@ function rig(): {
       throw new Error('expected a repeatable command');
     asked.push({ envelope: decodeEnvelope(operation.command), timeoutMs, answer });
   };
-  const session = new NodeSession({ clock, request, maxPending: 100, level: () => LEVEL });
+  const session = new NodeSession({
+    clock,
+    request,
+    maxPending: 100,
+    level: () => LEVEL,
+    storedValue: () => null,
+  });
   const put = (timeoutMs = 1000): OperationResult[] => {
     const results: OperationResult[] = [];
     session.command(Uint8Array.of(7), timeoutMs, (result) => results.push(result));

@@ -1,0 +1,52 @@
+/** An object that is being encoded, and the key under which its parent holds it. */
+interface Step {
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/** Like `JSON.stringify`, but throws a `TypeError` with the name and the path of a value that would be lost. */
+export function toJson(root: unknown): string {
+  const path: Step[] = [];
+  // The replacer gets each value after its `toJSON`, depth first.
+  function check(this: Record<string, unknown>, key: string, value: unknown): unknown {
+    while (path.length > 0 && path.at(-1)?.value !== this) path.pop();
+    const lost = value === null && this[key] instanceof Date ? 'Invalid Date' : nameIfLost(value);
+    if (lost !== null)
+      throw new TypeError(`JSON cannot hold the ${lost} at ${describe([...path, { key, value }])}`);
+    if (typeof value === 'object') path.push({ key, value });
+    return value;
+  }
+  const json = JSON.stringify(root, check) as string | undefined;
+  // A reader would take null for a deleted key.
+  if (json === undefined || json === 'null') throw new TypeError(`its toJSON returns ${String(json)}`);
+  return json;
+}
+
+function nameIfLost(value: unknown): string | null {
+  if (typeof value === 'number' || value instanceof Number)
+    return Number.isFinite(Number(value)) ? null : String(value);
+  if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint')
+    return typeof value;
+  if (typeof value !== 'object' || value === null || isHeldByFields(value)) return null;
+  return value.constructor.name || 'object';
+}
+
+/** The content of these is not in their fields, even if they have some. */
+const CONTAINERS = new Set(['Map', 'Set', 'Error', 'Blob', 'File', 'FileList', 'ArrayBuffer', 'Promise']);
+
+/** Whether the object's enumerable fields are its content. It may come from another realm, such as an iframe. */
+function isHeldByFields(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null) return true;
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (tag === 'String' || tag === 'Boolean') return true;
+  return !CONTAINERS.has(tag) && !ArrayBuffer.isView(value) && Object.keys(value).length > 0;
+}
+
+function describe(path: readonly Step[]): string {
+  const steps = path.slice(1).map(({ key }) => {
+    if (/^\d+$/.test(key)) return `[${key}]`;
+    return /^[a-z_$][\w$]*$/i.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`;
+  });
+  return `value${steps.join('')}`;
+}

@@ -1,0 +1,31 @@
+import { DecodeError } from '../bytes.ts';
+import { decodeTransaction, encodeTransaction, type Instruction } from './instruction.ts';
+import { isSameJson } from './json-equality.ts';
+
+/** Expresses JSON conditions for a cluster below `JSON_LEVEL`, which can only compare strings. */
+
+export function hasJsonConditions(command: Uint8Array): boolean {
+  try {
+    return decodeTransaction(command).some(({ op }) => op === 'ASSERT_JSON');
+  } catch (error) {
+    if (error instanceof DecodeError) return false;
+    throw error;
+  }
+}
+
+/**
+ * Makes each JSON condition expect the stored string, if that holds an equal value. The new condition never holds for a
+ * different value. It misses an equal one only if another tab writes that meanwhile, in another key order.
+ */
+export function withStringConditions(
+  command: Uint8Array,
+  storedValue: (key: string) => string | null,
+): Uint8Array {
+  const instructions = decodeTransaction(command).map((instruction): Instruction => {
+    if (instruction.op !== 'ASSERT_JSON') return instruction;
+    const { key, val } = instruction;
+    const stored = storedValue(key);
+    return { op: 'ASSERT', key, val: stored !== null && isSameJson(stored, val) ? stored : val };
+  });
+  return encodeTransaction(instructions);
+}
