@@ -23,6 +23,8 @@ import type { Algorithm } from './schedule.ts';
  * use these. The product does not contain them.
  */
 export interface Mutant extends CoordinationMutant {
+  /** Changes the code of whole tabs. Returns the function that changes it back. */
+  readonly patchTabs?: () => () => void;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   readonly storage?: (storage: Storage) => Storage;
@@ -608,6 +610,7 @@ export const MUTANTS: readonly Mutant[] = [
 /** The algorithm whose runs can reveal the bug. */
 export function algorithmOfMutant(mutant: Mutant): Algorithm {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
+  if (mutant.patchTabs !== undefined) return 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }

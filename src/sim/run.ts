@@ -3,41 +3,12 @@ import type { MemberId } from '../core/ids.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
 import { drawOne, createRandom, nextFraction, nextInteger } from '../core/random.ts';
-import type { Violation } from './invariants.ts';
 import { judgeHistory } from './judge.ts';
-import type { Mutant } from './mutants.ts';
 import type { SimNode } from './node.ts';
-import { drawFaults, drawMix, SAFETY_MS, type Algorithm, type Fault } from './schedule.ts';
-import type { SimTraces } from './traces.ts';
+import { drawFaults, drawMix, SAFETY_MS } from './schedule.ts';
 import { nameOf, World } from './world.ts';
-
-export interface RunOptions {
-  readonly seed: number;
-  /** Voters at the start. Null: the seed chooses. */
-  readonly nodes: number | null;
-  readonly algorithm: Algorithm;
-  readonly mutant: Mutant | null;
-  /** Replaces the faults of the seed. Used for shrinking. */
-  readonly faults?: readonly Fault[];
-  readonly narrate?: (line: string) => void;
-  readonly traces?: SimTraces;
-}
-
-export interface RunResult {
-  readonly seed: number;
-  readonly violation: Violation | null;
-  readonly hash: string;
-  readonly steps: number;
-  readonly virtualMs: number;
-  readonly operations: number;
-  readonly acknowledged: number;
-  readonly elections: number;
-  readonly committed: number;
-  /** The cluster lost its quorum for good, so liveness was not checked. */
-  readonly isLost: boolean;
-  readonly faults: ReadonlyMap<string, number>;
-  readonly coverage: ReadonlyMap<string, number>;
-}
+import type { RunOptions, RunResult } from './result.ts';
+import { runTabs } from './tabs/run.ts';
 
 const EMPTY_TRANSACTION = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
 
@@ -55,6 +26,7 @@ const OWNED_MS = 5000;
  * faults.
  */
 export async function run(options: RunOptions): Promise<RunResult> {
+  if (options.algorithm === 'tabs') return runTabs(options);
   const { seed, nodes, mutant } = options;
   const world = new World({
     seed,

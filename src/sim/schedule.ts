@@ -35,8 +35,26 @@ export const FAULT_KINDS = [
 export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
 /** The fault with which many runs end: a voter returns with a newer term than its leader has. */
 export const LAST_FAULT_KIND = 'late-return';
+/** The kinds of faults in runs of whole tabs. */
+export const TAB_FAULT_KINDS = [
+  'offline',
+  'link-reset',
+  'slow-ports',
+  'worker-crash',
+  'worker-hang',
+  'storage-closed',
+  'storage-cleared',
+  'storage-full',
+  'sleep',
+  'reload',
+  'reopen',
+  'restored',
+] as const;
 export type FaultKind =
-  (typeof FAULT_KINDS)[number] | (typeof REGISTER_FAULT_KINDS)[number] | typeof LAST_FAULT_KIND;
+  | (typeof TAB_FAULT_KINDS)[number]
+  | (typeof FAULT_KINDS)[number]
+  | (typeof REGISTER_FAULT_KINDS)[number]
+  | typeof LAST_FAULT_KIND;
 
 /** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
 export interface Fault {
@@ -49,9 +67,9 @@ export interface Fault {
 
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks, keys
- * that go with a tab, watches and conditions on revisions.
+ * that go with a tab, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs.
  */
-export const ALGORITHMS = ['raft', 'abd', 'coordination'] as const;
+export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs'] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
 
 /** The random parameters of one run, except its faults. */
@@ -90,6 +108,8 @@ export interface Mix {
 }
 
 export const SAFETY_MS = 60_000;
+/** Faults of whole tabs start within this time. */
+export const TABS_BUSY_MS = 30_000;
 const CALM_MS = 3000;
 
 /** Faults that make elections contested: rival candidates, voters that crash as they vote, and old messages. */
@@ -112,11 +132,25 @@ const ELECTION_STORM: readonly FaultKind[] = [
  */
 export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   const random = createRandom(seed ^ 0x5eed);
+  if (algorithm === 'tabs') return drawTabFaults(seed, random);
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
       faults.push(drawFault(random, 'move-registers'));
   }
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
+function drawTabFaults(seed: number, random: Random): Fault[] {
+  const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.3);
+  const faults = Array.from({ length: seed % 7 === 3 ? 0 : nextInteger(random, 2, 12) }, () => ({
+    kind: drawOne(random, kinds) ?? 'reload',
+    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+    forMs: nextFraction(random) < 0.6 ? nextInteger(random, 1, 3000) : nextInteger(random, 5000, 18_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 

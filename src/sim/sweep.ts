@@ -1,5 +1,5 @@
 import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants.ts';
-import { run, type RunOptions, type RunResult } from './run.ts';
+import { run } from './run.ts';
 import {
   drawFaults,
   FAULT_KINDS,
@@ -7,7 +7,9 @@ import {
   REGISTER_FAULT_KINDS,
   type Algorithm,
   type Fault,
+  TAB_FAULT_KINDS,
 } from './schedule.ts';
+import type { RunOptions, RunResult } from './result.ts';
 
 export interface SweepOptions {
   readonly from: number;
@@ -59,11 +61,29 @@ const MUST_HAPPEN = [
   'stopped by its disk',
   'level raised',
 ];
-const MUST_HAPPEN_TO: Record<Algorithm, readonly string[]> = {
+const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs'>, readonly string[]> = {
   raft: ['client retry', 'session expired'],
   abd: [...REGISTER_FAULT_KINDS, 'epoch opened'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
 };
+
+const MUST_HAPPEN_IN_TABS = [
+  ...TAB_FAULT_KINDS,
+  'lock granted',
+  'lock unavailable',
+  'lock lost',
+  'lock order checked',
+  'watched changes',
+  'watch missed',
+  'mirror checked',
+  'error too-large',
+];
+
+function mustHappen(algorithm: Algorithm | null): readonly string[] {
+  if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
+  const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
+  return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
+}
 
 export async function sweep(options: SweepOptions): Promise<SweepResult> {
   const faults = new Map<string, number>();
@@ -117,8 +137,7 @@ function shortcomings(
   seen: ReadonlyMap<string, number>,
   algorithm: Algorithm | null,
 ): string[] {
-  const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
-  const missing = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own].filter((what) => !seen.has(what));
+  const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
   if (acknowledged < MIN_OPERATIONS_PER_SEED * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);

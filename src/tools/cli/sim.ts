@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants.ts';
-import { run, type RunResult } from '../../sim/run.ts';
+import { run } from '../../sim/run.ts';
 import { ALGORITHMS, type Algorithm, type Fault } from '../../sim/schedule.ts';
 import {
   algorithmOf,
@@ -15,6 +15,7 @@ import {
 import { SimTraces } from '../../sim/traces.ts';
 import { nameOf } from '../../sim/world.ts';
 import { exitStatusOf, integerOf, UsageError } from './usage.ts';
+import type { RunResult } from '../../sim/result.ts';
 
 const HELP = `Usage: npm run sim -- [--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]
        npm run sim -- [--trace] [--record DIR] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]
@@ -27,7 +28,8 @@ its own faults. Raft's invariants are checked after every step.
   --from N        the first seed (default: 1)
   --nodes 3|5     the number of voters at the start (default: the seed chooses)
   --algorithm A   what clients use: raft, abd (the registers), coordination (locks, sessions and watches) or
-                  both (default: raft); with both, one seed in eight uses the registers, and one coordination
+                  both (default: raft); with both, one seed in eight uses the registers, and one coordination;
+                  tabs runs whole tabs, whose clients make the library's public calls
   --mutant NAME   add a known bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for npm run monitor, and
@@ -103,6 +105,8 @@ async function main(): Promise<number> {
     throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
   const nodes = values.nodes === undefined ? null : Number(values.nodes);
   const algorithm = readAlgorithm(values.algorithm, mutant);
+  if (algorithm === 'tabs' && values.record !== undefined)
+    throw new UsageError('--record cannot be used with tabs: the nodes of apps keep no traces');
   const settings = {
     from,
     seeds: integerOf('--seeds', values.seeds ?? (isWatched ? '1' : '100'), 1),

@@ -1,0 +1,90 @@
+import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { nextFraction } from '../../core/random.ts';
+import type { SimTab } from './platform/tab.ts';
+import type { Thread } from './platform/thread.ts';
+import type { Span } from './platform/virtual-time.ts';
+import type { Referee } from './referee.ts';
+
+/** The documented codes that a valid call can end with, among tabs of one release. */
+const CODES = [
+  'no-leader',
+  'timed-out',
+  'lost-leadership',
+  'session-expired',
+  'overloaded',
+  'too-large',
+  'not-a-member',
+  'not-running',
+  'closed',
+];
+/** The page gives up on a silent worker within this time after a call's deadline. */
+const GRACE_MS = 3000;
+const DEFAULT_TIMEOUT_MS = 5000;
+
+/** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
+export class App {
+  readonly page: Thread;
+  isClosed = false;
+  #names = 0;
+
+  constructor(
+    readonly name: string,
+    readonly tab: SimTab,
+    readonly cluster: Cluster,
+    readonly referee: Referee,
+  ) {
+    this.page = tab.page;
+  }
+
+  get isOpen(): boolean {
+    return this.page.isAlive && !this.isClosed;
+  }
+
+  chance(share: number): boolean {
+    return nextFraction(this.referee.time.random) < share;
+  }
+
+  pause(span: Span): Promise<void> {
+    return this.page.sleep(this.referee.time.draw(span));
+  }
+
+  uniqueName(): string {
+    this.#names += 1;
+    return `${this.name}.${this.#names}`;
+  }
+
+  /** Runs `act` after each pause, while the app is open and the run is busy. */
+  async repeat(pauseMs: Span, act: () => unknown): Promise<void> {
+    for (await this.pause(pauseMs); this.isOpen && this.referee.isBusy; await this.pause(pauseMs))
+      await act();
+  }
+
+  /** Resolves with the value of a call, or with its error. */
+  async call<T>(what: string, call: Promise<T>, timeoutMs = DEFAULT_TIMEOUT_MS): Promise<T | ClusterError> {
+    const { referee } = this;
+    const [label, calledAt] = [`${this.name}: ${what}`, referee.time.now];
+    referee.note('call', label);
+    const cancel = this.page.after(timeoutMs + GRACE_MS, () =>
+      referee.check(false, 'settles', `${label} is overdue`),
+    );
+    try {
+      const value = await call;
+      referee.note('answer', label);
+      return value;
+    } catch (error) {
+      const isExcused = !referee.isCalmSince(calledAt) || timeoutMs < DEFAULT_TIMEOUT_MS;
+      const documented = this.documented(label, error);
+      referee.check(isExcused, 'works', `${label}: ${documented.message}`);
+      return documented;
+    } finally {
+      cancel();
+    }
+  }
+
+  documented(label: string, error: unknown): ClusterError {
+    const known = error instanceof ClusterError ? error : new ClusterError('none', 'unknown', String(error));
+    this.referee.note(`error ${known.code}`, `${label} ${known.outcome}`);
+    this.referee.check(CODES.includes(known.code), 'errors', `${label}: ${String(error)}`);
+    return known;
+  }
+}

@@ -1,0 +1,143 @@
+import { ClusterError, type Change, type TransactionResult } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+import { describeKeys, type Version } from './ledger.ts';
+
+export const KEYS = 'key/';
+const KEY_COUNT = 4;
+
+/** Where in the log a call may have taken effect. */
+interface Effect {
+  readonly what: string;
+  readonly isWrite: boolean;
+  /** In rising order. Null: the call has not succeeded. */
+  revisions: number[] | null;
+}
+
+/** Makes bursts of reads and writes without awaiting them, and checks that the log has them in call order. */
+export class KeyClient {
+  readonly #effects: Effect[] = [];
+
+  constructor(private readonly app: App) {
+    const { referee } = app;
+    referee.finalChecks.push(() => this.#checkOrder());
+    void app.repeat([1, 2500], () => {
+      for (let left = referee.time.draw([1, 6]); left > 0; left -= 1) void this.#call();
+    });
+  }
+
+  async #call(): Promise<void> {
+    const { app } = this;
+    const { cluster, referee } = app;
+    const drawKey = (): string => `${KEYS}${referee.time.draw([1, KEY_COUNT])}`;
+    const [key, value, ephemeral] = [drawKey(), app.uniqueName(), app.chance(0.2)];
+    const timeoutMs = app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
+    const options = { timeoutMs };
+    if (app.chance(0.35)) {
+      const prefix = app.chance(0.5) ? key : KEYS;
+      const read =
+        prefix === key
+          ? cluster.get(key, options).then((entry) => (entry ? [entry] : []))
+          : cluster.entries({ prefix }, options);
+      return this.#read(
+        prefix,
+        read.then((entries) => describeKeys(entries.map((entry) => [entry.key, entry.value]))),
+        timeoutMs,
+      );
+    }
+    if (app.chance(0.2)) return this.#write(key, null, cluster.delete(key, options), timeoutMs);
+    if (app.chance(0.5))
+      return this.#write(key, value, cluster.put(key, value, { ephemeral, timeoutMs }), timeoutMs);
+    const then: Change<string>[] = [
+      { put: `${KEYS}last`, value: `${value}!` },
+      { put: key, value, ephemeral },
+    ];
+    const conditions = [{ key, value: referee.ledger.latest.values.get(key) ?? null }];
+    return this.#write(key, value, cluster.transact({ if: conditions, then }, options), timeoutMs);
+  }
+
+  async #read(prefix: string, read: Promise<string>, timeoutMs: number): Promise<void> {
+    const { ledger } = this.app.referee;
+    const effect = this.#begin(`read ${prefix}`, false);
+    const first = ledger.versions.length - 1;
+    const found = await this.app.call(effect.what, read, timeoutMs);
+    if (found instanceof ClusterError) return;
+    const fits = ({ values }: Version): boolean => describeKeys(values, prefix) === found;
+    effect.revisions = ledger.versions
+      .slice(first)
+      .filter(fits)
+      .map(({ revision }) => revision);
+  }
+
+  async #write(
+    key: string,
+    value: string | null,
+    write: Promise<Partial<TransactionResult>>,
+    timeoutMs: number,
+  ): Promise<void> {
+    const { referee } = this.app;
+    const effect = this.#begin(`write ${key}=${value}`, true);
+    const result = await this.app.call(effect.what, write, timeoutMs);
+    if (!(result instanceof ClusterError)) effect.revisions = [result.revision ?? 0];
+    referee.finalChecks.push(() => {
+      const found = referee.ledger.changes
+        .filter((change) => value !== null && change.value === value)
+        .map(({ revision }) => revision);
+      let isTrue: boolean;
+      if (result instanceof ClusterError) isTrue = found.length <= Number(result.outcome === 'unknown');
+      else if (value === null) isTrue = !referee.ledger.at(result.revision ?? 0).values.has(key);
+      else isTrue = found.join() === (result.applied === false ? '' : String(result.revision));
+      referee.check(
+        isTrue,
+        'outcome',
+        `${effect.what} gave ${JSON.stringify(result)}, and is at [${found.join()}]`,
+      );
+    });
+  }
+
+  #begin(what: string, isWrite: boolean): Effect {
+    const effect = { what: `${what} (call ${this.#effects.length + 1})`, isWrite, revisions: null };
+    this.#effects.push(effect);
+    return effect;
+  }
+
+  /** Gives each call its earliest possible revision. If that order fails, every order does. */
+  #checkOrder(): void {
+    let reached = 0;
+    for (const { what, isWrite, revisions } of this.#effects) {
+      if (revisions === null) continue;
+      const found = revisions.find((revision) => revision >= reached + Number(isWrite));
+      const detail = `${this.app.name}: ${what} fits [${revisions.join()}], but an earlier call is at ${reached}`;
+      this.app.referee.check(found !== undefined, 'order', detail);
+      reached = found ?? reached;
+    }
+  }
+}
+
+/** Keeps an ephemeral key, so the tab's lease stays alive. A forgotten lock request would live as long. */
+export async function stayPresent(app: App): Promise<void> {
+  const { cluster, referee } = app;
+  const key = `here/${app.name}`;
+  const isThere = (): boolean => referee.ledger.latest.values.has(key);
+  referee.finalChecks.push(() =>
+    referee.check(isThere() === app.isOpen, 'ephemeral', `${key} exists: ${isThere()}`),
+  );
+  let setAt: number | null = null;
+  for (await app.pause([0, 8000]); app.isOpen; await app.pause([500, 1000])) {
+    if (isThere()) continue;
+    referee.check(setAt === null || !referee.isCalmSince(setAt), 'ephemeral', `${key} is gone`);
+    setAt = referee.time.now;
+    await app.call(`put ${key}`, cluster.put(key, 'yes', { ephemeral: true }));
+  }
+}
+
+/** Writes more at once than the cluster's history holds. One small change of a watched key comes first. */
+export async function writeBulk(app: App): Promise<void> {
+  const keys = ['bulk/1', 'bulk/2', 'bulk/3', 'bulk/4', 'bulk/5'];
+  await app.repeat([5000, 40_000], async () => {
+    const then = [
+      { put: `${KEYS}last`, value: app.uniqueName() },
+      ...keys.map((put) => ({ put, value: 'x'.repeat(55_000) })),
+    ];
+    await app.call('bulk', app.cluster.transact({ then }));
+  });
+}

@@ -1,0 +1,66 @@
+import type { StoredChange } from '../../core/kv/history.ts';
+import { createState, type Replica } from '../../node/replica.ts';
+
+/** The keys and the lock queues after one log entry. */
+export interface Version {
+  readonly revision: number;
+  readonly values: ReadonlyMap<string, string>;
+  /** How many requests each lock has, granted or not. */
+  readonly requests: ReadonlyMap<string, number>;
+}
+
+/** What the committed log has done. It applies each entry to a machine of its own, when the first node applies it. */
+export class Ledger {
+  readonly changes: StoredChange[] = [];
+  latest: Version = { revision: 0, values: new Map(), requests: new Map() };
+  readonly versions = [this.latest];
+  readonly #state = createState();
+
+  follow({ machine }: Replica): void {
+    const [apply, raise] = [machine.apply.bind(machine), machine.raise.bind(machine)];
+    machine.apply = (command, index, timeMs) => {
+      this.#record(index, () => this.#state.machine.apply(command, index, timeMs));
+      return apply(command, index, timeMs);
+    };
+    machine.raise = (level, index) => {
+      this.#record(index, () => this.#state.machine.raise(level, index));
+      raise(level, index);
+    };
+  }
+
+  at(revision: number): Version {
+    return this.versions.findLast((version) => version.revision <= revision) ?? this.latest;
+  }
+
+  /** The changes of the keys with this prefix, from one revision to another. Both are included. */
+  between(prefix: string, from: number, to = Infinity): StoredChange[] {
+    const start = this.changes.findLastIndex(({ revision }) => revision < from) + 1;
+    return this.changes.slice(start).filter(({ key, revision }) => revision <= to && key.startsWith(prefix));
+  }
+
+  #record(revision: number, apply: () => unknown): void {
+    if (revision <= this.latest.revision) return;
+    const values = new Map(this.latest.values);
+    this.#state.values.listener = {
+      onSet: (key, value) => {
+        this.changes.push({ revision, key, value, previous: values.get(key) ?? null });
+        if (value === null) values.delete(key);
+        else values.set(key, value);
+      },
+      onRestored: () => undefined,
+    };
+    apply();
+    const queues = [...this.#state.values.locks.queues()];
+    this.latest = { revision, values, requests: new Map(queues.map(([name, { length }]) => [name, length])) };
+    this.versions.push(this.latest);
+  }
+}
+
+/** The keys with this prefix as one string, for comparisons and messages. */
+export function describeKeys(values: Iterable<readonly [string, string | null]>, prefix = ''): string {
+  const found = [...values].filter(([key, value]) => value !== null && key.startsWith(prefix));
+  return found
+    .map(([key, value]) => `${key}=${value}`)
+    .sort()
+    .join(' ');
+}

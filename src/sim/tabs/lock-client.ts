@@ -1,0 +1,157 @@
+import { ClusterError, type Lock, type LockOptions } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+
+/** Only this lock is ever stolen, so the others can be checked for a second holder. */
+const STOLEN = 'stolen';
+const WORK_STEP_MS = 100;
+/** A page that wakes up fires the abort event within this time. */
+const WAKE_MS = 500;
+
+/** The highest token with which any tab has held each lock, and that of an exclusive holder. */
+export type Grants = Map<string, { any: number; exclusive: number }>;
+
+/** Requests locks with all options, works while it holds them, and checks that no other tab has them meanwhile. */
+export class LockClient {
+  readonly #pending = new Set<string>();
+  #requests = 0;
+  /** The number of the last plain request that was granted. */
+  #granted = 0;
+
+  constructor(
+    private readonly app: App,
+    private readonly grants: Grants,
+  ) {
+    const { referee } = app;
+    referee.finalChecks.push(() => {
+      const detail = `${[...this.#pending].join(', ')} still waits`;
+      referee.check(this.#pending.size === 0 || !app.page.isAlive, 'settles', detail);
+    });
+    void app.repeat([1, 2500], () => {
+      for (let left = referee.time.draw([1, 2]); left > 0 && this.#pending.size < 4; left -= 1)
+        void this.#request();
+    });
+    void app.repeat([1000, 12_000], () => this.#probeOrder());
+  }
+
+  #drawOptions(name: string): LockOptions {
+    const { app } = this;
+    if (name === STOLEN && app.chance(0.5)) return { steal: true };
+    if (app.chance(0.2)) return { ifAvailable: true };
+    if (app.chance(0.2)) return { mode: 'shared' };
+    if (app.chance(0.75)) return {};
+    const patience = new AbortController();
+    void app.pause(app.chance(0.5) ? [0, 40] : [40, 3000]).then(() => patience.abort());
+    return { signal: patience.signal };
+  }
+
+  async #request(): Promise<void> {
+    const { app } = this;
+    const { referee } = app;
+    const name = app.chance(0.2) ? STOLEN : 'job';
+    const options = this.#drawOptions(name);
+    const [number, calledAt] = [(this.#requests += 1), referee.time.now];
+    const label = `${app.name}: request ${number} for ${name} {${Object.keys(options).join()}}`;
+    const runs: (Lock | null)[] = [];
+    referee.note('lock requested', label);
+    this.#pending.add(label);
+    try {
+      const result = await app.cluster.locks.request(name, options, async (lock) => {
+        const isWanted = this.#pending.has(label) && options.signal?.aborted !== true;
+        referee.check(runs.push(lock) === 1 && isWanted, 'once', label);
+        referee.check(lock !== null || options.ifAvailable === true, 'waits', `${label} got null`);
+        referee.note(lock === null ? 'lock unavailable' : 'lock granted', `${label} ${lock?.token}`);
+        if (name !== STOLEN && Object.keys(options).length === 0) {
+          referee.check(
+            number > this.#granted,
+            'order',
+            `${label} was granted after request ${this.#granted}`,
+          );
+          this.#granted = number;
+        }
+        await (lock === null ? app.pause([0, 2000]) : this.#work(lock, label));
+        return label;
+      });
+      referee.check(result === label, 'settles', `${label} resolved with ${result}`);
+    } catch (error) {
+      const [lock] = runs;
+      if (lock === undefined) this.#checkRejection(label, options, error);
+      else referee.check(error === lock?.signal.reason, 'errors', `${label}: ${String(error)}`);
+      if (lock) referee.note('lock lost', label);
+      const isExpected = lock ? name === STOLEN : options.signal?.aborted === true;
+      referee.check(isExpected || !referee.isCalmSince(calledAt), 'works', `${label}: ${String(error)}`);
+    }
+    this.#pending.delete(label);
+  }
+
+  /** The request has ended without its callback. */
+  #checkRejection(label: string, { signal, ifAvailable = false }: LockOptions, error: unknown): void {
+    const { app } = this;
+    if (error === signal?.reason || (app.isClosed && error instanceof DOMException)) return;
+    const { code, message } = app.documented(label, error);
+    const isFinal = code === 'too-large' || app.isClosed || app.cluster.status.phase === 'stopped';
+    app.referee.check(ifAvailable || isFinal, 'waits', `${label}: ${message}`);
+  }
+
+  async #work({ name, mode, token, signal }: Lock, label: string): Promise<void> {
+    const { app } = this;
+    const { referee, page } = app;
+    const highest = this.grants.get(name) ?? { any: 0, exclusive: 0 };
+    if (name !== STOLEN) this.grants.set(name, highest);
+    const rival = (): number => (mode === 'shared' ? highest.exclusive : highest.any);
+    referee.check(token > rival(), 'tokens', `${label} got ${token} after ${rival()}`);
+    highest.any = Math.max(highest.any, token);
+    if (mode === 'exclusive') highest.exclusive = token;
+    // Some holders poll the signal, and the others rely on its event.
+    const isPolling = app.chance(0.5);
+    let hasFired = false;
+    signal.addEventListener('abort', () => (hasFired = true));
+    const endsAt = page.now() + referee.time.draw(app.chance(0.15) ? [8000, 25_000] : [0, 600]);
+    let wokeAt = -Infinity;
+    while (!(isPolling ? signal.aborted : hasFired)) {
+      const isExcused = !isPolling && page.now() < wokeAt + WAKE_MS;
+      referee.check(
+        rival() <= token || isExcused,
+        'oneHolder',
+        `${label} works with ${token} after ${rival()} was granted`,
+      );
+      if (page.now() >= endsAt || !referee.isBusy) return;
+      const before = referee.time.now;
+      await page.sleep(WORK_STEP_MS);
+      if (referee.time.now > before + WORK_STEP_MS) wokeAt = page.now();
+    }
+  }
+
+  /** Requests, aborts and releases a lock of its own. Queries and writes in between must see each step. */
+  async #probeOrder(): Promise<void> {
+    const { cluster, referee } = this.app;
+    const [name, calledAt] = [this.app.uniqueName(), referee.time.now];
+    const patience = new AbortController();
+    const counts = [this.#count(name)];
+    const requests = [cluster.locks.request(name, () => Promise.all(counts))];
+    counts.push(this.#count(name));
+    requests.push(cluster.locks.request(name, { signal: patience.signal }, () => []));
+    counts.push(this.#count(name));
+    patience.abort();
+    counts.push(this.#count(name));
+    await Promise.allSettled(requests);
+    const found = (await Promise.all([...counts, this.#count(name)])).join();
+    if (!referee.isCalmSince(calledAt)) return;
+    referee.note('lock order checked');
+    referee.check(found === '0,1,2,1,0', 'order', `the queue of ${name} had ${found} requests`);
+  }
+
+  /** The number of requests for the lock when a query or a write takes effect. */
+  async #count(name: string): Promise<number | null> {
+    const { app } = this;
+    if (app.chance(0.3)) {
+      const written = await app.call('mark', app.cluster.delete('mark'));
+      return written instanceof ClusterError
+        ? null
+        : (app.referee.ledger.at(written.revision).requests.get(name) ?? 0);
+    }
+    const found = await app.call('query', app.cluster.locks.query());
+    return found instanceof ClusterError
+      ? null
+      : [...found.held, ...found.pending].filter((lock) => lock.name === name).length;
+  }
+}

@@ -1,0 +1,65 @@
+import { TraceHash } from '../../trace/hash.ts';
+import type { Violation } from '../invariants.ts';
+import { Ledger } from './ledger.ts';
+import type { VirtualTime } from './platform/virtual-time.ts';
+
+/** The guarantees of docs/library.md. */
+const INVARIANTS = {
+  oneHolder: 'a lock has one holder',
+  once: 'a callback runs at most once',
+  tokens: 'each holder has a higher token',
+  waits: 'a lock request waits',
+  freed: 'no lock is left held by nobody',
+  order: 'calls take effect in call order',
+  outcome: 'the outcome of a write is true',
+  watch: 'a watch gets every change once, in order',
+  mirror: 'a mirror ends equal to the state',
+  ephemeral: 'an ephemeral key lives as long as its tab',
+  settles: 'every call settles',
+  errors: 'errors are documented',
+  uncaught: 'no error is unhandled',
+  works: 'calls succeed without faults',
+} as const;
+
+export type Invariant = keyof typeof INVARIANTS;
+
+/** An election and the expiry of a lease fit into this time. */
+export const AFTERMATH_MS = 20_000;
+
+/** Collects what happens in one run, and keeps the first violation. */
+export class Referee {
+  violation: Violation | null = null;
+  readonly ledger = new Ledger();
+  readonly hash = new TraceHash();
+  readonly coverage = new Map<string, number>();
+  /** False: clients start nothing new. */
+  isBusy = true;
+  /** Checks that run once the cluster is idle at the end. */
+  readonly finalChecks: (() => void)[] = [];
+  #calmAt = 0;
+
+  constructor(
+    readonly time: VirtualTime,
+    private readonly narrate?: (line: string) => void,
+  ) {}
+
+  note(event: string, detail = ''): void {
+    this.coverage.set(event, (this.coverage.get(event) ?? 0) + 1);
+    this.hash.number(this.time.now);
+    this.hash.add(event.length + detail.length);
+    this.narrate?.(`${String(this.time.now).padStart(6)} ${event} ${detail}`);
+  }
+
+  check(holds: boolean, invariant: Invariant, detail: string): void {
+    if (!holds) this.violation ??= { invariant: INVARIANTS[invariant], detail };
+  }
+
+  onFault(forMs: number): void {
+    this.#calmAt = Math.max(this.#calmAt, this.time.now + forMs + AFTERMATH_MS);
+  }
+
+  /** No fault can have had an effect since this time. */
+  isCalmSince(timeMs: number): boolean {
+    return timeMs >= this.#calmAt;
+  }
+}

@@ -1,0 +1,127 @@
+import type { KeyChange } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+import { KEYS } from './key-client.ts';
+import { describeKeys } from './ledger.ts';
+
+const describe = (changes: readonly KeyChange<string>[]): string =>
+  changes.map(({ revision, key, previous, value }) => `${revision}:${key}:${previous}>${value}`).join(' ');
+
+/** Builds a mirror from one watch, and compares each change with the log. */
+export class WatchClient {
+  readonly #mirror = new Map<string, string | null>();
+  readonly #end = new AbortController();
+  readonly #prefix: string;
+  readonly #startedAt: number;
+  #hasEnded = false;
+
+  /** `hasBulk`: some writes of this run are larger than the cluster's history. */
+  constructor(
+    private readonly app: App,
+    private readonly hasBulk: boolean,
+  ) {
+    this.#prefix = app.chance(0.25) ? `${KEYS}1` : KEYS;
+    this.#startedAt = app.referee.time.now;
+    app.referee.finalChecks.push(() => this.#checkEnd());
+    if (app.chance(0.4)) void app.pause([0, 20_000]).then(() => this.#end.abort());
+  }
+
+  async run(): Promise<void> {
+    const { app } = this;
+    try {
+      await (app.chance(0.5) ? this.#readBatches() : this.#readChanges());
+      app.referee.check(
+        app.isClosed || this.#end.signal.aborted,
+        'watch',
+        `a watch of ${app.name} has ended`,
+      );
+    } catch (error) {
+      const { message } = app.documented(`${app.name}: watch`, error);
+      app.referee.check(
+        app.cluster.status.phase === 'stopped',
+        'watch',
+        `a watch of ${app.name} threw: ${message}`,
+      );
+    }
+    this.#hasEnded = true;
+  }
+
+  get #scope(): { key: string } | { prefix: string } {
+    return this.#prefix === KEYS ? { prefix: KEYS } : { key: this.#prefix };
+  }
+
+  async #readBatches(): Promise<void> {
+    const { cluster, referee } = this.app;
+    const { ledger } = referee;
+    const options = { batch: true, previous: true, signal: this.#end.signal } as const;
+    let reached: number | null = null;
+    for await (const { type, revision, changes } of cluster.watch(this.#scope, options)) {
+      referee.note(`watched ${type}`, `${this.app.name} ${revision}`);
+      referee.check(
+        revision > (reached ?? -1),
+        'watch',
+        `${this.app.name} went from ${reached} to ${revision}`,
+      );
+      if (type === 'state') {
+        if (reached !== null) this.#onMissed();
+        this.#mirror.clear();
+      } else {
+        this.#compare(describe(changes), describe(ledger.between(this.#prefix, revision, revision)));
+        this.#compare('', describe(ledger.between(this.#prefix, (reached ?? 0) + 1, revision - 1)));
+      }
+      for (const { key, value } of changes) this.#mirror.set(key, value);
+      this.#compare(describeKeys(this.#mirror), describeKeys(ledger.at(revision).values, this.#prefix));
+      reached = revision;
+      if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
+    }
+  }
+
+  /** Resumes with a mirror of an earlier revision, as a reloaded tab does. */
+  async #readChanges(): Promise<void> {
+    const { cluster, referee } = this.app;
+    const { ledger } = referee;
+    // The history starts with the first change.
+    const first = ledger.changes[0]?.revision ?? ledger.latest.revision;
+    let reached = referee.time.draw([first, ledger.latest.revision]);
+    for (const [key, value] of ledger.at(reached).values) this.#mirror.set(key, value);
+    let expected: KeyChange<string>[] = [];
+    let stateAt = 0;
+    let isFirst = true;
+    const onMissed = (revision: number, keys: readonly string[]): void => {
+      this.#onMissed(isFirst);
+      for (const key of this.#mirror.keys()) if (!keys.includes(key)) this.#mirror.delete(key);
+      [reached, stateAt, expected] = [revision, revision, []];
+    };
+    const options = { previous: true, signal: this.#end.signal, onMissed };
+    for await (const change of cluster.watch({ ...this.#scope, from: reached + 1 }, options)) {
+      isFirst = false;
+      this.#mirror.set(change.key, change.value);
+      if (change.revision <= stateAt) continue;
+      expected.push(...ledger.between(this.#prefix, reached + 1));
+      reached = ledger.latest.revision;
+      this.#compare(describe([change]), describe(expected.splice(0, 1)));
+      if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
+    }
+  }
+
+  #onMissed(isFromThePast = false): void {
+    const { referee, name } = this.app;
+    referee.note('watch missed', name);
+    const isExcused = this.hasBulk && (isFromThePast || !referee.isCalmSince(this.#startedAt));
+    referee.check(isExcused, 'watch', `${name} kept up, and missed changes`);
+  }
+
+  #compare(found: string, expected: string): void {
+    this.app.referee.check(found === expected, 'watch', `${this.app.name} got "${found}", not "${expected}"`);
+  }
+
+  #checkEnd(): void {
+    const { referee, page, name, isClosed } = this.app;
+    if (this.#hasEnded || !page.isAlive) return;
+    referee.check(!isClosed && !this.#end.signal.aborted, 'settles', `a watch of ${name} does not end`);
+    const [found, state] = [this.#mirror, referee.ledger.latest.values].map((keys) =>
+      describeKeys(keys, this.#prefix),
+    );
+    referee.note('mirror checked');
+    referee.check(found === state, 'mirror', `${name} has "${found}", not "${state}"`);
+  }
+}
