@@ -1,16 +1,10 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { messageOf } from '../core/error-text.ts';
 import type { NodeNotice } from '../node/contract.ts';
-import type { Failure } from '../runtime/results.ts';
 import { ClusterError } from './cluster-error.ts';
-import type { Codec } from './data/codec.ts';
 import { NodeHandle, type NetworkOptions } from './supervisor/node-handle.ts';
-import type { LockManager } from './data/locks.ts';
-import { fragmentOf } from './mesh/fragment.ts';
-import { whyNotStartAnew } from './supervisor/phase.ts';
-import { SharedData } from './data/shared-data.ts';
-import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
 import type {
+  LockManager,
   CallOptions,
   Cluster,
   Entry,
@@ -23,11 +17,14 @@ import type {
   Watched,
   WatchOptions,
   Written,
+  WatchBatch,
 } from './types.ts';
+import { fragmentOf } from './mesh/fragment.ts';
+import { whyNotStartAnew } from './supervisor/phase.ts';
+import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
 import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
-export interface AppSetup<V> extends TabSetup<NodeConfig> {
-  readonly codec: Codec<V>;
+export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly network: NetworkOptions;
   readonly onNotice: (notice: NodeNotice) => void;
 }
@@ -40,16 +37,15 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   #status: ClusterStatus;
   /** Defined below, where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
-  readonly #shared: SharedData<V>;
   /** Looks at the status again once the tab has had time to settle. */
   #settling: (() => void) | null = null;
-  readonly #tab: ClusterTab;
+  readonly #tab: ClusterTab<NodeHandle, NodeConfig, V>;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(setup: AppSetup<V>): Promise<Cluster<V>> {
     try {
-      return await ClusterTab.open(setup, (tab: ClusterTab) =>
-        new AppCluster(tab, setup.codec).#start(setup),
+      return await ClusterTab.open(setup, (tab: ClusterTab<NodeHandle, NodeConfig, V>) =>
+        new AppCluster(tab).#start(setup),
       );
     } catch (error) {
       if (error instanceof ClusterError) throw error;
@@ -58,16 +54,9 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     }
   }
 
-  private constructor(tab: ClusterTab, codec: Codec<V>) {
+  private constructor(tab: ClusterTab<NodeHandle, NodeConfig, V>) {
     super();
     this.#tab = tab;
-    const { limits, timing } = tab.setup.config;
-    this.#shared = new SharedData({
-      ...{ codec, keyBytes: limits.keyBytes, requestTimeoutMs: timing.requestTimeoutMs },
-      createChannel: () => tab.setup.platform.createChannel(),
-      run: () => this.#run(),
-      errorOf: (failure) => this.#errorOf(failure),
-    });
     this.#status = this.#buildStatus(false);
   }
 
@@ -81,6 +70,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
             .restart(false)
             .catch((error: unknown) => onNotice({ level: 'error', text: messageOf(error) }));
         },
+        trouble: () => this.#buildStatus(true).message,
         onChange: () => this.#onChange(),
         onNotice,
       });
@@ -105,31 +95,36 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   get locks(): LockManager {
-    return this.#shared.locks;
+    return this.#tab.data.locks;
   }
 
   async get(key: string, options?: ReadOptions): Promise<Entry<V> | null> {
-    return this.#shared.get(key, options);
+    return this.#tab.data.get(key, options);
   }
 
   async entries(range?: Range, options?: ReadOptions): Promise<Entry<V>[]> {
-    return this.#shared.entries(range, options);
+    return this.#tab.data.entries(range, options);
   }
 
   async put(key: string, value: V, options?: PutOptions): Promise<Written> {
-    return this.#shared.put(key, value, options);
+    return this.#tab.data.put(key, value, options);
   }
 
   async delete(key: string, options?: CallOptions): Promise<Written> {
-    return this.#shared.delete(key, options);
+    return this.#tab.data.delete(key, options);
   }
 
   async transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult> {
-    return this.#shared.transact(transaction, options);
+    return this.#tab.data.transact(transaction, options);
   }
 
-  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<KeyChange<V>> {
-    return this.#shared.watch(scope, options);
+  watch(
+    scope: Watched,
+    options: WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<WatchBatch<V>>;
+  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<KeyChange<V>>;
+  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<unknown> {
+    return this.#tab.data.watch(scope, options);
   }
 
   async startAnew(): Promise<void> {
@@ -144,7 +139,6 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   async close(): Promise<void> {
-    this.#shared.close();
     await this.#tab.close();
     this.#settling?.();
     this.#setStatus(CLOSED);
@@ -153,11 +147,6 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   /** Something of the member has changed. */
   #onChange(): void {
     if (this.#status === CLOSED) return;
-    const { run } = this.#tab.supervisor;
-    if (run !== null && run.status !== null) this.#shared.follow(run);
-    const reason = run?.stoppedReason ?? null;
-    if (reason !== null && run?.isRestarting === false && !this.#tab.supervisor.isChanging)
-      this.#shared.endWatches(notRunning(reason));
     this.#setStatus(this.#buildStatus(this.#isSettled()));
   }
 
@@ -198,15 +187,6 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     if (run === null) throw notRunning('This tab’s node is starting.');
     if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
     return run;
-  }
-
-  /** Also says what keeps the cluster from working. */
-  #errorOf({ code, outcome, reason }: Failure): ClusterError {
-    if (this.#tab.supervisor.isClosed)
-      return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
-    const { message } = this.#buildStatus(true);
-    const isForWant = ['no-leader', 'timed-out'].includes(code) && message !== null;
-    return new ClusterError(code, outcome, isForWant ? `${reason} ${message}` : reason);
   }
 }
 

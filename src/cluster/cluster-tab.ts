@@ -4,11 +4,16 @@ import type { ClusterKeys } from './mesh/secret.ts';
 import type { Catalog, Platform } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
+import type { Failure } from '../runtime/results.ts';
+import { ClusterError } from './cluster-error.ts';
+import type { Codec } from './data/codec.ts';
+import { SharedData } from './data/shared-data.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
-export interface TabSetup<C extends NodeConfig> {
+export interface TabSetup<C extends NodeConfig, V> {
   readonly platform: Platform;
   readonly config: C;
+  readonly codec: Codec<V>;
   /** Null: the lab. */
   readonly app: string | null;
   /** Null: the most recent cluster of this browser, or else a new one. */
@@ -17,6 +22,8 @@ export interface TabSetup<C extends NodeConfig> {
   readonly bootstrap?: boolean;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
   readonly memoryKey?: string;
+  /** The user can restart a stopped node, so watches and lock requests wait for that. */
+  readonly outlivesStops?: boolean;
 }
 
 /** A handle whose worker may be of any kind. */
@@ -29,21 +36,26 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
   onNamed?(secret: string): void;
   /** The page is back from the back/forward cache. Its connections are closed, and another tab may run its member. */
   onRestored?(): void;
+  /** What keeps the cluster from working, for the message of a timeout. */
+  trouble?(): string | null;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
 }
 
+const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This cluster was closed.' };
+
 /** One opening of a cluster in a page. Apps, the lab and the simulator all open clusters through this class. */
-export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig> {
+export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
+  readonly data: SharedData<V>;
   readonly #memoryKey: string;
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
   /** Finds the cluster and calls `start`, which must start the tab. */
-  static async open<T, H extends AnyHandle, C extends NodeConfig>(
-    setup: TabSetup<C>,
-    start: (tab: ClusterTab<H, C>) => Promise<T>,
+  static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
+    setup: TabSetup<C, V>,
+    start: (tab: ClusterTab<H, C, V>) => Promise<T>,
   ): Promise<T> {
     const { platform, app, secret } = setup;
     const catalog = platform.openCatalog(app);
@@ -57,7 +69,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   }
 
   private constructor(
-    readonly setup: TabSetup<C>,
+    readonly setup: TabSetup<C, V>,
     catalog: Catalog,
     keys: ClusterKeys,
     bootstrap: boolean,
@@ -65,6 +77,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     const { platform, config, app } = setup;
     this.#memoryKey = setup.memoryKey ?? freeKey(platform.usedKeys, keys);
     platform.usedKeys.add(this.#memoryKey);
+    this.data = new SharedData({ ...setup, errorOf: (failure) => this.#errorOf(failure) });
     const onChange = (): void => this.#onChange();
     const onNotice = (notice: NodeNotice): void => this.#owner?.onNotice(notice);
     this.supervisor = new Supervisor<H>(
@@ -99,11 +112,33 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   async close(): Promise<void> {
     this.#stopListening?.();
     if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(this.#memoryKey);
-    await this.supervisor.close();
+    const closing = this.supervisor.close();
+    this.data.end(null);
+    this.#onChange();
+    await closing;
   }
 
   #onChange(): void {
+    const { run } = this.supervisor;
+    const stop = this.#stop();
+    this.data.setNode(stop === null && run?.isRunning === true ? run.operations : null, stop);
+    if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
     this.#owner?.onChange();
+  }
+
+  /** Why no node will run. Null: one runs, or starts. */
+  #stop(): Failure | null {
+    const { run, isClosed, isChanging } = this.supervisor;
+    if (isClosed) return CLOSED;
+    const reason = run?.isRestarting === false && !isChanging ? run.stoppedReason : null;
+    return reason === null ? null : { outcome: 'failed', code: 'not-running', reason };
+  }
+
+  #errorOf({ code, outcome, reason }: Failure): ClusterError {
+    if (this.supervisor.isClosed && code !== CLOSED.code)
+      return new ClusterError(CLOSED.code, outcome, 'The cluster was closed before it answered.');
+    const trouble = ['no-leader', 'timed-out'].includes(code) ? this.#owner?.trouble?.() : null;
+    return new ClusterError(code, outcome, trouble ? `${reason} ${trouble}` : reason);
   }
 }
 

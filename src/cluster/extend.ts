@@ -27,13 +27,15 @@ export type {
 // The node in the worker
 export { NodeGone, nullIfGone } from './supervisor/node-calls.ts';
 export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
-export { ENDED, SILENT, WORKER_GRACE_MS, type OperationCalls } from './supervisor/operation-calls.ts';
+export { ENDED, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks
 export { ClusterError } from './cluster-error.ts';
 export { TEXT } from './data/codec.ts';
-export { SharedData } from './data/shared-data.ts';
+export { consistencyOf, timeoutOf } from './data/call-options.ts';
+export type { DataCalls } from './data/data-calls.ts';
+export type { SharedData } from './data/shared-data.ts';
 export { checkKey, checkValue } from './data/text-checks.ts';
 
 // Invitations and connections between pages

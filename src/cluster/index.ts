@@ -25,17 +25,21 @@ export type {
   Condition,
   Entry,
   KeyChange,
+  Lock,
+  LockInfo,
+  LockManager,
+  LockOptions,
   PutOptions,
   Range,
   ReadOptions,
   Shared,
   Transaction,
   TransactionResult,
+  WatchBatch,
   Watched,
   WatchOptions,
   Written,
 } from './types.ts';
-export type { Lock, LockInfo, LockManager, LockOptions } from './data/locks.ts';
 export type { Codec, Json } from './data/codec.ts';
 export type { ClusterOptions } from './options.ts';
 export type { ClusterStatus } from './status.ts';

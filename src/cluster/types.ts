@@ -1,5 +1,5 @@
 import type { Consistency } from '../runtime/results.ts';
-import type { LockManager } from './data/locks.ts';
+import type { LockMode } from '../core/kv/locks.ts';
 import type { ClusterStatus } from './status.ts';
 
 export interface Entry<V> {
@@ -94,9 +94,63 @@ export interface WatchOptions {
   readonly previous?: boolean;
   /**
    * The reader was too slow, or asked for changes that the cluster no longer has. What follows is the state at `revision`,
-   * as far as it differs from what was told.
+   * as far as it differs from what was told. `keys` are the watched keys that exist then: all others are gone.
    */
-  readonly onMissed?: (revision: number) => void;
+  readonly onMissed?: (revision: number, keys: readonly string[]) => void;
+}
+
+/** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
+export interface WatchBatch<V> {
+  /**
+   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has what one
+   * transaction did to them.
+   */
+  readonly type: 'state' | 'changes';
+  readonly revision: number;
+  readonly changes: readonly KeyChange<V>[];
+}
+
+/** A lock that this tab holds. */
+export interface Lock {
+  readonly name: string;
+  readonly mode: LockMode;
+  /**
+   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can refuse
+   * a former holder, and so can a transaction with the condition `{ lock, token }`.
+   */
+  readonly token: number;
+  /** Aborts when the lock is lost. */
+  readonly signal: AbortSignal;
+}
+
+export interface LockOptions {
+  /** `exclusive`, the default: nobody else has the lock. `shared`: others may share it. */
+  readonly mode?: LockMode;
+  /** The callback gets null if the lock is not free. */
+  readonly ifAvailable?: boolean;
+  /** Takes the lock from its holder. */
+  readonly steal?: boolean;
+  /** Ends the wait for the lock when it aborts. */
+  readonly signal?: AbortSignal;
+}
+
+export interface LockInfo {
+  readonly name: string;
+  readonly mode: LockMode;
+  /** The same for all locks of one tab. */
+  readonly clientId: string;
+}
+
+/** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
+export interface LockManager {
+  request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
+  request<T>(
+    name: string,
+    options: LockOptions & { readonly ifAvailable?: false },
+    callback: (lock: Lock) => T,
+  ): Promise<Awaited<T>>;
+  request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
+  query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
 }
 
 /** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
@@ -110,6 +164,11 @@ export interface Shared<V = string> {
   delete(key: string, options?: CallOptions): Promise<Written>;
   /** Makes all changes if all conditions hold, else none. Nobody else's change comes in between. */
   transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult>;
+  /** Yields whole states and whole transactions, in place of single changes. */
+  watch(
+    scope: Watched,
+    options: WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<WatchBatch<V>>;
   /**
    * What happens to one key, or to all keys that start with `prefix`, as this tab learns of it: first how they are, then
    * each change in the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.

@@ -6,6 +6,7 @@ import {
   parseFragment,
   browserPlatform,
   ClusterTab,
+  TEXT,
 } from '../cluster/extend.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract.ts';
@@ -71,7 +72,16 @@ export class LabController implements PageController {
     const secret = fragment.kind === 'secret' ? fragment.secret : null;
     const bootstrap = secret !== null && takeFounding(secret);
     const platform = browserPlatform(takeWorker);
-    const setup = { platform, config, app: null, secret, bootstrap, memoryKey: MEMBER_KEY };
+    const setup = {
+      platform,
+      config,
+      app: null,
+      secret,
+      bootstrap,
+      codec: TEXT,
+      memoryKey: MEMBER_KEY,
+      outlivesStops: true,
+    };
     await ClusterTab.open(setup, async (tab: ClusterTab<LabHandle, PageConfig>) => {
       const controller = new LabController(config, signalingUrl, copy, tab);
       onCreated(controller);
@@ -143,11 +153,15 @@ export class LabController implements PageController {
   // ── Parts ─────────────────────────────────────────────────────────────────────────────────────
 
   async #start(): Promise<void> {
+    let { keys } = this.tab.supervisor;
     await this.tab.start({
       onNamed: (secret) => history.replaceState(null, '', fragmentOf(secret)),
       onChange: () => this.#changed(),
       onNotice: (notice) => this.#notify(notice),
       createHandle: (options) => {
+        // Watches and lock requests belong to one cluster.
+        if (options.keys !== keys) this.tab.data.end(null);
+        ({ keys } = options);
         const handle = new LabHandle(options, this.signalingUrl, {
           onCall: (method, args) => invoke(this.api, method, args),
           testUnderWay: () => this.#tests.underWay ?? this.#lessons.underWay,
@@ -163,9 +177,9 @@ export class LabController implements PageController {
   #apiDeps(): ApiDeps {
     return {
       config: this.config,
+      data: this.tab.data,
       member: () => this.#member,
       status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
-      clusterId: () => this.tab.supervisor.keys.clusterId,
       view: () => this.#buildView(),
       startedAt: () => this.tab.supervisor.startedAt,
       restart: (wipe) => this.tab.supervisor.restart(wipe),

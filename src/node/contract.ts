@@ -1,12 +1,14 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { StoredChange } from '../core/kv/history.ts';
-import type { LockRequest, LockWish } from '../core/kv/locks.ts';
+import type { LockRequest } from '../core/kv/locks.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
-import type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
+import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
+import type { LockMessage, Wish } from '../runtime/held-locks.ts';
+import type { LeaseTerm } from '../runtime/lease.ts';
 
 /**
  * The messages between a page and its node's worker. Both directions carry plain data. Expected failures are values,
@@ -111,15 +113,6 @@ export interface NodeReport<S extends NodeStatus> {
   readonly notices: readonly NodeNotice[];
 }
 
-export type KeyReadResult =
-  | {
-      readonly outcome: 'ok';
-      readonly states: Record<string, string | null>;
-      readonly commitIndex: number;
-      readonly lastIndex: number;
-    }
-  | Failure;
-
 /**
  * What a node reads: the log up to `level` (`core/level.ts`), and frames up to version `frames`. `observers`: it supplies
  * observers, so it reads what they send. Earlier releases do not say that.
@@ -154,23 +147,39 @@ export interface LinkEvent {
 
 /**
  * Operations have a separate port, because thousands may be in flight. One message carries many of them
- * (`operation-codec.ts`).
+ * (`operation-codec.ts`). Locks and watches start on the same port, so the node gets all calls in their order.
  */
 export type OperationCall =
-  | { readonly method: 'read'; readonly keys: readonly string[] | null; readonly consistency: Consistency }
-  /** `command` is an encoded transaction. If `session` is null, the node runs it in its own session. */
   | {
       readonly method: 'items';
       readonly of: readonly string[] | KeyRange;
       readonly consistency: Consistency;
     }
-  | { readonly method: 'transact'; readonly command: Uint8Array; readonly session: SessionPlace | null }
+  | {
+      readonly method: 'transact';
+      /** An encoded transaction. */
+      readonly command: Uint8Array;
+      /** Null: the node runs it in its own session. */
+      readonly session: SessionPlace | null;
+      /** It sets an ephemeral key. */
+      readonly needsOwner?: boolean;
+    }
+  /** Reads the queues of all locks. */
+  | { readonly method: 'locks' }
+  /** Gives up this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
+  | { readonly method: 'leave' }
   | { readonly method: 'readRegister'; readonly key: string }
   | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
 
 /** Keys that exist, all at one revision. */
 export type ItemsResult =
-  { readonly outcome: 'ok'; readonly revision: number; readonly items: readonly ItemView[] } | Failure;
+  | {
+      readonly outcome: 'ok';
+      readonly commitIndex: number;
+      readonly lastIndex: number;
+      readonly items: readonly ItemView[];
+    }
+  | Failure;
 
 export type LocksResult =
   | { readonly outcome: 'ok'; readonly queues: readonly (readonly [string, readonly LockRequest[]])[] }
@@ -178,7 +187,8 @@ export type LocksResult =
 
 interface Results {
   readonly items: ItemsResult;
-  readonly read: KeyReadResult;
+  readonly locks: LocksResult;
+  readonly leave: ReadResult;
   readonly transact: WriteResult;
   readonly readRegister: ReadResult;
   readonly writeRegister: WriteResult;
@@ -209,11 +219,32 @@ export type WatchScope = ({ readonly key: string } | { readonly prefix: string }
 export type WatchMessage =
   /** The complete state of the watched keys. Changes before it may have been missed. */
   | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
-  /** All changes since the last message, in the order of the log. */
-  | { readonly type: 'changes'; readonly changes: readonly StoredChange[] };
+  /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
+  | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] };
 
-/** The page gives the lock back, or no longer waits for it. */
-export type LockAnswer = 'release';
+/** The other messages of the page on the operation port. */
+export type PageRequest =
+  /** `port` carries `WatchMessage` and `WatchAnswer`. `isResumed`: an earlier node has already fed this watch. */
+  | {
+      readonly type: 'watch';
+      readonly scope: WatchScope;
+      readonly port: MessagePort;
+      readonly isResumed: boolean;
+    }
+  | {
+      readonly type: 'lock';
+      readonly id: number;
+      readonly name: string;
+      readonly wish: Wish;
+      readonly timeoutMs: number;
+    }
+  /** The page sends this once for each `lock`, whatever has become of it. */
+  | { readonly type: 'release'; readonly id: number };
+
+/** The other messages of the worker on the operation port. */
+export type NodeEvent =
+  | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
+  | { readonly type: 'lease'; readonly term: LeaseTerm };
 
 /** The page's answer: it is ready for the next message, or it ends the watch. */
 export type WatchAnswer = 'more' | 'end';
@@ -241,19 +272,6 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
-  /**
-   * Sends the state of the watched keys to `port`, then each change when this node applies it. `isResumed`: an
-   * earlier node has already sent this page a state.
-   */
-  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void;
-  /** Opens the session with which this tab's keys and locks go, if there is none. */
-  lease(timeoutMs: number): Promise<SessionResult>;
-  /** Asks for a lock. `port` carries `LockMessage` and `LockAnswer`. */
-  lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void;
-  /** The queues of all locks, as this node knows them. */
-  locks(): Promise<LocksResult>;
-  /** Gives up what belongs to this tab, so that nobody has to wait until its session has ended. */
-  leave(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
   /** Stops the node and deletes the member's storage. */

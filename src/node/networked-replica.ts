@@ -1,7 +1,5 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
-import { encodeTransaction } from '../core/kv/instruction.ts';
-import type { LockWish } from '../core/kv/locks.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
@@ -12,10 +10,9 @@ import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/
 import { createRandom } from '../core/random.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import { Pinger } from '../runtime/pinger.ts';
-import type { SessionResult } from '../runtime/results.ts';
 import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
-import type { LocksResult, NodeStatus, Role, WatchScope } from './contract.ts';
+import type { NodeStatus, Role } from './contract.ts';
 import {
   createReplica,
   type Replica,
@@ -29,17 +26,12 @@ import { NodeOperations, type Follow } from './node-operations.ts';
 import { raftOptions } from './options.ts';
 import { takeBootstrapState, type BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
-import { Watches } from './watches.ts';
 import type { WorkerPlatform } from './platform.ts';
+import { Subscriptions } from './subscriptions.ts';
 
 const PING_PERIOD_MS = 1000;
 const SILENCE_MS = 3000;
 const MAX_PAUSED_MESSAGES = 10_000;
-/** How long the first state of a watch may wait for a majority to confirm it. */
-const WATCH_READ_MS = 1000;
-/** How long a node that ends waits until others know that its locks are free. */
-const GOODBYE_MS = 500;
-const WATCH_RETRY_MS = 100;
 
 export interface RunningParts {
   readonly platform: WorkerPlatform;
@@ -78,9 +70,9 @@ export interface NodeExtension<S> extends Pick<NodeParts, 'registers' | 'rules'>
 export class NetworkedReplica<S = never> {
   readonly core: Replica;
   readonly operations: NodeOperations;
+  readonly subscriptions: Subscriptions;
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
-  readonly #watches: Watches;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -134,50 +126,9 @@ export class NetworkedReplica<S = never> {
       observe: (raft) =>
         this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
-    const { raft, values, session, clients, registers, driver } = this.core;
     this.pinger = new Pinger({ id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS }, clock, send);
-    this.operations = new NodeOperations({
-      ...{ raft, values, session, clients, registers },
-      request: (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
-      follow: extension?.follow ?? null,
-    });
-    this.#watches = new Watches(values, (callback) => clock.soon(callback));
-    values.listener = this.#watches;
-  }
-
-  /**
-   * The watch starts with the newest state if a majority confirms it soon. Otherwise it starts with this node's own
-   * state. If `isResumed`, the watch retries instead: the page has already seen a state, and an older one would undo
-   * changes.
-   */
-  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void {
-    this.core.driver.request({ kind: 'read' }, WATCH_READ_MS, ({ outcome }) => {
-      if (outcome === 'ok' || (!isResumed && this.#role() !== 'joining')) this.#watches.add(scope, port);
-      else if (this.core.driver.stoppedReason === null)
-        this.parts.platform.clock.after(WATCH_RETRY_MS, () => this.watch(scope, port, isResumed));
-    });
-  }
-
-  lease(timeoutMs: number): Promise<SessionResult> {
-    return new Promise((done) => this.core.lease.open(timeoutMs, done));
-  }
-
-  lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void {
-    const release = this.core.locks.request(name, wish, timeoutMs, (message) => port.postMessage(message));
-    // The page says only one thing: that it gives the lock back.
-    port.onmessage = () => {
-      release();
-      port.close();
-    };
-  }
-
-  locks(): Promise<LocksResult> {
-    const queues = (): LocksResult => ({ outcome: 'ok', queues: [...this.core.values.locks.queues()] });
-    return new Promise((done) =>
-      this.core.driver.request({ kind: 'read' }, this.parts.config.timing.requestTimeoutMs, (result) =>
-        done(result.outcome === 'ok' ? queues() : result),
-      ),
-    );
+    this.operations = new NodeOperations({ ...this.core, clock, follow: extension?.follow ?? null });
+    this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining');
   }
 
   /**
@@ -266,22 +217,9 @@ export class NetworkedReplica<S = never> {
   async close(): Promise<void> {
     this.pinger.close();
     this.#links.close();
-    this.#watches.close();
+    this.subscriptions.close();
     this.core.lease.close();
     await this.core.driver.close('The tab has ended this node.');
-  }
-
-  /** Gives up this tab's keys and locks. Call it while the node still has its links. */
-  async leave(): Promise<void> {
-    const { lease, session, raft } = this.core;
-    const owner = lease.id;
-    if (owner === null) return;
-    const command = encodeTransaction([{ op: 'DISOWN', key: '', owner }]);
-    await new Promise<void>((done) => session.command(command, GOODBYE_MS, () => done()));
-    // A leader tells the others with its next tick that the entry is committed.
-    const { tickMs } = raft.options;
-    if (raft.role === 'leader')
-      await new Promise<void>((done) => this.parts.platform.clock.after(2 * tickMs, done));
   }
 
   #onMessage(message: Message, stamp: S | null): void {

@@ -1,25 +1,16 @@
 import type { RegisterResult } from '../core/abd/interface.ts';
-import type { KeyValueMachine } from '../core/kv/machine.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import { decodeResult, type Refusal } from '../core/kv/transaction.ts';
-import type { OperationResult } from '../core/raft/message.ts';
-import type { Raft } from '../core/raft/state.ts';
-import type { ClientSessions } from '../runtime/client-sessions.ts';
-import type { RegisterRouter } from '../runtime/register-router.ts';
 import type { Failure, WriteResult } from '../runtime/results.ts';
-import { refuseTooNew } from '../runtime/version-gate.ts';
-import type { CommandResult, NodeSession, Request } from '../runtime/session.ts';
-import type { CallOf, ItemsResult, KeyReadResult, OperationHandlers, ResultOf } from './contract.ts';
+import type { CommandResult } from '../runtime/session.ts';
+import type { CallOf, ItemsResult, OperationHandlers, ResultOf, LocksResult } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
+import type { Replica } from './replica.ts';
+import type { Clock } from '../runtime/clock.ts';
+import { encodeTransaction } from '../core/kv/instruction.ts';
 
-export interface NodeOperationDeps {
-  readonly raft: Raft;
-  readonly values: KeyValueMachine;
-  readonly request: Request;
-  readonly session: NodeSession;
-  readonly clients: ClientSessions;
-  /** Null: this node has no registers. */
-  readonly registers: RegisterRouter | null;
+export interface NodeOperationDeps extends Replica {
+  readonly clock: Clock;
   /** Traces each operation from its start to its answer. Null: this node keeps no trace. */
   readonly follow: Follow | null;
 }
@@ -32,6 +23,7 @@ export type Follow = <T, R extends { readonly outcome: string }>(
   done: (answer: R) => void,
 ) => (result: T) => void;
 
+const LEFT = { outcome: 'ok', value: null } as const;
 const NO_REGISTERS: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node has no registers.' };
 
 type Done<R> = (result: R) => void;
@@ -43,26 +35,17 @@ type Done<R> = (result: R) => void;
 export class NodeOperations implements OperationHandlers {
   constructor(private readonly deps: NodeOperationDeps) {}
 
-  transact(done: Done<WriteResult>, { command, session }: CallOf<'transact'>, timeoutMs: number): void {
-    const tooNew = refuseTooNew(this.deps.raft, command);
-    if (tooNew !== null) {
-      done(tooNew);
-      return;
-    }
-    const onResult = this.#traced('transact', command, writeResultOf, done);
-    if (session === null) this.deps.session.command(command, timeoutMs, onResult);
-    else this.deps.clients.command(session, command, timeoutMs, onResult);
-  }
-
-  read(done: Done<KeyReadResult>, { keys, consistency }: CallOf<'read'>, timeoutMs: number): void {
-    if (consistency === 'local') {
-      done(this.#states(keys));
-      return;
-    }
-    const answerOf = (result: OperationResult): KeyReadResult =>
-      result.outcome === 'ok' ? this.#states(keys) : result;
-    const onResult = this.#traced('read', keys?.[0] ?? null, answerOf, done);
-    this.deps.request({ kind: 'read' }, timeoutMs, onResult);
+  transact(
+    done: Done<WriteResult>,
+    { command, session, needsOwner = false }: CallOf<'transact'>,
+    timeoutMs: number,
+  ): void {
+    const send = (bytes: Uint8Array, leftMs: number): void => {
+      const onResult = this.#traced('transact', bytes, writeResultOf, done);
+      if (session === null) this.deps.session.command(bytes, leftMs, onResult);
+      else this.deps.clients.command(session, bytes, leftMs, onResult);
+    };
+    this.deps.calls.write({ command, needsOwner, timeoutMs, send, fail: done });
   }
 
   items(done: Done<ItemsResult>, { of, consistency }: CallOf<'items'>, timeoutMs: number): void {
@@ -70,10 +53,30 @@ export class NodeOperations implements OperationHandlers {
       done(this.#items(of));
       return;
     }
-    const answerOf = (result: OperationResult): ItemsResult =>
-      result.outcome === 'ok' ? this.#items(of) : result;
+    const answerOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
     const about = 'limit' in of ? of.from : (of[0] ?? null);
-    this.deps.request({ kind: 'read' }, timeoutMs, this.#traced('read', about, answerOf, done));
+    this.deps.calls.read(timeoutMs, this.#traced('read', about, answerOf, done));
+  }
+
+  locks(done: Done<LocksResult>, _: CallOf<'locks'>, timeoutMs: number): void {
+    const { calls, values } = this.deps;
+    calls.read(timeoutMs, (failure) =>
+      done(failure ?? { outcome: 'ok', queues: [...values.locks.queues()] }),
+    );
+  }
+
+  leave(done: Done<ResultOf<'leave'>>, _: CallOf<'leave'>, timeoutMs: number): void {
+    const { calls, lease, session, raft, clock } = this.deps;
+    const start = (leftMs: number): boolean => {
+      if (lease.id === null) done(LEFT);
+      else
+        session.command(encodeTransaction([{ op: 'DISOWN', key: '', owner: lease.id }]), leftMs, () => {
+          // A leader tells the others with its next tick that the entry is committed.
+          clock.after(raft.role === 'leader' ? 2 * raft.options.tickMs : 0, () => done(LEFT));
+        });
+      return true;
+    };
+    calls.queue.add({ timeoutMs, start, fail: done });
   }
 
   /** An ABD read: it needs a quorum of the replica set, but no leader. */
@@ -94,15 +97,8 @@ export class NodeOperations implements OperationHandlers {
     else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
   }
 
-  #states(keys: readonly string[] | null): KeyReadResult {
-    const { raft, values } = this.deps;
-    const found = keys?.map((key): [string, string | null] => [key, values.get(key)]);
-    const states = Object.fromEntries<string | null>(found ?? values.entries());
-    return { outcome: 'ok', states, commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex };
-  }
-
   #items(of: readonly string[] | KeyRange): ItemsResult {
-    const { values } = this.deps;
+    const { values, raft } = this.deps;
     const items: ItemView[] = [];
     if ('limit' in of) {
       for (const [key, item] of values.range(of)) items.push(itemView(key, item, values.hasRevisions));
@@ -112,7 +108,7 @@ export class NodeOperations implements OperationHandlers {
         if (item !== null) items.push(itemView(key, item, values.hasRevisions));
       }
     }
-    return { outcome: 'ok', revision: values.revision, items };
+    return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };
   }
 
   /**

@@ -2,7 +2,7 @@ import type { Reader, Writer } from '../core/bytes.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
 import type { Failure } from '../runtime/results.ts';
-import type { OperationCall, OperationAnswer } from './contract.ts';
+import type { OperationCall, OperationAnswer, LocksResult } from './contract.ts';
 import type { ItemView } from './item-view.ts';
 
 /**
@@ -10,8 +10,8 @@ import type { ItemView } from './item-view.ts';
  * from the same build, so invalid data is a bug.
  */
 
-const METHODS = ['read', 'transact', 'readRegister', 'writeRegister', 'items'] as const;
-const ANSWERS = ['written', 'states', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
+const METHODS = ['locks', 'leave', 'transact', 'readRegister', 'writeRegister', 'items'] as const;
+const ANSWERS = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
 /** Throws if a value has the wrong type. A part of the call may be written by then. */
@@ -20,12 +20,8 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
   writer.integer(Math.ceil(timeoutMs));
   writer.byte(METHODS.indexOf(call.method));
   switch (call.method) {
-    case 'read':
-      writer.bool(call.consistency === 'local');
-      writer.bool(call.keys !== null);
-      if (call.keys === null) return;
-      writer.integer(call.keys.length);
-      for (const key of call.keys) writer.text(key);
+    case 'locks':
+    case 'leave':
       return;
     case 'items':
       writer.bool(call.consistency === 'local');
@@ -34,6 +30,7 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
     case 'transact':
       writeSession(writer, call.session);
       writer.bytes(call.command);
+      writer.bool(call.needsOwner === true);
       return;
     case 'readRegister':
       writer.text(call.key);
@@ -48,14 +45,18 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
 export function readCall(reader: Reader): OperationCall {
   const method = METHODS[reader.byte()];
   switch (method) {
-    case 'read': {
-      const consistency = reader.bool() ? 'local' : 'linearizable';
-      return { method, consistency, keys: reader.bool() ? readTexts(reader) : null };
-    }
+    case 'locks':
+    case 'leave':
+      return { method };
     case 'items':
       return { method, consistency: reader.bool() ? 'local' : 'linearizable', of: readKeys(reader) };
     case 'transact':
-      return { method, session: readSession(reader), command: reader.bytes(ANY_LENGTH) };
+      return {
+        method,
+        session: readSession(reader),
+        command: reader.bytes(ANY_LENGTH),
+        needsOwner: reader.bool(),
+      };
     case 'readRegister':
       return { method, key: reader.text(ANY_LENGTH) };
     case 'writeRegister':
@@ -71,7 +72,8 @@ export function writeAnswer(writer: Writer, id: number, result: OperationAnswer)
     writeFailure(writer, result);
   } else if ('items' in result) {
     writer.byte(ANSWERS.indexOf('items'));
-    writer.integer(result.revision);
+    writer.integer(result.commitIndex);
+    writer.integer(result.lastIndex);
     writer.integer(result.items.length);
     for (const { key, value, revision, createdRevision, version } of result.items) {
       writer.text(key);
@@ -82,16 +84,9 @@ export function writeAnswer(writer: Writer, id: number, result: OperationAnswer)
     writer.byte(ANSWERS.indexOf('written'));
     writer.integer(result.index);
     writer.integer(result.term);
-  } else if ('states' in result) {
-    writer.byte(ANSWERS.indexOf('states'));
-    writer.integer(result.commitIndex);
-    writer.integer(result.lastIndex);
-    const states = Object.entries(result.states);
-    writer.integer(states.length);
-    for (const [key, value] of states) {
-      writer.text(key);
-      writer.textOrNull(value);
-    }
+  } else if ('queues' in result) {
+    writer.byte(ANSWERS.indexOf('queues'));
+    writer.text(JSON.stringify(result));
   } else {
     writer.byte(ANSWERS.indexOf('value'));
     writer.textOrNull(result.value);
@@ -111,22 +106,17 @@ export function readAnswer(reader: Reader): OperationAnswer | Error {
   switch (kind) {
     case 'written':
       return { outcome: 'ok', index: reader.integer(), term: reader.integer() };
-    case 'states': {
-      const [commitIndex, lastIndex] = [reader.integer(), reader.integer()];
-      const states: [string, string | null][] = [];
-      for (let left = reader.integer(); left > 0; left -= 1)
-        states.push([reader.text(ANY_LENGTH), reader.textOrNull(ANY_LENGTH)]);
-      return { outcome: 'ok', states: Object.fromEntries(states), commitIndex, lastIndex };
-    }
+    case 'queues':
+      return JSON.parse(reader.text(ANY_LENGTH)) as LocksResult;
     case 'items': {
-      const revision = reader.integer();
+      const [commitIndex, lastIndex] = [reader.integer(), reader.integer()];
       const items: ItemView[] = [];
       for (let left = reader.integer(); left > 0; left -= 1) {
         const [key, value] = [reader.text(ANY_LENGTH), reader.text(ANY_LENGTH)];
         const [changed, createdRevision, version] = [reader.integer(), reader.integer(), reader.integer()];
         items.push({ key, value, revision: changed, createdRevision, version });
       }
-      return { outcome: 'ok', revision, items };
+      return { outcome: 'ok', commitIndex, lastIndex, items };
     }
     case 'value':
       return { outcome: 'ok', value: reader.textOrNull(ANY_LENGTH) };

@@ -1,15 +1,28 @@
 import { Reader } from '../core/bytes.ts';
 import { writtenTogether } from '../transport/written-together.ts';
-import type { OperationHandlers, OperationAnswer } from './contract.ts';
+import type { OperationHandlers, OperationAnswer, PageRequest } from './contract.ts';
 import { readCall, writeAnswer, writeBug } from './operation-codec.ts';
+import type { Subscriptions } from './subscriptions.ts';
 
 /**
  * The worker's end of the operation port. The node handles all calls of one message in one turn, and answers them in
  * one message.
  */
-export function serveOperations(port: MessagePort, handlers: () => OperationHandlers): void {
+export function serveOperations(
+  port: MessagePort,
+  handlers: OperationHandlers,
+  subscriptions: Pick<Subscriptions, 'post' | 'handle'>,
+): void {
   const write = writtenTogether((bytes) => port.postMessage(bytes, [bytes.buffer]));
-  port.onmessage = ({ data }: MessageEvent<Uint8Array>) => {
+  subscriptions.post = (event) => {
+    write.flush();
+    port.postMessage(event);
+  };
+  port.onmessage = ({ data }: MessageEvent<Uint8Array | PageRequest>) => {
+    if ('type' in data) {
+      subscriptions.handle(data);
+      return;
+    }
     const reader = new Reader(data);
     while (!reader.isAtEnd) {
       const id = reader.integer();
@@ -18,7 +31,7 @@ export function serveOperations(port: MessagePort, handlers: () => OperationHand
       try {
         const done = (result: OperationAnswer): void => write((writer) => writeAnswer(writer, id, result));
         // The handler's name is the call's method, so the types match.
-        handlers()[call.method](done, call as never, timeoutMs);
+        handlers[call.method](done, call as never, timeoutMs);
       } catch (error) {
         write((writer) => writeBug(writer, id, error));
       }

@@ -11,14 +11,13 @@ import { ClientSessions } from '../runtime/client-sessions.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { Driver, type DriverEvent } from '../runtime/driver.ts';
 import { Expiry } from '../runtime/expiry.ts';
-import { HeldLocks, LOCK_RULES, type LockRules } from '../runtime/held-locks.ts';
-import { Lease } from '../runtime/lease.ts';
-import { refuseTooNew } from '../runtime/version-gate.ts';
+import { LOCK_RULES, type LockRules } from '../runtime/held-locks.ts';
 import type { RegisterRouter } from '../runtime/register-router.ts';
 import { Relay } from '../runtime/relay.ts';
 import { NodeSession, type Request } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage, StoredState } from '../storage/storage.ts';
+import { createOwnCalls, type OwnCalls } from './own-calls.ts';
 
 /** How long to wait for a new leader to open this node's session. */
 const SESSION_TIMEOUT_MS = 10_000;
@@ -89,7 +88,7 @@ export interface RegisterSurroundings {
 export type RegisterPart = (node: RegisterSurroundings) => RegisterRouter;
 
 /** A complete node. Tabs, apps and the simulator all use this one. */
-export interface Replica {
+export interface Replica extends OwnCalls {
   readonly raft: Raft;
   readonly driver: Driver;
   readonly values: KeyValueMachine;
@@ -97,9 +96,6 @@ export interface Replica {
   readonly registers: RegisterRouter | null;
   /** Runs this node's own commands, each at most once and in the order of the calls. */
   readonly session: NodeSession;
-  /** The session with which keys and locks of this node go. */
-  readonly lease: Lease;
-  readonly locks: HeldLocks;
   /** Runs the commands of clients that number their own commands. */
   readonly clients: ClientSessions;
   receive(message: Message): void;
@@ -142,6 +138,7 @@ export function createReplica(parts: NodeParts): Replica {
       onTurn: () => {
         registers?.onLog();
         expiry.onTurn();
+        onTurn();
         observer.onTurn?.();
       },
       onStop: (reason) => {
@@ -171,19 +168,23 @@ export function createReplica(parts: NodeParts): Replica {
     storedValue: (key) => values.get(key),
   });
   const expiry = new Expiry(clock, raft, machine, request);
-  const { lockRules = LOCK_RULES } = parts;
-  const locks: HeldLocks = new HeldLocks({
-    ...{ clock, values, session, lease: () => lease, rules: lockRules },
-    refuse: (command) => refuseTooNew(raft, command),
+  const { onTurn, ...own } = createOwnCalls({
+    clock,
+    raft,
+    values,
+    machine,
+    request,
+    session,
+    rules: parts.lockRules ?? LOCK_RULES,
   });
-  const lease: Lease = new Lease(clock, request, {
-    isUsed: (id) => locks.isUsed || values.isOwner(id),
-    onEnd: () => locks.onLeaseEnd(),
-  });
-  // Nothing may be asked of the driver while it applies entries.
-  values.onLock = (name) => clock.soon(() => locks.onLock(name));
   return {
-    ...{ raft, driver, values, machine, registers, session, lease, locks },
+    ...own,
+    raft,
+    driver,
+    values,
+    machine,
+    registers,
+    session,
     clients: new ClientSessions(request),
     receive: (message) => {
       if (isRegisterMessage(message)) registers?.receive(message);

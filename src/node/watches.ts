@@ -7,6 +7,18 @@ import { itemView } from './item-view.ts';
 /** The node's end of the way to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
 
+/** The size of the changes that may wait for a busy reader. The largest transaction has half of it. */
+export const MAX_BACKLOG = 32 * 1024 * 1024;
+/**
+ * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So it
+ * can resume from the history after a restart, however long its own keys have been quiet.
+ */
+const PROGRESS_SIZE = 64 * 1024;
+
+/** In characters, with a fixed amount for the change itself. */
+const sizeOf = ({ key, value, previous }: StoredChange): number =>
+  64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
+
 /** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
 export class Watches implements KeyValueListener {
   readonly #watches = new Set<Watch>();
@@ -22,8 +34,10 @@ export class Watches implements KeyValueListener {
     watch.tell();
   }
 
-  onSet(key: string): void {
-    for (const watch of this.#watches) if (watch.notice(key)) this.soon(() => watch.tell());
+  onSet(key: string, value: string | null, previous: string | null): void {
+    if (this.#watches.size === 0) return;
+    const change = { revision: this.values.revision, key, value, previous };
+    for (const watch of this.#watches) if (watch.notice(change)) this.soon(() => watch.tell());
   }
 
   onRestored(before: number): void {
@@ -38,12 +52,13 @@ export class Watches implements KeyValueListener {
   }
 }
 
-/** Reads from the machine's history, so changes that wait for a slow reader take no memory of their own. */
+/** Keeps the changes of its own keys until the reader takes them, so writes to other keys cannot displace them. */
 class Watch {
-  /** The reader knows all changes before this revision, or does not want them. */
-  #next = 0;
-  /** There may be something to tell. */
-  #isDue = true;
+  /** Null: the reader gets the state next. */
+  #backlog: StoredChange[] | null = [];
+  #backlogSize = 0;
+  /** The size of the changes of other keys since the last message. */
+  #skippedSize = 0;
   /** The reader is ready for the next message. */
   #isReady = true;
 
@@ -53,8 +68,7 @@ class Watch {
     private readonly values: KeyValueMachine,
     private readonly onEnd: () => void,
   ) {
-    // The history never reaches back to 0, so the reader gets the state.
-    if (values.hasRevisions) this.#next = scope.from ?? 0;
+    this.#catchUp(0);
     port.onmessage = ({ data }: MessageEvent<WatchAnswer>) => {
       if (data === 'end') {
         this.close();
@@ -65,32 +79,44 @@ class Watch {
     };
   }
 
-  /** A key has changed. Returns whether the caller should plan a message. */
-  notice(key: string): boolean {
-    const { revision } = this.values;
-    if (this.#isDue || revision < this.#next || !this.#covers(key)) return false;
-    this.#next = revision;
-    this.#isDue = true;
-    return this.#isReady;
+  /** Returns whether the caller should plan a message. */
+  notice(change: StoredChange): boolean {
+    const wasDue = this.#isDue;
+    if (change.revision < (this.scope.from ?? 0)) return false;
+    if (this.#covers(change.key)) {
+      this.#backlog?.push(change);
+      this.#backlogSize += sizeOf(change);
+      if (this.#backlogSize > MAX_BACKLOG && !this.#isReady) this.#backlog = null;
+    } else {
+      this.#skippedSize += sizeOf(change);
+    }
+    return !wasDue && this.#isDue;
   }
 
   /** A snapshot has replaced the state at revision `before`. */
   onRestored(before: number): void {
-    if (!this.values.hasRevisions) this.#next = 0;
-    else if (!this.#isDue) this.#next = Math.max(this.#next, before + 1);
-    this.#isDue = true;
+    this.#catchUp(before + 1);
   }
 
   tell(): void {
     if (!this.#isReady || !this.#isDue) return;
-    const found = this.values.changesFrom(this.#next);
-    const changes = found?.filter(({ key }) => this.#covers(key)) ?? null;
-    // A node that has just started may not have come to the revision yet at which the reader goes on.
-    this.#next = Math.max(this.#next, this.values.revision + 1);
-    this.#isDue = false;
-    if (changes?.length === 0) return;
+    this.port.postMessage(this.#message(this.#backlog));
     this.#isReady = false;
-    this.port.postMessage(this.#message(changes));
+    this.#backlog = [];
+    this.#backlogSize = 0;
+    this.#skippedSize = 0;
+  }
+
+  get #isDue(): boolean {
+    return this.#backlog?.length !== 0 || this.#skippedSize > PROGRESS_SIZE;
+  }
+
+  /** Takes changes from the cluster's history. It never reaches back to 0, so a new reader gets the state. */
+  #catchUp(from: number): void {
+    const { values, scope } = this;
+    const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;
+    if (changes === null) this.#backlog = null;
+    else for (const change of changes) this.notice(change);
   }
 
   close(): void {
@@ -99,7 +125,7 @@ class Watch {
   }
 
   #message(changes: StoredChange[] | null): WatchMessage {
-    if (changes !== null) return { type: 'changes', changes };
+    if (changes !== null) return { type: 'changes', revision: this.values.revision, changes };
     return { type: 'state', revision: this.values.revision, items: this.#state() };
   }
 

@@ -1,18 +1,14 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 import { claimMember, type Claim } from './claim.ts';
-import type { LockWish } from '../core/kv/locks.ts';
-import type { SessionResult } from '../runtime/results.ts';
 import type {
   ClaimOptions,
-  LocksResult,
   NodeApi,
   NodeNotice,
   NodeStatus,
   OperationHandlers,
   StartOptions,
   StartResult,
-  WatchScope,
   NodeReport,
 } from './contract.ts';
 import { serveOperations } from './operation-port.ts';
@@ -21,6 +17,7 @@ import type { BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import type { Identity } from './stores.ts';
 import type { WatchedSpace, WorkerPlatform } from './platform.ts';
+import type { Subscriptions } from './subscriptions.ts';
 
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
 const REPORT_PERIOD_MS = 100;
@@ -30,18 +27,14 @@ const UNSEEN_PERIOD_MS = 200;
 /** The interface of the node that a host runs. */
 export interface HostedReplica<S extends NodeStatus> {
   readonly operations: OperationHandlers;
+  readonly subscriptions: Subscriptions;
   /** The host reports at once when this changes. */
   readonly standing: string;
   readonly stateBytes: number;
   status(): S;
   bootstrapState(): BootstrapState | null;
   setRoom(room: QuotaState): void;
-  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void;
-  lease(timeoutMs: number): Promise<SessionResult>;
-  lock(name: string, wish: Omit<LockWish, 'owner'>, timeoutMs: number, port: MessagePort): void;
-  locks(): Promise<LocksResult>;
   fail(error: StorageError): void;
-  leave(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -66,13 +59,12 @@ export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C ex
 /** The worker's composition root. It runs one member and its node for the life of the worker. */
 export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   #node: N | null = null;
-  #links: MessagePort | null = null;
   #claiming: Promise<Claim> | null = null;
   #claim: Claim | null = null;
   #identity: Identity | null = null;
   #starting: Promise<StartResult> | null = null;
   #space: WatchedSpace | null = null;
-  #reports: MessagePort | null = null;
+  #ports: Record<'links' | 'operations' | 'reports', MessagePort> | null = null;
   #notices: NodeNotice[] = [];
   /** Cancels the next report. */
   #reporting: (() => void) | null = null;
@@ -90,9 +82,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   get api(): NodeApi<S, C> {
     return {
       connect: (links, operations, reports) => {
-        this.#reports = reports;
-        this.#links = links;
-        serveOperations(operations, () => this.node.operations);
+        this.#ports = { links, operations, reports };
       },
       claim: (options) => this.#claimFor(options),
       start: (options) => {
@@ -101,11 +91,6 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       status: () => this.status(),
       bootstrapState: () => this.node.bootstrapState(),
-      watch: (...asked) => this.node.watch(...asked),
-      lease: (timeoutMs) => this.node.lease(timeoutMs),
-      lock: (...asked) => this.node.lock(...asked),
-      locks: () => this.node.locks(),
-      leave: async () => this.#node?.leave(),
       stop: () => this.#stop(),
       wipe: () => this.#wipe(),
     };
@@ -156,8 +141,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 
   async #start({ bootstrap, initialState, config }: StartOptions<C>): Promise<void> {
     const claim = await this.#claiming;
-    const [links, identity] = [this.#links, this.#identity];
-    if (links === null || identity === null || claim === null || this.#node !== null)
+    const [ports, identity] = [this.#ports, this.#identity];
+    if (ports === null || identity === null || claim === null || this.#node !== null)
       throw new Error('Call connect, claim and start in this order, each once.');
     const space = config.storage.kind === 'memory' ? null : this.#watchSpace();
     const open = (): Promise<Storage> =>
@@ -177,10 +162,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       platform: this.platform,
       config,
       storage,
-      links,
+      links: ports.links,
       onChange: () => this.#scheduleReport(),
       onNotice: (notice) => this.#notify(notice),
     });
+    serveOperations(ports.operations, this.#node.operations, this.#node.subscriptions);
     if (space !== null) this.#node.setRoom(space.room);
     this.#scheduleReport();
   }
@@ -245,7 +231,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#gist = gist;
     const notices = this.#notices;
     this.#notices = [];
-    this.#reports?.postMessage({ status, notices } satisfies NodeReport<S>);
+    this.#ports?.reports.postMessage({ status, notices } satisfies NodeReport<S>);
   }
 }
 

@@ -28,12 +28,12 @@ export class CommandQueue {
   cursor: QueuedCommand | null = null;
   size = 0;
   #last: QueuedCommand | null = null;
-  #sequence = 0;
+  lastSequence = 0;
 
   /** Sequence numbers continue from one session to the next. The state machine accepts gaps between them. */
   takeSequence(): number {
-    this.#sequence += 1;
-    return this.#sequence;
+    this.lastSequence += 1;
+    return this.lastSequence;
   }
 
   add(bytes: Uint8Array, deadline: number, onResult: OnResult): QueuedCommand {

@@ -3,16 +3,20 @@ import type { LockRequest, LockWish } from '../core/kv/locks.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { decodeResult } from '../core/kv/transaction.ts';
 import type { Clock } from './clock.ts';
-import type { Lease } from './lease.ts';
+import { type Lease, LEASE_TTL_MS } from './lease.ts';
 import type { Failure } from './results.ts';
 import { isWorthTrying, type CommandResult, type NodeSession } from './session.ts';
+import type { OrderedCalls } from './ordered-calls.ts';
+import type { QueuedCall } from './call-queue.ts';
 
 /** How long one attempt to give a lock back may take. */
 const RELEASE_MS = 5000;
 const RETRY_MS = 1000;
 
-const lost = (reason: string): Failure => ({ outcome: 'failed', code: 'lost', reason });
-const OUT_OF_TOUCH = lost('This tab has lost the lock: it was not in touch with the cluster for too long.');
+const lost = (reason: string): Failure => ({ outcome: 'failed', code: 'session-expired', reason });
+export const OUT_OF_TOUCH = lost(
+  'This tab has lost the lock: it was not in touch with the cluster for too long.',
+);
 const STOLEN = lost('Somebody else has taken the lock.');
 
 /** Tests replace a rule by a known bug. */
@@ -21,8 +25,8 @@ export const LOCK_RULES = {
    * Whether a request in the queue is given back, because no client of this node knows it. It was given up on its way, or
    * is the copy of one that seemed lost.
    */
-  isStray(id: number, known: readonly (number | null)[]): boolean {
-    return !known.includes(id);
+  isStray(id: number, known: ReadonlySet<number | null>): boolean {
+    return !known.has(id);
   },
 };
 export type LockRules = typeof LOCK_RULES;
@@ -32,184 +36,201 @@ export type LockMessage =
   | { readonly type: 'granted'; readonly token: number }
   /** Somebody else has the lock, and the request did not want to wait. */
   | { readonly type: 'unavailable' }
+  /** The request has lost its place in the queue, or never reached it. The client may make a new one. */
+  | { readonly type: 'interrupted'; readonly failure: Failure }
   /** This node no longer holds the lock. */
   | { readonly type: 'lost'; readonly failure: Failure }
   | { readonly type: 'failed'; readonly failure: Failure };
 
-interface Asked {
+/** The options of a lock request. */
+export type Wish = Omit<LockWish, 'owner'>;
+
+/** Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or has not answered. */
+export type Release = (done?: () => void) => void;
+
+interface Request {
   readonly name: string;
-  readonly wish: Omit<LockWish, 'owner'>;
-  readonly timeoutMs: number;
-  readonly tell: (message: LockMessage) => void;
-  /** The index of the entry that asked. Null: it is on its way. */
+  readonly wish: Wish;
+  readonly notify: (message: LockMessage) => void;
+  /** The index of the request's entry. Null: not known yet. */
   id: number | null;
-  isGranted: boolean;
-  /** How often the node has asked the cluster. Answers to earlier attempts do not count. */
-  attempts: number;
+  /** `accepted`: the state machine has taken the request, so its absence from the queue has a meaning. */
+  stage: 'sent' | 'accepted' | 'granted';
+}
+
+export interface HeldLocksDeps {
+  readonly clock: Clock;
+  readonly values: Pick<KeyValueMachine, 'locks' | 'revision'>;
+  readonly session: Pick<NodeSession, 'command' | 'lastSequence'>;
+  readonly calls: OrderedCalls;
+  readonly lease: Pick<Lease, 'id'>;
+  readonly rules: LockRules;
+  /** The log has ended the session of the lease. */
+  isLeaseExpired(): boolean;
 }
 
 /** The locks that this node holds for its clients, or waits for. */
 export class HeldLocks {
-  readonly #asked = new Set<Asked>();
-  /** Requests that are being given back. */
+  /** The requests that were sent to the cluster, in their order. */
+  readonly #requests = new Set<Request>();
+  /** The requests without an answer, by the sequence number of their command. */
+  readonly #inFlight = new Map<number, Request>();
+  /** The ids of the requests that are being released. */
   readonly #leaving = new Set<number>();
 
-  constructor(
-    private readonly parts: {
-      readonly clock: Clock;
-      readonly values: Pick<KeyValueMachine, 'locks' | 'revision'>;
-      readonly session: Pick<NodeSession, 'command'>;
-      readonly lease: () => Lease;
-      readonly rules: LockRules;
-      /** Why the cluster cannot do this yet. Null: it can. */
-      refuse(command: Uint8Array): Failure | null;
-    },
-  ) {}
+  constructor(private readonly deps: HeldLocksDeps) {}
 
-  /** Whether the session that owns this tab's locks is needed. */
+  /** Whether the lease is needed. */
   get isUsed(): boolean {
-    return this.#asked.size > 0;
+    return this.#requests.size > 0;
   }
 
-  /** `timeoutMs`: for the way into the queue. Returns a function that gives the lock back, or ends the wait. */
-  request(
-    name: string,
-    wish: Omit<LockWish, 'owner'>,
-    timeoutMs: number,
-    tell: (message: LockMessage) => void,
-  ): () => void {
-    const asked: Asked = { name, wish, timeoutMs, tell, id: null, isGranted: false, attempts: 0 };
-    this.#asked.add(asked);
-    this.#ask(asked);
-    return () => {
-      if (this.#asked.delete(asked) && asked.id !== null) this.#giveBack(name, asked.id);
+  /** `timeoutMs` applies only with `ifAvailable`, and after the release. Any other request waits for a leader. */
+  request(name: string, wish: Wish, timeoutMs: number, notify: Request['notify']): Release {
+    const { calls, clock } = this.deps;
+    const request: Request = { name, wish, notify, id: null, stage: 'sent' };
+    const sending = calls.write({
+      command: encodeTransaction([{ op: 'LOCK', key: name, owner: 0, ...wish }]),
+      needsOwner: true,
+      timeoutMs: wish.ifAvailable ? timeoutMs : Infinity,
+      send: (command, leftMs) => this.#send(request, command, Math.min(leftMs, LEASE_TTL_MS)),
+      fail: (failure) => notify({ type: 'failed', failure }),
+    });
+    return (done = () => undefined) => {
+      const releasing: QueuedCall = { timeoutMs: Infinity, start: () => this.#release(request, done) };
+      calls.queue.add(releasing);
+      if (request.id !== null) return;
+      // Without a leader, aborted requests would pile up.
+      clock.after(timeoutMs, () => {
+        if (calls.queue.cancel(sending) && calls.queue.cancel(releasing)) done();
+      });
     };
+  }
+
+  /** The machine is about to apply this node's command. So no grant is missed, however soon a steal follows it. */
+  beforeCommand(sequence: number, revision: number): void {
+    const request = this.#inFlight.get(sequence);
+    if (request !== undefined) request.id = revision;
   }
 
   /** The queue of this lock has changed. Null: any may have. */
   onLock(name: string | null): void {
-    for (const asked of this.#asked) if (name === null || asked.name === name) this.#look(asked);
-    const own = this.parts.lease().id;
-    const names = name === null && own !== null ? this.parts.values.locks.owners.namesOf([own]) : [name];
-    for (const each of names) if (each !== null) this.#releaseStrays(each);
-  }
-
-  /** The session that owned all locks has ended. Who only waits for one loses nothing but the place in the queue. */
-  onLeaseEnd(): void {
-    for (const asked of [...this.#asked]) {
-      if (asked.isGranted) this.#end(asked, { type: 'lost', failure: OUT_OF_TOUCH });
-      else this.#ask(asked);
-    }
-  }
-
-  #ask(asked: Asked): void {
-    const { name, wish, timeoutMs } = asked;
-    const { lease, session } = this.parts;
-    asked.id = null;
-    asked.attempts += 1;
-    const attempt = asked.attempts;
-    const isCurrent = (): boolean => this.#asked.has(asked) && asked.attempts === attempt;
-    lease().open(timeoutMs, (opened) => {
-      if (!isCurrent()) return;
-      if (opened.outcome !== 'ok') {
-        this.#fail(asked, opened, isWorthTrying(opened));
-        return;
-      }
-      const command = encodeTransaction([{ op: 'LOCK', key: name, owner: opened.session, ...wish }]);
-      const tooNew = this.parts.refuse(command);
-      if (tooNew !== null) {
-        this.#fail(asked, tooNew, false);
-        return;
-      }
-      session.command(command, timeoutMs, (result) => {
-        if (isCurrent()) this.#onAsked(asked, result);
-        this.#releaseStrays(name);
-      });
+    const tokens = name === null || !this.isUsed ? undefined : this.#tokensOf(name);
+    for (const request of this.#requests)
+      if (name === null || request.name === name) this.#look(request, tokens);
+    const { clock, values, lease } = this.deps;
+    // The driver takes no request while it applies entries.
+    clock.soon(() => {
+      for (const each of name === null ? values.locks.owners.namesOf([lease.id ?? 0]) : [name])
+        this.#releaseStrays(each);
     });
   }
 
-  #onAsked(asked: Asked, result: CommandResult): void {
+  /** The session that owned all requests has ended. */
+  onLeaseEnd(): void {
+    for (const request of this.#requests) this.#lose(request, OUT_OF_TOUCH);
+  }
+
+  #send(request: Request, command: Uint8Array, timeoutMs: number): void {
+    const { session } = this.deps;
+    const before = session.lastSequence;
+    let sequence = 0;
+    this.#requests.add(request);
+    session.command(command, timeoutMs, (result) => {
+      this.#inFlight.delete(sequence);
+      if (request.stage === 'sent') this.#onAnswer(request, result);
+      this.#releaseStrays(request.name);
+      this.deps.calls.queue.resume();
+    });
+    // A command that was rejected immediately is never applied.
+    if (session.lastSequence === before || !this.#requests.has(request)) return;
+    sequence = session.lastSequence;
+    this.#inFlight.set(sequence, request);
+  }
+
+  #onAnswer(request: Request, result: CommandResult): void {
+    const fail = (code: string, reason: string): void =>
+      this.#end(request, { type: 'failed', failure: { outcome: 'failed', code, reason } });
     if (result.outcome !== 'ok') {
-      this.#fail(asked, result, isWorthTrying(result));
+      if (isWorthTrying(result) || result.code === 'session-expired') this.#lose(request, result);
+      else fail(result.code, result.reason);
       return;
     }
     const answer = decodeResult(result.value);
     if (answer.applied) {
-      asked.id = result.revision ?? result.index;
-      this.#look(asked);
-    } else if ('malformed' in answer) {
-      this.#fail(asked, { outcome: 'failed', code: 'invalid', reason: answer.malformed }, false);
-    } else if ('measure' in answer && answer.measure === 'session') {
-      // The lease will notice soon that its session has ended.
-      this.#fail(asked, OUT_OF_TOUCH, true);
-    } else {
-      this.#fail(
-        asked,
-        { outcome: 'failed', code: 'overloaded', reason: 'Too many tabs wait for locks.' },
-        false,
-      );
+      request.id = result.revision ?? result.index;
+      request.stage = 'accepted';
+      if (this.#requests.has(request)) this.#look(request);
+    } else if ('malformed' in answer) fail('invalid', answer.malformed);
+    else if ('measure' in answer && answer.measure === 'session') this.#lose(request, OUT_OF_TOUCH);
+    else fail('overloaded', 'Too many tabs wait for locks.');
+  }
+
+  /** Compares a request with the queue of its lock. */
+  #look(request: Request, tokens = this.#tokensOf(request.name)): void {
+    const { id, stage, wish } = request;
+    // The leader's answer can arrive before this node applies the entry.
+    if (id === null || this.deps.values.revision < id) return;
+    const token = tokens.get(id);
+    if (token === null) {
+      request.stage = 'accepted';
+    } else if (token !== undefined) {
+      request.stage = 'granted';
+      if (stage !== 'granted') request.notify({ type: 'granted', token });
+    } else if (stage !== 'sent') {
+      if (this.deps.isLeaseExpired()) this.#lose(request, OUT_OF_TOUCH);
+      else if (stage === 'accepted' && wish.ifAvailable) this.#end(request, { type: 'unavailable' });
+      else this.#lose(request, STOLEN);
     }
   }
 
-  /**
-   * The request is not in the queue, or leaves it again. One that has been there goes on, whatever comes in between:
-   * whoever waits for a lock may have to wait for days.
-   */
-  #fail(asked: Asked, failure: Failure, mayTryAgain: boolean): void {
-    if (mayTryAgain && asked.attempts > 1 && !asked.wish.ifAvailable) {
-      const { attempts } = asked;
-      this.parts.clock.after(RETRY_MS, () => {
-        if (this.#asked.has(asked) && asked.attempts === attempts) this.#ask(asked);
-      });
-    } else this.#end(asked, { type: 'failed', failure: { ...failure, outcome: 'failed' } });
+  /** False: the request is in flight, and a release must name its entry. */
+  #release(request: Request, done: () => void): boolean {
+    if (!this.#requests.has(request)) done();
+    else if (request.id === null) return false;
+    else this.#unlock(request.name, request.id, done);
+    this.#requests.delete(request);
+    return true;
   }
 
-  /** Tells the page what has become of its request. */
-  #look(asked: Asked): void {
-    // Another node has answered, and this one has not applied the entry yet.
-    if (asked.id === null || this.parts.values.revision < asked.id) return;
-    const request = this.#queueOf(asked.name).find(({ id }) => id === asked.id);
-    if (request === undefined) {
-      if (asked.isGranted) this.#end(asked, { type: 'lost', failure: STOLEN });
-      else if (asked.wish.ifAvailable) this.#end(asked, { type: 'unavailable' });
-      // Its turn came and went while this node was behind.
-      else this.#ask(asked);
-    } else if (request.token !== null && !asked.isGranted) {
-      asked.isGranted = true;
-      asked.tell({ type: 'granted', token: request.token });
-    }
-  }
-
-  /** Tries until it is done, or until the session ends and with it the lock. */
-  #giveBack(name: string, id: number): void {
-    const { clock, session } = this.parts;
-    const command = encodeTransaction([{ op: 'UNLOCK', key: name, id }]);
+  /** Retries until the request has left the queue. */
+  #unlock(name: string, id: number, done?: () => void): void {
+    const { clock, session } = this.deps;
     this.#leaving.add(id);
-    session.command(command, RELEASE_MS, () => {
+    session.command(encodeTransaction([{ op: 'UNLOCK', key: name, id }]), RELEASE_MS, () => {
+      done?.();
       // By then, this node has applied the entry, too.
       clock.after(RETRY_MS, () => {
         this.#leaving.delete(id);
-        if (this.#queueOf(name).some((request) => request.id === id)) this.#giveBack(name, id);
+        if (this.#queueOf(name).some((queued) => queued.id === id)) this.#unlock(name, id);
       });
     });
   }
 
-  /** A request that the page has given up may come into the queue later, and would keep others waiting. */
+  /** A request whose outcome was unknown may enter the queue later, and would keep others waiting. */
   #releaseStrays(name: string): void {
-    const own = this.parts.lease().id;
-    const known = [...this.#asked].flatMap((asked) => (asked.name === name ? [asked.id] : []));
-    // The answer to a request on its way will tell which one is its own.
-    if (own === null || known.includes(null)) return;
+    const { lease, rules } = this.deps;
+    const known = new Set<number | null>();
+    for (const request of this.#requests) if (request.name === name) known.add(request.id);
+    // The answer to a request in flight will show which one is its own.
+    if (known.has(null)) return;
     for (const { id, owner } of this.#queueOf(name))
-      if (owner === own && this.parts.rules.isStray(id, known) && !this.#leaving.has(id))
-        this.#giveBack(name, id);
+      if (owner === lease.id && rules.isStray(id, known) && !this.#leaving.has(id)) this.#unlock(name, id);
+  }
+
+  #tokensOf(name: string): Map<number, number | null> {
+    return new Map(this.#queueOf(name).map(({ id, token }) => [id, token]));
   }
 
   #queueOf(name: string): readonly LockRequest[] {
-    return this.parts.values.locks.queueOf(name);
+    return this.deps.values.locks.queueOf(name);
   }
 
-  #end(asked: Asked, message: LockMessage): void {
-    if (this.#asked.delete(asked)) asked.tell(message);
+  #lose(request: Request, failure: Failure): void {
+    this.#end(request, { type: request.stage === 'granted' ? 'lost' : 'interrupted', failure });
+  }
+
+  #end(request: Request, message: LockMessage): void {
+    if (this.#requests.delete(request)) request.notify(message);
   }
 }

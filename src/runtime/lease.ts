@@ -2,7 +2,7 @@ import { encodeTransaction } from '../core/kv/instruction.ts';
 import { ClientSession, encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder } from '../core/session/envelope.ts';
 import type { OperationResult } from '../core/raft/message.ts';
-import type { Clock } from './clock.ts';
+import type { Clock, DeviceClock } from './clock.ts';
 import type { Failure, SessionResult } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 
@@ -18,6 +18,13 @@ const MARGIN_MS = LEASE_TTL_MS / 20;
 
 const NOTHING = encodeTransaction([]);
 
+/** How long the lease is certain to last, by two clocks. The monotonic one may stand still while the device sleeps. */
+export interface LeaseTerm {
+  readonly leftMs: number;
+  /** By the device's date (`deviceNow`). */
+  readonly endsAt: number;
+}
+
 interface Held {
   readonly session: ClientSession;
   /** When the node asked for the newest renewal that succeeded. The cluster counts from a later moment. */
@@ -32,6 +39,8 @@ type Done = (result: SessionResult) => void;
  * something.
  */
 export class Lease {
+  /** Called when the lease opens, and after each renewal. */
+  onTerm: (term: LeaseTerm) => void = () => undefined;
   readonly #replies = new ReplyDecoder();
   #held: Held | null = null;
   /** Until then, somebody may come to own something, also if nobody does yet. */
@@ -41,7 +50,7 @@ export class Lease {
   readonly #waiting = new Map<Done, () => void>();
 
   constructor(
-    private readonly clock: Clock,
+    private readonly clock: Clock & Partial<DeviceClock>,
     private readonly request: Request,
     private readonly deps: {
       /** Whether the session owns anything. */
@@ -56,10 +65,10 @@ export class Lease {
     return this.#held?.session.id ?? null;
   }
 
-  /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` again to use it. */
+  /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` to use it. */
   open(timeoutMs: number, done: Done): void {
     const { id } = this;
-    this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + 2 * timeoutMs);
+    this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + timeoutMs + LEASE_TTL_MS);
     if (id !== null) {
       done({ outcome: 'ok', session: id });
       return;
@@ -72,6 +81,11 @@ export class Lease {
     this.#open();
   }
 
+  /** The log has ended the session. That comes first only if this device has slept. */
+  onExpired(): void {
+    if (this.#held !== null) this.#end(this.#held);
+  }
+
   /** Stops to renew the session. What it owns goes when the cluster notices. */
   close(): void {
     this.#held?.cancel();
@@ -82,11 +96,12 @@ export class Lease {
   #open(): void {
     if (this.#isOpening) return;
     this.#isOpening = true;
-    const askedAt = this.clock.now();
+    const [askedAt, askedOn] = [this.clock.now(), this.#date()];
     const command = encodeEnvelope({ kind: 'open', ttlMs: LEASE_TTL_MS });
     this.request({ kind: 'command', command, repeatable: true }, OPEN_MS, (result) => {
       this.#isOpening = false;
       const failure = this.#opened(result, askedAt);
+      this.#announce(askedOn);
       const { id } = this;
       if (id !== null) this.#answer({ outcome: 'ok', session: id });
       else if (failure !== null && !isWorthTrying(result)) this.#answer(failure);
@@ -119,6 +134,15 @@ export class Lease {
     }
   }
 
+  #date(): number {
+    return this.clock.deviceNow?.() ?? this.clock.now();
+  }
+
+  #announce(askedOn: number): void {
+    if (this.#held !== null)
+      this.onTerm({ leftMs: this.#leftMs(this.#held), endsAt: askedOn + LEASE_TTL_MS - MARGIN_MS });
+  }
+
   #leftMs({ renewedAt }: Held): number {
     return renewedAt + LEASE_TTL_MS - MARGIN_MS - this.clock.now();
   }
@@ -131,7 +155,7 @@ export class Lease {
 
   #renew(held: Held): void {
     const { session } = held;
-    const askedAt = this.clock.now();
+    const [askedAt, askedOn] = [this.clock.now(), this.#date()];
     const leftMs = this.#leftMs(held);
     if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);
@@ -147,7 +171,10 @@ export class Lease {
         this.#end(held);
         return;
       }
-      if (reply !== null) held.renewedAt = askedAt;
+      if (reply !== null) {
+        held.renewedAt = askedAt;
+        this.#announce(askedOn);
+      }
       this.#renewIn(held, reply === null ? RETRY_MS : RENEW_MS);
     });
   }

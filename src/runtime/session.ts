@@ -58,7 +58,25 @@ export class NodeSession {
   readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
 
+  /** The highest log index with which a command was answered. */
+  answeredIndex = 0;
+
   constructor(private readonly deps: SessionDeps) {}
+
+  /** Null: no session is open. */
+  get id(): number | null {
+    return this.#id;
+  }
+
+  /** The sequence number of the newest command. */
+  get lastSequence(): number {
+    return this.#queue.lastSequence;
+  }
+
+  /** All commands below this sequence number have ended. */
+  get lowestPending(): number {
+    return this.#queue.first?.sequence ?? Infinity;
+  }
 
   /**
    * Like `Driver.request`, but the value of an `ok` is the state machine's own answer. Results may arrive in another
@@ -153,6 +171,7 @@ export class NodeSession {
     const reply = this.#replies.decode(result.value);
     if (reply.kind === 'done') {
       this.#usedAt = this.deps.clock.now();
+      this.answeredIndex = Math.max(this.answeredIndex, result.index);
       this.#window.onApplied(command.sequence);
       this.#end(command, resultOf(result, reply));
     } else if (reply.kind === 'early') {

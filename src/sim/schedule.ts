@@ -74,7 +74,7 @@ export type Algorithm = (typeof ALGORITHMS)[number];
 
 /** The random parameters of one run, except its faults. */
 export interface Mix {
-  readonly algorithm: Algorithm;
+  readonly algorithm: Exclude<Algorithm, 'tabs'>;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has some, and links only its voters to everybody. */
   readonly learners: number;
@@ -224,7 +224,7 @@ function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
   return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
 }
 
-export function drawMix(seed: number, nodes: number | null, algorithm: Algorithm): Mix {
+export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algorithm']): Mix {
   const random = createRandom(seed ^ 0x3137);
   const isSlow = nextFraction(random) < 0.2;
   return {

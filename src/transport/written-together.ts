@@ -4,20 +4,21 @@ const CAPACITY = 16 * 1024;
 
 /**
  * Joins everything that is written within one task of the event loop to one buffer, and sends that. Returns the
- * function that writes. If its `write` throws, nothing of that call is sent.
+ * function that writes. If its `write` throws, nothing of that call is sent. Its `flush` sends the buffer early.
  */
 export function writtenTogether(
   send: (bytes: Uint8Array<ArrayBuffer>) => void,
-): (write: (writer: Writer) => void) => void {
+): ((write: (writer: Writer) => void) => void) & { flush(): void } {
   let writer = new Writer(CAPACITY);
   const flush = (): void => {
+    if (writer.length === 0) return;
     const full = writer;
     if (!isWorthKeeping(full)) writer = new Writer(CAPACITY);
     const bytes = full.finish();
     full.clear();
     send(bytes);
   };
-  return (write) => {
+  const add = (write: (writer: Writer) => void): void => {
     const { length } = writer;
     try {
       write(writer);
@@ -27,4 +28,5 @@ export function writtenTogether(
     }
     if (length === 0) queueMicrotask(flush);
   };
+  return Object.assign(add, { flush });
 }

@@ -12,7 +12,7 @@ import type { Storage } from '../../src/storage/storage.ts';
 import type { LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import { liveRole } from '../../src/lab/node/live-role.ts';
-import type { KeyReadResult } from '../../src/node/contract.ts';
+import type { ItemsResult } from '../../src/node/contract.ts';
 import { foundCluster } from '../../src/node/options.ts';
 import { readyView } from '../ui/fake-controller.ts';
 import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
@@ -140,10 +140,10 @@ export class NodeCluster implements ClusterPort {
         });
       case 'raft.get': {
         const { consistency } = second as { consistency: 'local' | 'linearizable' };
-        const read = await new Promise<KeyReadResult>((done) =>
-          node.operations.read(done, { method: 'read', keys: [key], consistency }, timeoutMs),
+        const read = await new Promise<ItemsResult>((done) =>
+          node.operations.items(done, { method: 'items', of: [key], consistency }, timeoutMs),
         );
-        return read.outcome === 'ok' ? { outcome: 'ok', value: read.states[key] ?? null } : read;
+        return read.outcome === 'ok' ? { outcome: 'ok', value: read.items[0]?.value ?? null } : read;
       }
       case 'abd.put':
         return new Promise((done) => {

@@ -10,7 +10,7 @@ import type {
   WriteResult,
 } from '../../src/lab/api.ts';
 import { ClusterError } from '../../src/cluster/cluster-error.ts';
-import type { Lock } from '../../src/cluster/data/locks.ts';
+import type { Lock } from '../../src/cluster/index.ts';
 import type { Entered, ShownCode } from '../../src/cluster/mesh/pairing.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history.ts';
 import { formatEvent } from '../../src/trace/event.ts';

@@ -4,6 +4,7 @@ import { invalid } from '../cluster-error.ts';
 import { JSON_CODEC, type Codec } from './codec.ts';
 import { checkKey, checkValue } from './text-checks.ts';
 import type { Change, Condition, Transaction } from '../types.ts';
+import { parseLockName, storedName } from './lock-arguments.ts';
 
 /** The configured limits that apply to a write. */
 export interface WriteLimits {
@@ -38,13 +39,6 @@ export function instructionsOf<V>(
   ];
 }
 
-/** Whether the transaction sets keys that go with this tab. */
-export const needsOwner = (instructions: readonly Instruction[]): boolean =>
-  instructions.some(({ op }) => op === 'OWN');
-
-export const ownedBy = (instructions: readonly Instruction[], owner: number): Instruction[] =>
-  instructions.map((instruction) => (instruction.op === 'OWN' ? { ...instruction, owner } : instruction));
-
 const CONDITIONS = ['value', 'revision', 'version', 'token'] as const;
 
 function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteLimits): Instruction {
@@ -61,8 +55,9 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteL
     throw invalid(
       'transact: expected each condition to be { key, value }, { key, revision }, { key, version } or { lock, token }',
     );
-  const key = isLock ? given.lock : given.key;
-  check(checkKey(key, limits.keyBytes));
+  if (isLock && typeof given.lock !== 'string') throw invalid('lock: expected the name of a lock');
+  const key = isLock ? storedName(parseLockName(given.lock)) : given.key;
+  if (!isLock) check(checkKey(key, limits.keyBytes));
   if (name === 'value') {
     const val = textOf(String(key), given.value as V | null, codec, limits);
     if (val !== null && codec === JSON_CODEC) return { op: 'ASSERT_JSON', key: String(key), val };

@@ -1,197 +1,161 @@
-import type { LockMode, LockWish } from '../../core/kv/locks.ts';
-import type { LockAnswer, LocksResult } from '../../node/contract.ts';
-import type { LockMessage } from '../../runtime/held-locks.ts';
+import type { NodeEvent } from '../../node/contract.ts';
+import type { DeviceClock } from '../../runtime/clock.ts';
 import type { Failure } from '../../runtime/results.ts';
-import { invalid } from '../cluster-error.ts';
-
-/** A lock that this tab holds. */
-export interface Lock {
-  readonly name: string;
-  readonly mode: LockMode;
-  /**
-   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can refuse
-   * a former holder, and so can a transaction with the condition `{ lock, token }`.
-   */
-  readonly token: number;
-  /** Aborts when the lock is lost. */
-  readonly signal: AbortSignal;
-}
-
-export interface LockOptions {
-  /** `exclusive`, the default: nobody else has the lock. `shared`: others may share it. */
-  readonly mode?: LockMode;
-  /** The callback gets null if the lock is not free. */
-  readonly ifAvailable?: boolean;
-  /** Takes the lock from its holder. */
-  readonly steal?: boolean;
-  /** Ends the wait for the lock when it aborts. */
-  readonly signal?: AbortSignal;
-}
-
-export interface LockInfo {
-  readonly name: string;
-  readonly mode: LockMode;
-  /** The same for all locks of one tab. */
-  readonly clientId: string;
-}
-
-/** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
-export interface LockManager {
-  request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
-  request<T>(
-    name: string,
-    options: LockOptions & { readonly ifAvailable?: false },
-    callback: (lock: Lock) => T,
-  ): Promise<Awaited<T>>;
-  request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
-  query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
-}
-
-type Wish = Omit<LockWish, 'owner'>;
+import { SILENT, WORKER_GRACE_MS } from '../supervisor/operation-calls.ts';
+import type { LockInfo, LockManager } from '../types.ts';
+import type { DataCalls } from './data-calls.ts';
+import { LeaseGuard } from './lease-guard.ts';
+import { originalName, parseLockArguments, storedName } from './lock-arguments.ts';
+import { LockRequest } from './lock-request.ts';
 
 export interface LockDeps {
-  /** Checks the name, and throws where no node runs. */
-  check(name: unknown): void;
-  /** Asks this tab's node. The port carries its answers. */
-  ask(name: string, wish: Wish, port: MessagePort): void;
-  query(): Promise<LocksResult>;
-  createChannel(): MessageChannel;
+  readonly clock: DeviceClock;
+  readonly calls: DataCalls;
+  readonly timeoutMs: number;
   errorOf(failure: Failure): Error;
 }
 
-interface Request {
-  readonly name: string;
-  readonly wish: Wish;
-  readonly onMessage: (message: LockMessage) => void;
-  port: MessagePort | null;
-  isHeld: boolean;
+/** A request as one node knows it. A request that loses its place gets a new attempt. */
+interface Attempt {
+  readonly id: number;
+  readonly request: LockRequest;
+  readonly withdraw: () => boolean;
+  /** The node has granted the lock with this token. The callback starts once the page knows the lease to be valid. */
+  token: number | null;
 }
 
+/** Keeps the lock requests of a page in the cluster's queues, in their order, from one node and lease to the next. */
 export class ClusterLocks implements LockManager {
-  readonly #requests = new Set<Request>();
+  /** In the order of the calls. */
+  readonly #attempts = new Map<LockRequest, Attempt>();
+  readonly #byId = new Map<number, Attempt>();
+  /** Ends the wait for the confirmation of a release, by the attempt's id. */
+  readonly #releasing = new Map<number, () => void>();
+  readonly #lease: LeaseGuard;
+  #lastId = 0;
 
-  constructor(private readonly deps: LockDeps) {}
+  constructor(private readonly deps: LockDeps) {
+    this.#lease = new LeaseGuard(deps.clock);
+  }
 
-  async request<T>(
-    name: string,
-    second: LockOptions | ((lock: Lock) => T),
-    third?: (lock: never) => T,
-  ): Promise<Awaited<T>> {
-    const options = typeof second === 'function' ? {} : second;
-    const callback = (typeof second === 'function' ? second : third) as
-      ((lock: Lock | null) => T) | undefined;
-    if (typeof callback !== 'function') throw invalid('locks: expected a function that runs with the lock');
-    const wish = wishOf(options);
-    this.deps.check(name);
-    options.signal?.throwIfAborted();
-    return this.#hold(name, wish, options.signal, callback);
+  async request<T>(name: unknown, second: unknown, third?: unknown): Promise<Awaited<T>> {
+    const { clock, calls, timeoutMs } = this.deps;
+    const given = parseLockArguments(name, second, third);
+    if (calls.stop !== null) throw this.#errorOf(calls.stop);
+    given.signal?.throwIfAborted();
+    const request = new LockRequest(given, {
+      clock,
+      lease: this.#lease,
+      release: (over) => this.#release(over),
+    });
+    if (given.wish.ifAvailable) request.failAfter(timeoutMs + WORKER_GRACE_MS, () => this.#errorOf(SILENT));
+    this.#send(request);
+    return (await request.result) as Awaited<T>;
   }
 
   async query(): ReturnType<LockManager['query']> {
-    const result = await this.deps.query();
-    if (result.outcome !== 'ok') throw this.deps.errorOf(result);
-    const all = result.queues.flatMap(([name, queue]) => queue.map((request) => ({ name, ...request })));
-    const infoOf = ({ name, mode, owner }: (typeof all)[number]): LockInfo => ({
-      ...{ name, mode, clientId: String(owner) },
-    });
-    return {
-      held: all.filter(({ token }) => token !== null).map(infoOf),
-      pending: all.filter(({ token }) => token === null).map(infoOf),
-    };
+    const result = await this.deps.calls.call({ method: 'locks' }, this.deps.timeoutMs);
+    if (result.outcome !== 'ok') throw this.#errorOf(result);
+    const found: Record<'held' | 'pending', LockInfo[]> = { held: [], pending: [] };
+    for (const [name, queue] of result.queues)
+      for (const { mode, owner, token } of queue)
+        found[token === null ? 'pending' : 'held'].push({
+          name: originalName(name),
+          mode,
+          clientId: String(owner),
+        });
+    return found;
   }
 
-  /** This tab runs another node. The locks of the former one are lost, and requests that wait are sent again. */
-  onNewNode(): void {
-    for (const request of this.#requests) {
-      request.port?.close();
-      if (request.isHeld) request.onMessage({ type: 'lost', failure: RESTARTED });
-      else this.#ask(request);
+  onEvent(event: NodeEvent): void {
+    if (event.type === 'lease') {
+      this.#lease.extend(event.term);
+      for (const attempt of this.#attempts.values()) this.#start(attempt);
+      return;
+    }
+    if (event.type === 'released') {
+      this.#releasing.get(event.id)?.();
+      return;
+    }
+    const attempt = this.#byId.get(event.id);
+    if (attempt === undefined) return;
+    const { request } = attempt;
+    if (event.type === 'granted') {
+      attempt.token = event.token;
+      this.#start(attempt);
+    } else if (event.type === 'unavailable') request.deny();
+    else if (request.stage === 'holding') request.lose(event.failure.reason);
+    else if (event.type === 'failed' || request.given.wish.ifAvailable)
+      request.fail(this.#errorOf(event.failure));
+    else this.#requeue(attempt);
+  }
+
+  /** The node is gone, and so are its locks. Waiting requests go to the next node. */
+  onNodeEnd(): void {
+    const requests = [...this.#attempts.keys()];
+    for (const request of requests) if (request.stage === 'waiting') this.#send(request);
+    for (const request of requests)
+      if (request.stage === 'holding') request.lose('This tab’s node has ended, and has lost its locks.');
+    for (const done of this.#releasing.values()) done();
+  }
+
+  /** Rejects all requests. */
+  end(error: Error): void {
+    for (const request of [...this.#attempts.keys()]) request.fail(error);
+  }
+
+  #start({ request, token }: Attempt): void {
+    if (request.stage === 'waiting' && token !== null && this.#lease.isValid) request.grant(token);
+  }
+
+  /** This page's later requests for the lock move to the end of the queue, too. So they keep their order. */
+  #requeue(first: Attempt): void {
+    for (const [request, { id }] of [...this.#attempts]) {
+      const { name, wish } = request.given;
+      const isBehind = id >= first.id && name === first.request.given.name;
+      if (isBehind && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
     }
   }
 
-  /** The cluster is closed. */
-  close(): void {
-    for (const request of this.#requests) request.onMessage({ type: 'lost', failure: CLOSED });
+  #send(request: LockRequest): void {
+    const { calls, timeoutMs } = this.deps;
+    const { name, wish } = request.given;
+    this.#withdraw(request);
+    const id = (this.#lastId += 1);
+    const withdraw = calls.post({ type: 'lock', id, name: storedName(name), wish, timeoutMs });
+    const attempt = { id, request, withdraw, token: null };
+    this.#attempts.set(request, attempt);
+    this.#byId.set(id, attempt);
   }
 
-  #hold<T>(
-    name: string,
-    wish: Wish,
-    signal: AbortSignal | undefined,
-    callback: (lock: Lock | null) => T,
-  ): Promise<Awaited<T>> {
-    return new Promise((resolve, reject) => {
-      const lost = new AbortController();
-      const end = (): void => {
-        signal?.removeEventListener('abort', onAbort);
-        this.#requests.delete(request);
-        request.port?.postMessage('release' satisfies LockAnswer);
-        request.port?.close();
+  /** Ends the request's attempt. Returns its id if a node will confirm that. */
+  #withdraw(request: LockRequest): number | null {
+    const attempt = this.#attempts.get(request);
+    const { node } = this.deps.calls;
+    if (attempt === undefined) return null;
+    this.#attempts.delete(request);
+    this.#byId.delete(attempt.id);
+    if (attempt.withdraw() || node === null) return null;
+    node.post({ type: 'release', id: attempt.id });
+    return attempt.id;
+  }
+
+  async #release(request: LockRequest): Promise<void> {
+    const id = this.#withdraw(request);
+    if (id === null) return;
+    await new Promise<void>((resolve) => {
+      const done = (): void => {
+        cancel();
+        this.#releasing.delete(id);
+        resolve();
       };
-      const onAbort = (): void => {
-        end();
-        reject(signal?.reason as Error);
-      };
-      const run = (lock: Lock | null): void => {
-        signal?.removeEventListener('abort', onAbort);
-        const result = (async (): Promise<Awaited<T>> => await callback(lock))();
-        void result.then(resolve, reject).finally(end);
-      };
-      const onMessage = (message: LockMessage): void => {
-        switch (message.type) {
-          case 'granted':
-            request.isHeld = true;
-            run({ name, mode: wish.mode, token: message.token, signal: lost.signal });
-            return;
-          case 'unavailable':
-            run(null);
-            return;
-          case 'lost': {
-            const reason = new DOMException(message.failure.reason, 'AbortError');
-            lost.abort(reason);
-            end();
-            reject(reason);
-            return;
-          }
-          case 'failed':
-            end();
-            reject(this.deps.errorOf(message.failure));
-        }
-      };
-      const request: Request = { name, wish, onMessage, port: null, isHeld: false };
-      this.#requests.add(request);
-      signal?.addEventListener('abort', onAbort);
-      this.#ask(request);
+      const cancel = this.deps.clock.after(this.deps.timeoutMs, done);
+      this.#releasing.set(id, done);
     });
   }
 
-  #ask(request: Request): void {
-    const { port1, port2 } = this.deps.createChannel();
-    port1.onmessage = ({ data }: MessageEvent<LockMessage>) => request.onMessage(data);
-    request.port = port1;
-    this.deps.ask(request.name, request.wish, port2);
+  /** A request that fails leaves no lock behind, and a query changes nothing. */
+  #errorOf(failure: Failure): Error {
+    return this.deps.errorOf({ ...failure, outcome: 'failed' });
   }
-}
-
-const RESTARTED: Failure = {
-  outcome: 'failed',
-  code: 'lost',
-  reason: 'This tab’s node was started again, and has lost its locks.',
-};
-
-const CLOSED: Failure = { outcome: 'failed', code: 'lost', reason: 'This cluster was closed.' };
-
-const OPTIONS = ['mode', 'ifAvailable', 'steal', 'signal'];
-
-/** Refuses what `navigator.locks` refuses, too. */
-function wishOf(options: LockOptions): Wish {
-  const stranger = Object.keys(options).find((name) => !OPTIONS.includes(name));
-  if (stranger !== undefined) throw invalid(`there is no "${stranger}", only ${OPTIONS.join(', ')}`);
-  const { mode = 'exclusive', ifAvailable = false, steal = false, signal } = options;
-  if (!['exclusive', 'shared'].includes(mode)) throw invalid('mode: expected "exclusive" or "shared"');
-  if (steal && (ifAvailable || mode === 'shared'))
-    throw invalid('steal: expected an exclusive lock, and no ifAvailable');
-  if (signal !== undefined && (steal || ifAvailable))
-    throw invalid('signal: expected neither steal nor ifAvailable, which do not wait');
-  return { mode, ifAvailable, steal };
 }

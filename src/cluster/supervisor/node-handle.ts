@@ -94,7 +94,7 @@ const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
 const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to give up its keys and locks. */
-const LEAVE_TIMEOUT_MS = 1000;
+const LEAVE_TIMEOUT_MS = 500;
 
 /** Names the member of this browser that led last. A new tab prefers it, because it may be the only voter. */
 const leaderKey = ({ clusterId }: ClusterKeys): string => `tabraft/${clusterId}/leader`;
@@ -132,6 +132,7 @@ export class NodeHandle<
   #acquaintances: readonly Acquaintance[] = [];
   #hasFollowed = false;
   #hasLed = false;
+  #isEnding = false;
   /** The mesh must not be opened any more. */
   #isClosed = false;
   #mesh: PageMesh | null = null;
@@ -161,6 +162,11 @@ export class NodeHandle<
   /** Calls reject with `NodeGone` once this run is over. */
   get node(): Remote<A> {
     return this.#calls.node as unknown as Remote<A>;
+  }
+
+  /** The node takes calls. */
+  get isRunning(): boolean {
+    return this.status !== null && this.stoppedReason === null && !this.#isEnding;
   }
 
   /** False: the worker is gone, or has failed. */
@@ -242,8 +248,13 @@ export class NodeHandle<
    * do it. A worker that hangs releases lock and database all the same, but wipes nothing.
    */
   async end(wipe: boolean): Promise<string | null> {
-    // Whatever comes of it: without it, the others only wait longer.
-    if (this.hasNode) await this.within(LEAVE_TIMEOUT_MS, this.#calls.node.leave()).catch(() => null);
+    const { isRunning } = this;
+    // The page aborts the signals of its locks now, before the node gives them up.
+    this.#isEnding = true;
+    this.onChange();
+    // If this fails, the other tabs only wait longer.
+    if (isRunning)
+      await this.within(2 * LEAVE_TIMEOUT_MS, this.operations.call({ method: 'leave' }, LEAVE_TIMEOUT_MS));
     this.closeMesh();
     if (!this.hasNode && !wipe) return null;
     const ending = (wipe ? this.#calls.node.wipe() : this.#calls.node.stop()).then(() => true);

@@ -2,7 +2,7 @@ import { Reader } from '../../core/bytes.ts';
 import { IntegerMap } from '../../core/integer-map.ts';
 import type { Failure } from '../../runtime/results.ts';
 import { writtenTogether } from '../../transport/written-together.ts';
-import type { CallOf, OperationName, ResultOf } from '../../node/contract.ts';
+import type { CallOf, OperationName, ResultOf, NodeEvent, PageRequest } from '../../node/contract.ts';
 import { readAnswer, writeCall } from '../../node/operation-codec.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
@@ -34,6 +34,7 @@ interface Pending {
  * wakes all of these.
  */
 export class OperationCalls {
+  onEvent: (event: NodeEvent) => void = () => undefined;
   readonly #pending = new IntegerMap<Pending>();
   readonly #write = writtenTogether((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
@@ -43,7 +44,10 @@ export class OperationCalls {
     private readonly port: MessagePort,
     private readonly clock: Clock,
   ) {
-    port.onmessage = ({ data }: MessageEvent<Uint8Array>) => this.#onAnswers(data);
+    port.onmessage = ({ data }: MessageEvent<Uint8Array | NodeEvent>) => {
+      if ('type' in data) this.onEvent(data);
+      else this.#onAnswers(data);
+    };
   }
 
   /**
@@ -59,6 +63,12 @@ export class OperationCalls {
       this.#pending.set(id, { deadline, resolve, reject });
       this.#planSweep();
     });
+  }
+
+  /** Sends a request behind all calls so far. */
+  post(request: PageRequest): void {
+    this.#write.flush();
+    this.port.postMessage(request, request.type === 'watch' ? [request.port] : []);
   }
 
   /** The worker has ended: nobody will answer any more. */

@@ -14,7 +14,7 @@ import { decodeResult, encodeResult, shortened, type TransactionResult } from '.
 /** Hears of every change in the order of the log. It must not change the machine. */
 export interface KeyValueListener {
   /** Null: the key was deleted. */
-  onSet(key: string, value: string | null): void;
+  onSet(key: string, value: string | null, previous: string | null): void;
   /** The whole state was replaced by that of a snapshot. `before`: the revision until then. */
   onRestored(before: number): void;
 }
@@ -243,7 +243,7 @@ export class KeyValueMachine {
         utf8,
       );
     }
-    this.listener?.onSet(key, value);
+    this.listener?.onSet(key, value, item?.value ?? null);
   }
 
   #changeOwner(change: OwnerChange): void {

@@ -87,6 +87,9 @@ export class SessionMachine {
     hasSession: (id: number): boolean => this.#sessions.has(id),
   };
 
+  /** Called before a session's command takes effect with the entry `revision`. It must not change the machine. */
+  beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
+
   readonly epochs = new EpochMachine();
 
   constructor(private readonly inner: InnerMachine) {}
@@ -148,6 +151,11 @@ export class SessionMachine {
   /** The log time of the newest entry. */
   get timeMs(): number {
     return this.#timeMs;
+  }
+
+  /** The highest sequence number that the session has applied. Null: there is no such session. */
+  lastAppliedOf(session: number): number | null {
+    return this.#sessions.get(session)?.lastApplied ?? null;
   }
 
   get sessionCount(): number {
@@ -275,6 +283,7 @@ export class SessionMachine {
       if (this.isOvertaken(sequence, lastApplied)) return { kind: 'expired' };
       if (this.isEarly(envelope.after, lastApplied)) return { kind: 'early', lastApplied };
     }
+    this.beforeCommand(id, sequence, this.at.revision);
     session.lastApplied = Math.max(lastApplied, sequence);
     const value = this.inner.apply(command, this.at);
     const hasRevisions = this.at.level >= COORDINATION_LEVEL;

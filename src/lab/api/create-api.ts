@@ -1,4 +1,4 @@
-import { whyNotStartAnew } from '../../cluster/extend.ts';
+import { whyNotStartAnew, type SharedData } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Tests } from '../consistency/page-tests.ts';
@@ -9,7 +9,6 @@ import { createClusterPort } from './cluster-port.ts';
 import { createNodeActions, running } from './node-actions.ts';
 import { createOperations } from './operations.ts';
 import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
-import { createShared } from './shared.ts';
 import { createTrace } from './trace.ts';
 
 export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'onChange'> {
@@ -17,7 +16,7 @@ export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'onChang
   /** Null: no member was started yet. */
   member(): LabHandle | null;
   status(): Status;
-  clusterId(): string;
+  readonly data: SharedData<string>;
   restart(wipe: boolean): Promise<void>;
   startAnew(): Promise<void>;
   /** A test or a lesson runs, in any tab. It may cut tabs off for a while. */
@@ -32,17 +31,12 @@ const NOTHING_SENT: CallOutcome = { kind: 'unsent', reason: NO_NODE };
 export function createApi(deps: ApiDeps): Tabraft {
   const { config } = deps;
   const member = (): LabHandle | null => deps.member();
-  /** A node has started once it has sent its first report. */
-  const started = (): LabHandle | null => {
-    const found = member();
-    return found?.stoppedReason === null && found.status !== null ? found : null;
-  };
   const status = (): Promise<Status> => freshStatus(deps);
   return {
     ...createOperations({
       config,
-      node: () => started()?.node ?? null,
-      operations: () => started()?.operations ?? null,
+      calls: deps.data.calls,
+      running: () => (member()?.isRunning === true ? member() : null),
       snapshot: () => member()?.status ?? null,
       rules: () => member()?.rules() ?? [],
       setRules: async (rules) => present(member()).setRules(rules),
@@ -62,7 +56,7 @@ export function createApi(deps: ApiDeps): Tabraft {
       if (refusal !== null) throw new Error(refusal);
       await deps.startAnew();
     },
-    cluster: createShared({ ...deps, started }),
+    cluster: deps.data,
     node: createNodeActions(deps),
     trace: createTrace({
       node: () => running(member()).node,

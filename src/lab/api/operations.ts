@@ -12,33 +12,33 @@ import type {
   WriteResult,
 } from '../api.ts';
 import { MAX_RULES, parseFaultRule, type PageConfig } from '../../config/schema.ts';
-import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { createRandom, nextInteger } from '../../core/random.ts';
 import { strangerAmong } from '../../faults/rules.ts';
-import type { CallOf, OperationName, ResultOf } from '../../node/contract.ts';
 import type { LabNodeApi, LabStatus } from '../node/contract.ts';
 import {
   NodeGone,
   ENDED,
   SILENT,
   WORKER_GRACE_MS,
-  type OperationCalls,
   checkKey,
   checkValue,
+  consistencyOf,
+  timeoutOf,
+  type DataCalls,
 } from '../../cluster/extend.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
 import { pingMember } from './ping.ts';
+import type { LabHandle } from '../lab-handle.ts';
 
-const MAX_TIMEOUT_MS = 3_600_000;
 const LONGEST_SNAPSHOT_MS = 600_000;
 
 /** The parts of the page that the operations use. Null: no node is running. */
 export interface OperationDeps {
   readonly config: PageConfig;
-  node(): Remote<LabNodeApi> | null;
-  operations(): OperationCalls | null;
+  readonly calls: DataCalls;
+  running(): LabHandle | null;
   snapshot(): LabStatus | null;
   rules(): FaultRule[];
   setRules(rules: readonly FaultRule[]): Promise<void>;
@@ -54,8 +54,9 @@ export interface OperationDeps {
   ): Promise<CallOutcome>;
 }
 
-type Timeout = { timeoutMs?: number } | undefined;
 type WriteOptions = { timeoutMs?: number; session?: SessionUse } | undefined;
+
+const typeError = (problem: string): Error => new TypeError(problem);
 
 const NOT_RUNNING: Failure = {
   outcome: 'failed',
@@ -67,21 +68,18 @@ const NOT_RUNNING: Failure = {
 export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'abd' | 'faults' | 'ping'> {
   const { timing } = deps.config;
 
-  function timeoutOf(options: Timeout): number {
-    const timeoutMs = options?.timeoutMs ?? timing.requestTimeoutMs;
-    if (typeof timeoutMs !== 'number' || !(timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS)) {
-      throw new TypeError(`timeoutMs: expected a number above 0, at most ${MAX_TIMEOUT_MS}`);
-    }
-    return timeoutMs;
-  }
-
   async function withNode<T>(
     timeoutMs: number,
     call: (node: Remote<LabNodeApi>) => Promise<T | Failure>,
   ): Promise<T | Failure> {
-    const node = deps.node();
-    if (node === null) return NOT_RUNNING;
-    return Promise.race([call(node).catch(endedIfGone), silence(timeoutMs + WORKER_GRACE_MS)]);
+    const handle = deps.running();
+    if (handle === null) return NOT_RUNNING;
+    // An answer may be null itself.
+    const answering = call(handle.node)
+      .catch(endedIfGone)
+      .then((answer) => ({ answer }));
+    const { answer } = (await handle.within(timeoutMs + WORKER_GRACE_MS, answering)) ?? { answer: SILENT };
+    return answer;
   }
 
   async function ping(name: string): Promise<PingResult> {
@@ -94,12 +92,9 @@ export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'a
   const pingFrom = (member: RemoteMember, name: string): Promise<CallOutcome> =>
     deps.call(member, 'ping', [name], timing.requestTimeoutMs + WORKER_GRACE_MS);
 
-  const operate: Operate = (call, timeoutMs) =>
-    deps.operations()?.call(call, timeoutMs) ?? Promise.resolve(NOT_RUNNING);
-
   return {
-    raft: createRaft(deps, timeoutOf, withNode, operate),
-    abd: createAbd(deps.config, timeoutOf, operate),
+    raft: createRaft(deps, withNode),
+    abd: createAbd(deps),
     faults: createFaults(deps),
     ping: (name) => pingMember({ ping, between: (member) => deps.between(member), pingFrom }, name),
   };
@@ -110,25 +105,17 @@ type WithNode = <T>(
   call: (node: Remote<LabNodeApi>) => Promise<T | Failure>,
 ) => Promise<T | Failure>;
 
-type Operate = <M extends OperationName>(
-  call: CallOf<M>,
-  timeoutMs: number,
-) => Promise<ResultOf<M> | Failure>;
-
-function createRaft(
-  deps: OperationDeps,
-  timeoutOf: (options: Timeout) => number,
-  withNode: WithNode,
-  operate: Operate,
-): Tabraft['raft'] {
-  const { limits, timing } = deps.config;
+/** An adapter over the calls that apps use. It returns failures as values, and takes raw instructions. */
+function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
+  const { config, calls } = deps;
+  const { limits, timing } = config;
 
   async function transact(instructions: Instruction[], options: WriteOptions): Promise<WriteResult> {
-    const timeoutMs = timeoutOf(options);
+    const timeoutMs = timeoutOf(options, config, typeError);
     const session = checkSession(options?.session);
     const problem = checkInstructions(instructions, limits);
     if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-    return operate({ method: 'transact', command: encodeTransaction(instructions), session }, timeoutMs);
+    return calls.write(instructions, timeoutMs, session);
   }
 
   async function change(kind: 'promote' | 'remove' | 'transfer', name: string): Promise<WriteResult> {
@@ -139,12 +126,12 @@ function createRaft(
 
   return {
     async get(key, options) {
-      const timeoutMs = timeoutOf(options);
+      const timeoutMs = timeoutOf(options, config, typeError);
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-      const consistency = checkConsistency(options?.consistency);
-      const result = await operate({ method: 'read', keys: [key], consistency }, timeoutMs);
-      return result.outcome === 'ok' ? { outcome: 'ok', value: result.states[key] ?? null } : result;
+      const consistency = consistencyOf(options, typeError);
+      const result = await calls.call({ method: 'items', of: [key], consistency }, timeoutMs);
+      return result.outcome === 'ok' ? { outcome: 'ok', value: result.items[0]?.value ?? null } : result;
     },
     put: (key, value, options) => transact([{ op: 'SET', key, val: value }], options),
     cas: (key, expected, value, options) =>
@@ -157,19 +144,21 @@ function createRaft(
       ),
     transact,
     async openSession(options) {
-      const timeoutMs = timeoutOf(options);
+      const timeoutMs = timeoutOf(options, config, typeError);
       return withNode<SessionResult>(timeoutMs, (node) => node.openSession(timeoutMs));
     },
     async states(keys, options) {
       const timeoutMs = timing.requestTimeoutMs;
-      const consistency = checkConsistency(options?.consistency);
+      const consistency = consistencyOf(options, typeError);
       const problem = keys === undefined ? null : checkKeys(keys, limits.keyBytes);
       if (problem !== null) throw new TypeError(problem);
       if (keys === undefined)
         return readAllStates((call) => withNode(timeoutMs, call), consistency, timeoutMs);
-      const result = await operate({ method: 'read', keys, consistency }, timeoutMs);
+      const result = await calls.call({ method: 'items', of: keys, consistency }, timeoutMs);
       if (result.outcome !== 'ok') throw new Error(result.reason);
-      const { states, commitIndex, lastIndex } = result;
+      const { items, commitIndex, lastIndex } = result;
+      const values = new Map(items.map(({ key, value }) => [key, value]));
+      const states = Object.fromEntries(keys.map((key) => [key, values.get(key) ?? null]));
       return { states, commitIndex, lastIndex };
     },
     log: (range) => readLog(deps, range ?? {}),
@@ -189,23 +178,20 @@ function createRaft(
   };
 }
 
-function createAbd(
-  { limits }: PageConfig,
-  timeoutOf: (options: Timeout) => number,
-  operate: Operate,
-): Tabraft['abd'] {
+function createAbd({ config, calls }: OperationDeps): Tabraft['abd'] {
+  const { limits } = config;
   return {
     async get(key, options) {
-      const timeoutMs = timeoutOf(options);
+      const timeoutMs = timeoutOf(options, config, typeError);
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-      return operate({ method: 'readRegister', key }, timeoutMs);
+      return calls.call({ method: 'readRegister', key }, timeoutMs);
     },
     async put(key, value, options) {
-      const timeoutMs = timeoutOf(options);
+      const timeoutMs = timeoutOf(options, config, typeError);
       const problem = checkKey(key, limits.keyBytes) ?? checkValue(value, limits.valueBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-      return operate({ method: 'writeRegister', key, value }, timeoutMs);
+      return calls.call({ method: 'writeRegister', key, value }, timeoutMs);
     },
   };
 }
@@ -214,7 +200,7 @@ async function readLog(
   deps: OperationDeps,
   { from = 1, to = Number.MAX_SAFE_INTEGER }: { from?: number; to?: number },
 ): Promise<LogEntryView[]> {
-  const node = deps.node();
+  const node = deps.running()?.node ?? null;
   if (node === null) throw new Error(NOT_RUNNING.reason);
   if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1) {
     throw new TypeError('log: expected `from` and `to` to be indexes, from 1 on');
@@ -283,16 +269,6 @@ async function swizzle(deps: OperationDeps, rules: readonly FaultRule[]): Promis
 function endedIfGone(error: unknown): Failure {
   if (error instanceof NodeGone) return ENDED;
   throw error;
-}
-
-async function silence(afterMs: number): Promise<Failure> {
-  return new Promise((resolve) => setTimeout(() => resolve(SILENT), afterMs));
-}
-
-function checkConsistency(value: unknown): 'linearizable' | 'local' {
-  if (value === undefined || value === 'linearizable') return 'linearizable';
-  if (value === 'local') return 'local';
-  throw new TypeError('consistency: expected "linearizable" or "local"');
 }
 
 function checkSession(value: unknown): SessionUse | null {

@@ -8,7 +8,7 @@ import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import type { KeyReadResult, NodeNotice, WatchScope } from '../../node/contract.ts';
+import type { ItemsResult, NodeNotice } from '../../node/contract.ts';
 import type { NodeObserver } from '../../node/replica.ts';
 import type { HostedReplica, HostedParts } from '../../node/worker-main.ts';
 import { NetworkedReplica, type NodeExtension } from '../../node/networked-replica.ts';
@@ -76,24 +76,8 @@ export class LabNode implements HostedReplica<LabStatus> {
     return this.#node.bootstrapState();
   }
 
-  watch(scope: WatchScope, port: MessagePort, isResumed: boolean): void {
-    this.#node.watch(scope, port, isResumed);
-  }
-
-  lease(timeoutMs: number): ReturnType<NetworkedReplica['lease']> {
-    return this.#node.lease(timeoutMs);
-  }
-
-  lock(...asked: Parameters<NetworkedReplica['lock']>): void {
-    this.#node.lock(...asked);
-  }
-
-  leave(): Promise<void> {
-    return this.#node.leave();
-  }
-
-  locks(): ReturnType<NetworkedReplica['locks']> {
-    return this.#node.locks();
+  get subscriptions(): NetworkedReplica['subscriptions'] {
+    return this.#node.subscriptions;
   }
 
   status(): LabStatus {
@@ -157,7 +141,7 @@ export class LabNode implements HostedReplica<LabStatus> {
   /** Captures the whole state at the moment at which the read is answered. */
   async captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure> {
     return new Promise((resolve) => {
-      const done = (result: KeyReadResult): void => {
+      const done = (result: ItemsResult): void => {
         if (result.outcome !== 'ok') {
           resolve(result);
           return;
@@ -166,7 +150,7 @@ export class LabNode implements HostedReplica<LabStatus> {
         const capture = this.#captured.add(this.#node.core.values.entries());
         resolve({ capture, first: this.#captured.page(capture, 0), commitIndex, lastIndex });
       };
-      this.operations.read(done, { method: 'read', keys: [], consistency }, timeoutMs);
+      this.operations.items(done, { method: 'items', of: [], consistency }, timeoutMs);
     });
   }
 

@@ -54,9 +54,9 @@ export class Coordination {
   onAssembled({ process, node: { values }, watches }: AssembledParts): void {
     const { parts } = this;
     values.listener = {
-      onSet: (key, value) => {
+      onSet: (key, value, previous) => {
         this.#truth.onSet(process, values.revision, key, value);
-        watches.onSet(key);
+        watches.onSet(key, value, previous);
       },
       onRestored: (before) => watches.onRestored(before),
     };

@@ -28,7 +28,9 @@ export class WatchClient {
   async run(): Promise<void> {
     const { app } = this;
     try {
-      await (app.chance(0.5) ? this.#readBatches() : this.#readChanges());
+      await (app.chance(0.5) || app.referee.ledger.changes.length === 0
+        ? this.#readBatches()
+        : this.#readChanges());
       app.referee.check(
         app.isClosed || this.#end.signal.aborted,
         'watch',

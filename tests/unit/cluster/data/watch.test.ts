@@ -1,13 +1,16 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Watch, type TextChange as Told } from '../../../../src/cluster/data/watch.ts';
+import { Watch } from '../../../../src/cluster/data/watch.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { LEVEL } from '../../../../src/core/level.ts';
 import type { WatchScope } from '../../../../src/node/contract.ts';
-import { Watches } from '../../../../src/node/watches.ts';
+import { Watches, MAX_BACKLOG } from '../../../../src/node/watches.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 import { captured, restore } from '../../../support/captured.ts';
+import { asChanges, reportingGaps } from '../../../../src/cluster/data/watch-formats.ts';
+import type { KeyChange } from '../../../../src/cluster/index.ts';
 
+type Told = KeyChange<string>;
 type State = Readonly<Record<string, string>>;
 type TextChange = readonly [key: string, value: string | null];
 
@@ -41,12 +44,12 @@ class WatchedNode {
   }
 }
 
-const opened: Watch[] = [];
+const opened: Watch<Told>[] = [];
 afterEach(() => {
   for (const watch of opened.splice(0)) watch.end(null);
 });
 
-function follow(watch: Watch, node: WatchedNode): void {
+function follow(watch: Watch<Told>, node: WatchedNode): void {
   watch.follow(new MessageChannel(), (scope, port) => node.watches.add(scope, port));
 }
 
@@ -55,14 +58,22 @@ function watchOf(
   scope: WatchScope = { prefix: '' },
   onEnd = (): void => undefined,
   onMissed = (): void => undefined,
-): Watch {
-  const watch = new Watch(scope, onEnd, onMissed);
+): Watch<Told> {
+  const watch = new Watch(
+    scope,
+    reportingGaps(
+      scope,
+      onMissed,
+      asChanges(scope, (change) => change),
+    ),
+    onEnd,
+  );
   opened.push(watch);
   follow(watch, node);
   return watch;
 }
 
-async function take(watch: Watch, count: number): Promise<TextChange[]> {
+async function take(watch: Watch<Told>, count: number): Promise<TextChange[]> {
   const taken: TextChange[] = [];
   while (taken.length < count) {
     const { done, value } = await watch.next();
@@ -76,7 +87,7 @@ async function take(watch: Watch, count: number): Promise<TextChange[]> {
 const END = '\uffff';
 
 /** All that is told until the key `END` changes: so a test sees also what should not have been told. */
-async function takeToEnd(watch: Watch, node: WatchedNode): Promise<TextChange[]> {
+async function takeToEnd(watch: Watch<Told>, node: WatchedNode): Promise<TextChange[]> {
   node.set(END, '');
   const taken: TextChange[] = [];
   for (;;) {
@@ -211,7 +222,7 @@ describe('a watch from a revision', () => {
     const onMissed = vi.fn();
     const watch = watchOf(node, { prefix: '', from: 10 }, undefined, onMissed);
     expect(await take(watch, 1)).toEqual([['a', '1']]);
-    expect(onMissed).toHaveBeenCalledExactlyOnceWith(11);
+    expect(onMissed).toHaveBeenCalledExactlyOnceWith(11, ['a']);
   });
 });
 
@@ -228,18 +239,20 @@ describe('a reader who falls behind', () => {
     }
   }
 
-  it('gets each of 4,096 changes, and of more than that the state, and is told so', async () => {
+  it('gets every change that fits its backlog, and otherwise the state, and is told so', async () => {
     const node = new WatchedNode({ a: 'first' });
     const onMissed = vi.fn();
     const watch = watchOf(node, undefined, undefined, onMissed);
     await take(watch, 1);
-    await setInManyTasks(node, changes(4096));
-    expect(await take(watch, 4096)).toEqual(changes(4096));
+    await setInManyTasks(node, changes(5002));
+    expect(await take(watch, 5002)).toEqual(changes(5002));
     expect(onMissed).not.toHaveBeenCalled();
-    await setInManyTasks(node, changes(4097));
+    const large = 'x'.repeat(MAX_BACKLOG / 512);
+    for (let count = 0; count < 256; count += 1) node.set('a', large);
+    await setInManyTasks(node, changes(5003));
     // The other two have the value that was told last.
-    expect(await take(watch, 1)).toEqual([['b', '4096']]);
-    expect(onMissed).toHaveBeenCalledExactlyOnceWith(node.values.revision);
+    expect(await take(watch, 1)).toEqual([['b', '5002']]);
+    expect(onMissed).toHaveBeenCalledExactlyOnceWith(node.values.revision, ['a', 'b', 'c']);
   });
 
   it('misses no key, however many change', async () => {

@@ -15,8 +15,13 @@ const transact = (key: string): CallOf<'transact'> => ({
   method: 'transact',
   command: encodeTransaction(set(key)),
   session: null,
+  needsOwner: key === 'key',
 });
-const readAll: CallOf<'read'> = { method: 'read', keys: null, consistency: 'local' };
+const readAll: CallOf<'items'> = {
+  method: 'items',
+  of: { from: '', to: null, limit: 9, isReversed: true },
+  consistency: 'local',
+};
 
 let calls: OperationCalls | null = null;
 afterEach(() => calls?.close());
@@ -28,7 +33,7 @@ function connected(handlers: Partial<OperationHandlers>): {
 } {
   const { port1, port2 } = new MessageChannel();
   const messages = { count: 0 };
-  serveOperations(port2, () => handlers as OperationHandlers);
+  serveOperations(port2, handlers as OperationHandlers, { post: () => undefined, handle: () => undefined });
   const { onmessage } = port2;
   port2.onmessage = (event: MessageEvent<Uint8Array>) => {
     messages.count += 1;
@@ -59,17 +64,20 @@ describe('the port for operations', () => {
         taken.push({ call, timeoutMs });
         done(answer);
       };
-    const states = { ['__proto__']: 'own', 'schlüssel-🔑': 'x'.repeat(70_000), gone: null };
+    const items = [
+      { key: '__proto__', value: 'own' },
+      { key: 'schlüssel-🔑', value: 'x'.repeat(70_000) },
+    ].map((item) => ({ ...item, revision: 3, createdRevision: 2, version: 1 }));
     const failed = { outcome: 'failed', code: 'no-leader', reason: 'Keiner da: „niemand“' } as const;
     const unknown = { outcome: 'unknown', code: 'timed-out', reason: '' } as const;
     const { calls: port } = connected({
-      read: take({ outcome: 'ok', states, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 }),
+      items: take({ outcome: 'ok', items, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 }),
       transact: take(failed),
       readRegister: take({ outcome: 'ok', value: null }),
       writeRegister: take(unknown),
     });
     const asked: OperationCall[] = [
-      { method: 'read', keys: ['a', 'ü', '', 'z'.repeat(300)], consistency: 'linearizable' },
+      { method: 'items', of: ['a', 'ü', '', 'z'.repeat(300)], consistency: 'linearizable' },
       readAll,
       { ...transact('key'), session: { id: 2 ** 33, sequence: 9, lowestPending: 3 } },
       transact('key'),
@@ -81,14 +89,14 @@ describe('the port for operations', () => {
     expect(taken.map(({ call }) => call)).toEqual(asked);
     // In whole milliseconds, and none of them is given up before its time.
     expect(new Set(taken.map(({ timeoutMs }) => timeoutMs))).toEqual(new Set([1]));
-    const read = { outcome: 'ok', states, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 };
+    const read = { outcome: 'ok', items, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 };
     const value = { outcome: 'ok', value: null };
     expect(answers).toEqual([read, read, failed, failed, value, unknown, unknown]);
   });
 
   it('refuses what cannot be written, and only that', async () => {
     const { calls: port } = connected({ transact: (done) => done(WRITTEN) });
-    const odd = { method: 'read', keys: new Set(['a']), consistency: 'local' } as unknown as CallOf<'read'>;
+    const odd = { method: 'items', of: new Set(['a']), consistency: 'local' } as unknown as CallOf<'items'>;
     const [before, refused, after] = await Promise.allSettled(
       [transact('before'), odd, transact('after')].map((call) => port.call(call, 1000)),
     );
@@ -119,7 +127,7 @@ describe('the port for operations', () => {
       transact: () => {
         throw new Error('a bug');
       },
-      read: (done) => done({ outcome: 'ok', states: {}, commitIndex: 1, lastIndex: 1 }),
+      items: (done) => done({ outcome: 'ok', items: [], commitIndex: 1, lastIndex: 1 }),
     });
     const failing = port.call(transact('key'), 1000);
     const read = port.call(readAll, 1000);

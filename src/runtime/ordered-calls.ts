@@ -1,0 +1,119 @@
+import { decodeTransaction, encodeTransaction } from '../core/kv/instruction.ts';
+import type { Raft } from '../core/raft/state.ts';
+import { CallQueue, type QueuedCall } from './call-queue.ts';
+import type { Clock } from './clock.ts';
+import { LEASE_TTL_MS, type Lease } from './lease.ts';
+import type { OnRead, OrderedReads } from './ordered-reads.ts';
+import type { Failure } from './results.ts';
+import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
+import { refuseTooNew } from './version-gate.ts';
+
+export interface OrderedCallsDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly request: Request;
+  readonly lease: Lease;
+  readonly reads: OrderedReads;
+}
+
+export interface WriteCall {
+  readonly command: Uint8Array;
+  /** The command requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
+  readonly needsOwner: boolean;
+  readonly timeoutMs: number;
+  /** Gives the finished command to a session. */
+  send(command: Uint8Array, leftMs: number): void;
+  readonly fail: (failure: Failure) => void;
+}
+
+const RETRY_MS = 500;
+/** A new leader raises the cluster's level within this time, if all members allow it. */
+const RAISE_MS = 500;
+
+/**
+ * Starts the calls of this tab in their order (docs/decisions/0047). A write may have to wait for the lease, or until
+ * the node knows the cluster's level.
+ */
+export class OrderedCalls {
+  readonly queue: CallQueue;
+  #level: 'unknown' | 'requested' | 'known' = 'unknown';
+  /** The call for which the lease is being opened. */
+  #opener: QueuedCall | null = null;
+
+  constructor(private readonly deps: OrderedCallsDeps) {
+    this.queue = new CallQueue(deps.clock, deps.raft.options.maxPendingRequests, NOT_HANDED_OVER);
+  }
+
+  read(timeoutMs: number, done: OnRead): void {
+    const start = (leftMs: number): boolean => {
+      this.deps.reads.read(leftMs, done);
+      return true;
+    };
+    this.queue.add({ timeoutMs, start, fail: done });
+  }
+
+  write(write: WriteCall): QueuedCall {
+    const call: QueuedCall = {
+      timeoutMs: write.timeoutMs,
+      start: (leftMs) => this.#start(write, call, leftMs),
+      fail: write.fail,
+    };
+    this.queue.add(call);
+    return call;
+  }
+
+  #start(write: WriteCall, call: QueuedCall, leftMs: number): boolean {
+    const { command, needsOwner } = write;
+    const tooNew = refuseTooNew(this.deps.raft, command);
+    if (tooNew !== null) {
+      if (!this.#knowsLevel()) return false;
+      write.fail(tooNew);
+    } else if (needsOwner) {
+      const owner = this.#owner(call, leftMs);
+      if (owner === null) return false;
+      write.send(ownedBy(command, owner), leftMs);
+    } else {
+      write.send(command, leftMs);
+    }
+    return true;
+  }
+
+  /** A node that joins or has just founded its cluster has the first level in its log, whatever the tabs run. */
+  #knowsLevel(): boolean {
+    const { clock, request } = this.deps;
+    if (this.#level !== 'unknown') return this.#level === 'known';
+    this.#level = 'requested';
+    request({ kind: 'read' }, LEASE_TTL_MS, ({ outcome }) => {
+      clock.after(RAISE_MS, () => {
+        this.#level = outcome === 'ok' ? 'known' : 'unknown';
+        this.queue.resume();
+      });
+    });
+    return false;
+  }
+
+  /** The id of the lease. Null: it is being opened. */
+  #owner(call: QueuedCall, leftMs: number): number | null {
+    const { clock, lease } = this.deps;
+    if (lease.id === null && this.#opener === call) return null;
+    this.#opener = call;
+    lease.open(leftMs === Infinity ? LEASE_TTL_MS : leftMs, (result) => {
+      if (result.outcome === 'ok') {
+        this.#opener = null;
+      } else if (isWorthTrying(result) || result.code === 'not-a-member') {
+        clock.after(RETRY_MS, () => {
+          this.#opener = null;
+          this.queue.resume();
+        });
+      } else {
+        clock.soon(() => this.queue.cancel(call, result));
+      }
+    });
+    return lease.id;
+  }
+}
+
+function ownedBy(command: Uint8Array, owner: number): Uint8Array {
+  const instructions = decodeTransaction(command);
+  return encodeTransaction(instructions.map((each) => ('owner' in each ? { ...each, owner } : each)));
+}
