@@ -17,6 +17,7 @@ import type { LogFile } from '../storage/wal/file.ts';
 import type { LogFiles } from '../storage/wal/log.ts';
 import { COORDINATION_MUTANTS, type CoordinationMutant } from './coordination/mutants.ts';
 import type { Algorithm } from './schedule.ts';
+import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
  * A known bug of a real implementation, as the smallest change that reproduces it. Only the simulator and the tests
@@ -605,6 +606,7 @@ export const MUTANTS: readonly Mutant[] = [
     },
   },
   ...COORDINATION_MUTANTS,
+  ...TAB_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

@@ -5,10 +5,11 @@ import type { TraceEvent } from '../../src/trace/event.ts';
 import { parseTrace } from '../../src/trace/lines.ts';
 import { mergeByCausality } from '../../src/trace/merge.ts';
 import { findMutant } from '../../src/sim/mutants.ts';
-import { run, type RunOptions, type RunResult } from '../../src/sim/run.ts';
+import { run } from '../../src/sim/run.ts';
 import { SimTraces } from '../../src/sim/traces.ts';
 import { nameOf } from '../../src/sim/world.ts';
 import { parseRecording, Replay } from '../../src/trace/replay.ts';
+import type { RunOptions, RunResult } from '../../src/sim/result.ts';
 
 const LIMIT = { timeout: 600_000 };
 

@@ -1,0 +1,153 @@
+import { DataCalls } from '../../cluster/data/data-calls.ts';
+import { LeaseGuard } from '../../cluster/data/lease-guard.ts';
+import { LockRequest } from '../../cluster/data/lock-request.ts';
+import { ClusterLocks } from '../../cluster/data/locks.ts';
+import { Watch } from '../../cluster/data/watch.ts';
+import { OperationCalls } from '../../cluster/supervisor/operation-calls.ts';
+import { Watches } from '../../node/watches.ts';
+import { OrderedCalls } from '../../runtime/ordered-calls.ts';
+import { OrderedReads } from '../../runtime/ordered-reads.ts';
+import { KeyValueMachine } from '../../core/kv/machine.ts';
+
+type Method = (...given: never[]) => unknown;
+type Patch = () => () => void;
+
+/** Replaces a method of a class for one run. `change` gets the real method, bound to the instance. */
+function patch<K extends string, T extends Record<K, Method>>(
+  prototype: T,
+  name: K,
+  change: (real: T[K], self: T) => (...given: Parameters<T[K]>) => unknown,
+): Patch {
+  return () => {
+    const real = prototype[name];
+    prototype[name] = function (this: T, ...given: Parameters<T[K]>) {
+      return change(real.bind(this) as T[K], this)(...given);
+    } as Method as T[K];
+    return () => {
+      prototype[name] = real;
+    };
+  };
+}
+
+const NOTHING = (): void => undefined;
+
+/** Bugs between `openCluster` and the core. */
+export const TAB_MUTANTS: readonly {
+  readonly name: string;
+  readonly bug: string;
+  readonly patchTabs: Patch;
+}[] = [
+  {
+    name: 'lease-only-in-worker',
+    bug: 'only the worker times the lease, so the page of a hung worker keeps its locks',
+    patchTabs: patch(LeaseGuard.prototype, 'guard', () => () => NOTHING),
+  },
+  {
+    name: 'lease-ignores-sleep',
+    bug: 'the lease stands still while the device sleeps',
+    patchTabs: patch(
+      LeaseGuard.prototype,
+      'extend',
+      (extend) => (term) => extend({ ...term, endsAt: Infinity }),
+    ),
+  },
+  {
+    name: 'lock-outlives-node',
+    bug: 'a holder is not aborted when its node ends',
+    patchTabs: patch(LockRequest.prototype, 'lose', (lose) => (reason) => {
+      if (!reason.includes('node')) lose(reason);
+    }),
+  },
+  {
+    name: 'lock-requested-twice',
+    bug: 'a lock request during a restart reaches the new node twice, and waits for itself',
+    patchTabs: patch(DataCalls.prototype, 'post', (post, calls) => (request) => {
+      if (calls.node === null && request.type === 'lock') post({ ...request, id: -request.id });
+      return post(request);
+    }),
+  },
+  {
+    name: 'denied-callback-again',
+    bug: 'a request that got null is repeated at the next node while its callback runs',
+    patchTabs: patch(LockRequest.prototype, 'deny', (deny, request) => async () => {
+      const result = await request.given.callback(null);
+      Object.assign(request.given, { callback: () => result });
+      deny();
+    }),
+  },
+  {
+    name: 'lock-needs-leader',
+    bug: 'a lock request rejects after five seconds without a leader',
+    patchTabs: patch(
+      OrderedCalls.prototype,
+      'write',
+      (write) => (call) => write({ ...call, timeoutMs: Math.min(call.timeoutMs, 5000) }),
+    ),
+  },
+  {
+    name: 'lock-not-requeued',
+    bug: 'a lock request is forgotten when its lease ends',
+    patchTabs: patch(ClusterLocks.prototype, 'onEvent', (onEvent) => (event) => {
+      if (event.type !== 'interrupted') onEvent(event);
+    }),
+  },
+  {
+    name: 'plain-error-at-start',
+    bug: 'a call throws a plain Error while the node restarts',
+    patchTabs: patch(
+      DataCalls.prototype,
+      'call',
+      (call, calls) =>
+        (...given) =>
+          calls.node === null ? Promise.reject(new Error('This node is still starting.')) : call(...given),
+    ),
+  },
+  {
+    name: 'lost-worker-is-failed',
+    bug: 'a write in flight is reported as failed when its worker ends',
+    patchTabs: patch(OperationCalls.prototype, 'call', (call) => async (...given) => {
+      const result = await call(...given);
+      return result.outcome === 'unknown' && result.code === 'not-running'
+        ? { ...result, outcome: 'failed' }
+        : result;
+    }),
+  },
+  {
+    name: 'ephemeral-overtaken',
+    bug: 'later calls overtake an ephemeral write',
+    patchTabs: patch(DataCalls.prototype, 'write', (write) => async (instructions, ...rest) => {
+      if (instructions.some(({ op }) => op === 'OWN')) await Promise.resolve();
+      return write(instructions, ...rest);
+    }),
+  },
+  {
+    name: 'read-overtakes-write',
+    bug: 'a read does not wait for the earlier writes of its tab',
+    patchTabs: patch(OrderedReads.prototype, 'onTurn', (_, reads) => () => reads.beforeCommand(Infinity)),
+  },
+  {
+    name: 'watch-shares-history',
+    bug: 'large writes to other keys make a watch miss changes',
+    patchTabs: patch(KeyValueMachine.prototype, 'transact', (transact, values) => (...given) => {
+      const { listener, revision } = values;
+      values.listener = listener instanceof Watches ? null : listener;
+      const result = transact(...given);
+      values.listener = listener;
+      // The watches now take the transaction from the history, as they do after a snapshot.
+      listener?.onRestored(revision);
+      return result;
+    }),
+  },
+  {
+    name: 'watch-starts-over',
+    bug: 'a watch starts with the state again at the next node',
+    patchTabs: patch(
+      Watch.prototype,
+      'follow',
+      (follow) => (channel, node) =>
+        follow(channel, (scope, port, isResumed) =>
+          node(isResumed ? { ...scope, from: 1 } : scope, port, isResumed),
+        ),
+    ),
+  },
+];

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { run } from '../../src/sim/run.ts';
+
+const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
+
+it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  'whole tabs keep the guarantees of the library with seed %i',
+  async (seed) => {
+    const { violation, acknowledged } = await runSeed(seed);
+    expect(violation).toBeNull();
+    expect(acknowledged).toBeGreaterThan(50);
+  },
+);
+
+it('a seed of whole tabs repeats exactly', async () => {
+  expect(await runSeed(11)).toEqual(await runSeed(11));
+});
