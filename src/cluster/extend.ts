@@ -36,7 +36,7 @@ export { TEXT } from './data/codec.ts';
 export { consistencyOf, timeoutOf } from './data/call-options.ts';
 export type { DataCalls } from './data/data-calls.ts';
 export type { SharedData } from './data/shared-data.ts';
-export { checkKey, checkValue } from './data/text-checks.ts';
+export { checkKey, checkValue, checkWrite } from './data/text-checks.ts';
 
 // Invitations and connections between pages
 export {

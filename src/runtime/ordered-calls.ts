@@ -1,5 +1,5 @@
 import { decodeTransaction, encodeTransaction } from '../core/kv/instruction.ts';
-import type { Raft } from '../core/raft/state.ts';
+import { type Raft, configurationInForce } from '../core/raft/state.ts';
 import { CallQueue, type QueuedCall } from './call-queue.ts';
 import type { Clock } from './clock.ts';
 import { LEASE_TTL_MS, type Lease } from './lease.ts';
@@ -7,10 +7,14 @@ import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 import { refuseTooNew } from './version-gate.ts';
+import type { KeyValueMachine } from '../core/kv/machine.ts';
+import { COORDINATION_LEVEL } from '../core/level.ts';
+import { allMembers } from '../core/raft/configuration.ts';
 
 export interface OrderedCallsDeps {
   readonly clock: Clock;
   readonly raft: Raft;
+  readonly values: Pick<KeyValueMachine, 'hasRevisions'>;
   readonly request: Request;
   readonly lease: Lease;
   readonly reads: OrderedReads;
@@ -46,6 +50,7 @@ export class OrderedCalls {
 
   read(timeoutMs: number, done: OnRead): void {
     const start = (leftMs: number): boolean => {
+      if (this.#isFounding) return false;
       this.deps.reads.read(leftMs, done);
       return true;
     };
@@ -63,6 +68,7 @@ export class OrderedCalls {
   }
 
   #start(write: WriteCall, call: QueuedCall, leftMs: number): boolean {
+    if (this.#isFounding) return false;
     const { command, needsOwner } = write;
     const tooNew = refuseTooNew(this.deps.raft, command);
     if (tooNew !== null) {
@@ -78,7 +84,15 @@ export class OrderedCalls {
     return true;
   }
 
-  /** A node that joins or has just founded its cluster has the first level in its log, whatever the tabs run. */
+  /** A new cluster gets its revisions a moment after its start. That would renumber whatever was written before. */
+  get #isFounding(): boolean {
+    const { raft, values } = this.deps;
+    if (values.hasRevisions || raft.options.level < COORDINATION_LEVEL) return false;
+    const members = allMembers(configurationInForce(raft).configuration);
+    return members.length === 1 && members[0]?.id === raft.id;
+  }
+
+  /** A node that joins has the first level in its log, whatever the tabs run. */
   #knowsLevel(): boolean {
     const { clock, request } = this.deps;
     if (this.#level !== 'unknown') return this.#level === 'known';

@@ -2,16 +2,9 @@ import { messageOf } from '../../core/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { invalid } from '../cluster-error.ts';
 import { JSON_CODEC, type Codec } from './codec.ts';
-import { checkKey, checkValue } from './text-checks.ts';
+import { checkWrite, type WriteLimits } from './text-checks.ts';
 import type { Change, Condition, Transaction } from '../types.ts';
 import { parseLockName, storedName } from './lock-arguments.ts';
-
-/** The configured limits that apply to a write. */
-export interface WriteLimits {
-  readonly keyBytes: number;
-  readonly valueBytes: number;
-  readonly transactionInstructions: number;
-}
 
 /** Stands for the session of this tab until the node has opened it. */
 const OWNER_TO_COME = 0;
@@ -27,21 +20,20 @@ export function instructionsOf<V>(
     throw invalid('transact: expected lists in `if`, `then` and `else`');
   const length = conditions.length + changes.length + (others?.length ?? 0);
   if (length === 0) throw invalid('transact: expected at least one condition or change');
-  if (length > limits.transactionInstructions)
-    throw invalid(
-      `transact: expected at most ${limits.transactionInstructions} conditions and changes, received ${length}`,
-    );
-  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec, limits);
-  return [
-    ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec, limits)),
+  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec);
+  const instructions = [
+    ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec)),
     ...changes.map(toInstruction),
     ...(others === undefined ? [] : [{ op: 'ELSE', key: '' } as const, ...others.map(toInstruction)]),
   ];
+  const problem = checkWrite(instructions, limits);
+  if (problem !== null) throw invalid(problem);
+  return instructions;
 }
 
 const CONDITIONS = ['value', 'revision', 'version', 'token'] as const;
 
-function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteLimits): Instruction {
+function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   const given = condition as Partial<Record<'key' | 'lock' | (typeof CONDITIONS)[number], unknown>>;
   const compared = CONDITIONS.filter((name) => name in given);
   const isLock = 'lock' in given;
@@ -56,23 +48,23 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>, limits: WriteL
       'transact: expected each condition to be { key, value }, { key, revision }, { key, version } or { lock, token }',
     );
   if (isLock && typeof given.lock !== 'string') throw invalid('lock: expected the name of a lock');
-  const key = isLock ? storedName(parseLockName(given.lock)) : given.key;
-  if (!isLock) check(checkKey(key, limits.keyBytes));
+  // `checkWrite` rejects a key that is no string.
+  const key = isLock ? storedName(parseLockName(given.lock)) : (given.key as string);
   if (name === 'value') {
-    const val = textOf(String(key), given.value as V | null, codec, limits);
-    if (val !== null && codec === JSON_CODEC) return { op: 'ASSERT_JSON', key: String(key), val };
-    return { op: 'ASSERT', key: String(key), val };
+    const val = textOf(key, given.value as V | null, codec);
+    if (val !== null && codec === JSON_CODEC) return { op: 'ASSERT_JSON', key, val };
+    return { op: 'ASSERT', key, val };
   }
   const number = given[name];
   if (!Number.isSafeInteger(number) || Number(number) < 0)
     throw invalid(`${name}: expected an integer from 0, received ${String(number)}`);
-  const [text, compare] = [String(key), Number(number)];
-  if (name === 'revision') return { op: 'ASSERT_REVISION', key: text, revision: compare };
-  if (name === 'version') return { op: 'ASSERT_VERSION', key: text, version: compare };
-  return { op: 'ASSERT_LOCK', key: text, token: compare };
+  const compare = Number(number);
+  if (name === 'revision') return { op: 'ASSERT_REVISION', key, revision: compare };
+  if (name === 'version') return { op: 'ASSERT_VERSION', key, version: compare };
+  return { op: 'ASSERT_LOCK', key, token: compare };
 }
 
-function instructionOf<V>(change: Change<V>, codec: Codec<V>, limits: WriteLimits): Instruction {
+function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
   const {
     put,
     delete: deleted,
@@ -87,22 +79,19 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, limits: WriteLimit
   if ((put === undefined) === (deleted === undefined))
     throw invalid('transact: expected each change to be { put, value } or { delete }');
   const key = put ?? deleted ?? '';
-  check(checkKey(key, limits.keyBytes));
   if (put === undefined) return { op: 'SET', key, val: null };
   if (value === null)
     throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
-  const val = textOf(key, value as V, codec, limits) ?? '';
+  const val = textOf(key, value as V, codec) ?? '';
   return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
 }
 
-function textOf<V>(key: string, value: V | null, codec: Codec<V>, limits: WriteLimits): string | null {
+function textOf<V>(key: string, value: V | null, codec: Codec<V>): string | null {
   // What a program has lost by accident must neither delete anything nor pass for a key that does not exist.
   if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
-  const text = value === null ? null : encode(key, value, codec);
-  check(checkValue(text, limits.valueBytes));
-  return text;
+  return value === null ? null : encode(key, value, codec);
 }
 
 function encode<V>(key: string, value: V, codec: Codec<V>): string {
@@ -118,8 +107,4 @@ function encode<V>(key: string, value: V, codec: Codec<V>): string {
   throw invalid(
     `value: expected a text for the key "${key}", received ${typeof text}; for other values, set the option codec`,
   );
-}
-
-function check(problem: string | null): void {
-  if (problem !== null) throw invalid(problem);
 }

@@ -1,4 +1,27 @@
+import type { Instruction } from '../../core/kv/instruction.ts';
+
 /** Each returns null for what a node takes, otherwise what is wrong with it. */
+
+/** The configured limits that apply to a write. */
+export interface WriteLimits {
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+  readonly transactionInstructions: number;
+}
+
+export function checkWrite(instructions: readonly Instruction[], limits: WriteLimits): string | null {
+  const counted = instructions.filter(({ op }) => op !== 'ELSE');
+  if (counted.length > limits.transactionInstructions)
+    return `transaction: expected at most ${limits.transactionInstructions} conditions and changes, received ${counted.length}`;
+  for (const [position, instruction] of counted.entries()) {
+    if (instruction.op === 'ASSERT_LOCK') continue;
+    const problem =
+      checkKey(instruction.key, limits.keyBytes) ??
+      ('val' in instruction ? checkValue(instruction.val, limits.valueBytes) : null);
+    if (problem !== null) return counted.length === 1 ? problem : `instruction ${position + 1}: ${problem}`;
+  }
+  return null;
+}
 
 export function checkKey(key: unknown, maxBytes: number): string | null {
   if (typeof key !== 'string' || key === '') return 'key: expected a text that is not empty';

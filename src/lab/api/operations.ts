@@ -25,6 +25,7 @@ import {
   consistencyOf,
   timeoutOf,
   type DataCalls,
+  checkWrite,
 } from '../../cluster/extend.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
@@ -285,22 +286,15 @@ function checkKeys(keys: unknown, maxBytes: number): string | null {
   return keys.map((key) => checkKey(key, maxBytes)).find((problem) => problem !== null) ?? null;
 }
 
-function checkInstructions(instructions: unknown, limits: PageConfig['limits']): string | null {
-  const { transactionInstructions: most, keyBytes, valueBytes } = limits;
-  if (!Array.isArray(instructions) || instructions.length === 0) {
+function checkInstructions(given: unknown, limits: PageConfig['limits']): string | null {
+  if (!Array.isArray(given) || given.length === 0)
     return 'transaction: expected a list of instructions that is not empty';
-  }
-  if (instructions.length > most) {
-    return `transaction: expected at most ${most} instructions, received ${instructions.length}`;
-  }
-  for (const [position, instruction] of instructions.entries()) {
-    const { op, key, val } = (instruction ?? {}) as Partial<Instruction>;
-    const problem =
-      op !== 'ASSERT' && op !== 'SET'
-        ? 'op: expected ASSERT or SET'
-        : (checkKey(key, keyBytes) ?? checkValue(val, valueBytes));
-    if (problem !== null)
-      return instructions.length === 1 ? problem : `instruction ${position + 1}: ${problem}`;
-  }
-  return null;
+  // A missing value must be rejected, so each instruction gets the field.
+  const instructions = Array.from(
+    given as (object | null)[],
+    (each) => ({ val: undefined, ...each }) as unknown as Instruction,
+  );
+  const at = instructions.findIndex(({ op }) => !['ASSERT', 'SET'].includes(op));
+  if (at === -1) return checkWrite(instructions, limits);
+  return `${given.length === 1 ? '' : `instruction ${at + 1}: `}op: expected ASSERT or SET`;
 }

@@ -16,20 +16,46 @@ export interface Area {
 const unit = (...names: string[]): string[] => names.map((name) => `tests/unit/${name}.test.ts`);
 const simulator = (args: string): Check => ({ command: ['src/tools/cli/sim.ts', ...args.split(' ')] });
 
-const COORDINATION = simulator('--algorithm coordination --seeds 10');
+const data = (...names: string[]): string[] => names.map((name) => `src/cluster/data/${name}.ts`);
+
+const SEEDS = [simulator('--algorithm tabs --seeds 5'), simulator('--algorithm coordination --seeds 3')];
+const LOCK_TESTS = [
+  ...unit('core/kv/coordination', 'runtime/lease'),
+  'tests/contracts/locks.node.test.ts',
+  ...unit('cluster/data/call-order', 'cluster/data/lock-faults'),
+];
 
 export const AREAS: Readonly<Record<string, Area>> = {
   locks: {
-    files: ['src/core/kv/locks.ts', 'src/runtime/held-locks.ts', 'src/cluster/data/locks.ts'],
-    checks: [{ tests: unit('node/node-locks') }, COORDINATION],
+    files: [
+      'src/core/kv/locks.ts',
+      'src/runtime/held-locks.ts',
+      ['src/node/subscriptions.ts', /^(handle|#onLock)$/],
+      ...data('locks', 'lock-request', 'lock-arguments'),
+    ],
+    checks: [{ tests: LOCK_TESTS }, ...SEEDS],
   },
   watches: {
-    files: ['src/core/kv/history.ts', 'src/node/watches.ts', 'src/cluster/data/watch.ts'],
-    checks: [{ tests: unit('cluster/data/watch') }, COORDINATION],
+    files: [
+      'src/core/kv/history.ts',
+      'src/node/watches.ts',
+      ['src/node/subscriptions.ts', /^#watch$/],
+      ['src/cluster/data/shared-data.ts', /^(watch|#scopeOf|#feed)$/],
+      ...data('watch', 'watch-formats'),
+    ],
+    checks: [
+      { tests: unit('core/kv/coordination', 'cluster/data/watch-calls', 'cluster/data/watch') },
+      ...SEEDS,
+    ],
   },
   leases: {
-    files: ['src/runtime/lease.ts', 'src/runtime/expiry.ts', 'src/core/kv/owner-index.ts'],
-    checks: [{ tests: unit('runtime/lease', 'node/node-locks') }, COORDINATION],
+    files: [
+      'src/runtime/lease.ts',
+      'src/runtime/expiry.ts',
+      'src/core/kv/owner-index.ts',
+      ...data('lease-guard'),
+    ],
+    checks: [{ tests: LOCK_TESTS }, ...SEEDS],
   },
   snapshots: {
     files: [

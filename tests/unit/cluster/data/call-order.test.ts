@@ -165,3 +165,13 @@ it(
     withLimits({ keyBytes: 4, valueBytes: 100_000, transactionInstructions: 1 }),
   ),
 );
+
+it(
+  'the first write of a new cluster keeps its revision',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    const { revision } = await cluster.put('a', '1');
+    await tabs.sleep(1000);
+    expect(await cluster.get('a')).toMatchObject({ revision });
+  }),
+);
