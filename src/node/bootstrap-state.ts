@@ -45,7 +45,7 @@ export function takeBootstrapState({
   };
 }
 
-/** The first write of a cluster that starts with `seed`: one batch, so that a crash leaves all of it or nothing. */
+/** The first write of a cluster that starts with `initialState`: one batch, so that a crash leaves all of it or nothing. */
 export function firstWrite(
   initialState: BootstrapState,
   memberId: MemberId,
