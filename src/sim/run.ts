@@ -1,6 +1,7 @@
 import { electorates, isQuorum } from '../core/raft/configuration.ts';
 import type { MemberId } from '../core/ids.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
+import { LEVEL } from '../core/level.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
 import { drawOne, createRandom, nextFraction, nextInteger } from '../core/random.ts';
 import { judgeHistory } from './judge.ts';
@@ -28,9 +29,12 @@ const OWNED_MS = 5000;
 export async function run(options: RunOptions): Promise<RunResult> {
   if (options.algorithm === 'tabs') return runTabs(options);
   const { seed, nodes, mutant } = options;
+  const mix = drawMix(seed, nodes, options.algorithm);
+  // A mutant's state machine cannot act as the later release. Such a run would fail without the mutant's bug, too.
+  const isTooNew = mutant?.machine !== undefined && mix.levels[1] > LEVEL;
   const world = new World({
     seed,
-    mix: drawMix(seed, nodes, options.algorithm),
+    mix: isTooNew ? { ...mix, levels: [LEVEL - 1, LEVEL] } : mix,
     faults: options.faults ?? drawFaults(seed, options.algorithm),
     mutant,
     narrate: options.narrate ?? null,
@@ -202,7 +206,9 @@ async function checkCoordination(world: World, nodes: readonly SimNode[]): Promi
 async function checkStability(world: World, nodes: readonly SimNode[]): Promise<void> {
   const { scheduler, invariants } = world;
   const everyone = world.members();
-  const termsBefore = everyone.map(({ raft }) => raft.term);
+  // A node that has just joined may still learn the leader's term.
+  const leaderTerm = nodes.find(({ raft }) => raft.role === 'leader')?.raft.term ?? 0;
+  const termsBefore = everyone.map(({ raft }) => (raft.term === 0 ? leaderTerm : raft.term));
   const leaderBefore = nodes.find(({ raft }) => raft.role === 'leader')?.id;
   await world.runUntil(scheduler.now + CALM_MS);
   if (invariants.violation !== null) return;

@@ -200,6 +200,12 @@ function drawFault(random: Random, kind: FaultKind): Fault {
 const FULL_STATE = { keys: 20, maxStateBytes: 300 };
 const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 
+/**
+ * One run in five has bursts. Its snapshots hold a history of several KB. In messages of a hundred bytes, which the
+ * network reorders, their transfer would outlast the liveness phase.
+ */
+const BURSTS = { hasBursts: true, appendBytes: 2048 };
+
 /** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with the first release. */
 function levelsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
   if (algorithm === 'coordination') return [seed % 16 < 8 ? FIRST_LEVEL : LEVEL, LEVEL];
@@ -252,7 +258,8 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     // hide that the cluster lost touch with a member, because the member returns as a new one.
     removeLearnerMs: nextFraction(random) < 0.2 ? nextInteger(random, 12_000, 36_000) : 3_600_000,
     ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
-    hasBursts: algorithm === 'raft' && seed % 5 === 2,
+    hasBursts: false,
+    ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
     levels: levelsOf(seed, algorithm),
     pieceBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),

@@ -30,7 +30,7 @@ describe('the simulator', () => {
   it('a known bug breaks its invariant, and fewer faults suffice after shrinking', LIMIT, async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
-      from: 23,
+      from: 19,
       seeds: 400,
       nodes: null,
       algorithm: 'raft',
