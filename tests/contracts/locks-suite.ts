@@ -320,14 +320,16 @@ export function locksSuite(subject: LockSubject): void {
       );
   }
 
-  claim('an abort lets the requests behind it advance', async ({ hold, queue }) => {
-    const abort = new AbortController();
-    const [, , last] = [hold(SHARED), hold({ signal: abort.signal }), hold(SHARED)];
-    await queue();
-    abort.abort();
-    await last.granted;
-    expect(await queue()).toBe('shared,shared|');
-  });
+  // The specification requires this. Chromium looks at the queue again only when its first request leaves.
+  if (!subject.isNative)
+    claim('an abort lets the requests behind it advance', async ({ hold, queue }) => {
+      const abort = new AbortController();
+      const [, , last] = [hold(SHARED), hold({ signal: abort.signal }), hold(SHARED)];
+      await queue();
+      abort.abort();
+      await last.granted;
+      expect(await queue()).toBe('shared,shared|');
+    });
 
   claim('an abort after the grant changes nothing', async ({ hold, queue }) => {
     const abort = new AbortController();
