@@ -39,7 +39,12 @@ export interface StatusSources {
 export const CLOSED: ClusterStatus = {
   phase: 'closed',
   message: 'This cluster was closed.',
-  ...{ hasQuorum: false, role: 'stopped', name: null, leader: null, members: [], signaling: 'none' },
+  hasQuorum: false,
+  role: 'stopped',
+  name: null,
+  leader: null,
+  members: [],
+  signaling: 'none',
 };
 
 export function clusterStatus(sources: StatusSources): ClusterStatus {
@@ -81,10 +86,15 @@ function messageFor(
     case 'alone':
     case 'ready':
       return (
-        ROOM_MESSAGES[status?.room ?? 'ample'] ??
+        (status && spaceMessage(status)) ??
         (lost === null ? null : `Tabs of other devices cannot join now. ${lost}`)
       );
   }
+}
+
+function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {
+  if (room === 'short' || fullMembers === undefined) return ROOM_MESSAGES[room];
+  return `The browser of tab ${fullMembers.join(', ')} has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }
 
 const ROOM_MESSAGES = {

@@ -29,6 +29,9 @@ export const JSON_LEVEL = 4;
 /** From this level on, the reply to a failed condition holds only the start of each string. */
 export const SHORT_REPLY_LEVEL = 4;
 
+/** A server that reads this level also reads pings that report a full disk. */
+export const FULL_DISK_LEVEL = 4;
+
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
 

@@ -68,6 +68,8 @@ const FORMER_MEMBERS_JOIN = 26;
 const OBSERVERS_JOIN = 27;
 const SUPPLIED_APPEND = 28;
 const SUPPLIED_SNAPSHOT = 29;
+/** The tags of pings and pongs with `isDiskFull`. */
+const FULL_DISK_TAGS = { ping: 30, pong: 31 } as const;
 
 const TYPES = new Map<number, MessageType>([
   ...Object.entries(TAGS).map(([type, tag]) => [tag, type as MessageType] as const),
@@ -75,6 +77,8 @@ const TYPES = new Map<number, MessageType>([
   [OBSERVERS_JOIN, 'joinRequest'],
   [SUPPLIED_APPEND, 'appendRequest'],
   [SUPPLIED_SNAPSHOT, 'snapshotRequest'],
+  [FULL_DISK_TAGS.ping, 'ping'],
+  [FULL_DISK_TAGS.pong, 'pong'],
 ]);
 
 /**
@@ -127,6 +131,9 @@ function tagOf(message: Message): number {
       return message.route === undefined ? TAGS.appendRequest : SUPPLIED_APPEND;
     case 'snapshotRequest':
       return message.route === undefined ? TAGS.snapshotRequest : SUPPLIED_SNAPSHOT;
+    case 'ping':
+    case 'pong':
+      return (message.isDiskFull ? FULL_DISK_TAGS : TAGS)[message.type];
     default:
       return TAGS[message.type];
   }
@@ -265,8 +272,14 @@ export function readNextMessage(reader: Reader): Message {
 function readFields(reader: Reader, type: MessageType, tag: number): Message {
   const from = readMemberId(reader);
   const to = readMemberId(reader);
-  if (type === 'ping') return { type, from, to, nonce: reader.integer() };
-  if (type === 'pong') return { type, from, to, nonce: reader.integer() };
+  if (type === 'ping' || type === 'pong')
+    return {
+      type,
+      from,
+      to,
+      nonce: reader.integer(),
+      ...(tag === FULL_DISK_TAGS[type] && { isDiskFull: true }),
+    };
   if (isRegisterType(type)) return readRegisterMessage(reader, type, { from, to, epoch: reader.integer() });
   const envelope = { from, to, term: readTerm(reader) };
   if (envelope.term === 0 && !MAY_HAVE_TERM_0.has(type))

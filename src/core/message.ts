@@ -7,6 +7,8 @@ interface Probe {
   readonly to: MemberId;
   /** A pong repeats the nonce of its ping. */
   readonly nonce: number;
+  /** The sender's browser has no space left. Only servers that read `FULL_DISK_LEVEL` get this. */
+  readonly isDiskFull?: true;
 }
 
 /** The driver's own test of a link. It passes the proxies like any other message. */

@@ -67,6 +67,8 @@ export interface Status {
    * The space that this browser has left for this site. `short`: it refuses writes that need more. Absent: not known yet.
    */
   room?: 'ample' | 'low' | 'short';
+  /** The other members whose browsers have no space left. Writes that add data fail meanwhile. Absent: there are none. */
+  fullMembers?: string[];
 }
 
 /**

@@ -60,6 +60,7 @@ export function statusOf(member: LabHandle | null, clusterId: string): Status {
     registers: snapshot?.registers ?? { epoch: 0, replicas: [], ready: [] },
     stoppedReason,
     ...(snapshot?.room !== undefined && { room: snapshot.room }),
+    ...(snapshot?.fullMembers !== undefined && { fullMembers: [...snapshot.fullMembers] }),
     counters: { ...snapshot?.counters, ...own },
   };
 }

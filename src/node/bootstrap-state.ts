@@ -40,7 +40,10 @@ export function takeBootstrapState({
   }
   const held = registers?.registers.image().held ?? [];
   return {
-    ...{ index: log.lastIndex, term: log.lastTerm, timeMs, data: machine.snapshot() },
+    index: log.lastIndex,
+    term: log.lastTerm,
+    timeMs,
+    data: machine.snapshot(),
     registers: held.map(({ key, tag, value }) => ({ key, tag, value })),
   };
 }
@@ -57,14 +60,21 @@ export function firstWrite(
   machine.epochs.startAnew(memberId);
   const data = machine.snapshot();
   const metadata = {
-    ...{ index, term, timeMs, configuration: firstConfiguration(memberId, names), configurationIndex: index },
-    ...{ bytes: data.length, checksum: crc32(data) },
+    index,
+    term,
+    timeMs,
+    configuration: firstConfiguration(memberId, names),
+    configurationIndex: index,
+    bytes: data.length,
+    checksum: crc32(data),
   };
   const { number } = machine.epochs.epoch;
   return {
     hardState: { term, votedFor: null, commitIndex: index },
     snapshot: { metadata, data },
-    ...{ compactTo: null, truncateFrom: null, entries: [] },
+    compactTo: null,
+    truncateFrom: null,
+    entries: [],
     ...(number > 0 && { registers, replica: { ready: number, sealed: number - 1 } }),
   };
 }

@@ -95,6 +95,8 @@ export interface NodeStatus {
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */
   readonly room?: QuotaState;
+  /** The names of other members whose browsers have no space left. Absent: there are none. */
+  readonly fullMembers?: readonly string[];
   /** The cluster's level: its log may contain all that this level has. */
   readonly level: number;
   /** How many inputs were refused or lost since the node started, by kind. */

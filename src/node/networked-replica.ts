@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
+import { FIRST_LEVEL, FULL_DISK_LEVEL } from '../core/level.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
@@ -9,6 +10,7 @@ import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
+import { FullDisks } from '../runtime/full-disks.ts';
 import { Pinger } from '../runtime/pinger.ts';
 import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
@@ -73,6 +75,7 @@ export class NetworkedReplica<S = never> {
   readonly subscriptions: Subscriptions;
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
+  readonly #fullDisks: FullDisks;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -118,7 +121,11 @@ export class NetworkedReplica<S = never> {
       else extension.send(message);
     };
     this.core = createReplica({
-      ...{ ...loaded, storage, send, clock, maxPausedMessages: MAX_PAUSED_MESSAGES },
+      ...loaded,
+      storage,
+      send,
+      clock,
+      maxPausedMessages: MAX_PAUSED_MESSAGES,
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
       random: createRandom(platform.randomSeed()),
       ...(extension?.registers && { registers: extension.registers }),
@@ -126,7 +133,17 @@ export class NetworkedReplica<S = never> {
       observe: (raft) =>
         this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
-    this.pinger = new Pinger({ id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS }, clock, send);
+    this.#fullDisks = new FullDisks({
+      clock,
+      readsReports: (member) => (this.core.raft.memberLevels.get(member) ?? FIRST_LEVEL) >= FULL_DISK_LEVEL,
+      pingAll: () => this.pinger.pingAll(),
+      onChange: () => this.#onFullDisks(),
+    });
+    this.pinger = new Pinger(
+      { id: memberId, periodMs: PING_PERIOD_MS, silenceMs: SILENCE_MS },
+      clock,
+      (ping) => send(this.#fullDisks.marked(ping)),
+    );
     this.operations = new NodeOperations({ ...this.core, clock, follow: extension?.follow ?? null });
     this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining');
   }
@@ -147,6 +164,7 @@ export class NetworkedReplica<S = never> {
     const { raft, driver } = this.core;
     const { memberId } = this.parts;
     const members = allMembers(configurationInForce(raft).configuration);
+    const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
     return {
       memberId,
       name: this.nameOf(memberId),
@@ -173,6 +191,7 @@ export class NetworkedReplica<S = never> {
       stoppedReason: driver.stoppedReason ?? (raft.removed ? REMOVED : null),
       canRestart: driver.canRestart && !raft.removed,
       ...(this.#room !== null && { room: this.#room }),
+      ...(fullMembers.length > 0 && { fullMembers }),
       level: levelInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
@@ -206,16 +225,22 @@ export class NetworkedReplica<S = never> {
   /** Called again and again while the room is short. A snapshot then frees what deleted keys have used. */
   setRoom(room: QuotaState): void {
     this.#room = room;
-    const isShort = room === 'short';
-    this.core.driver.setDiskShort(isShort);
-    this.core.registers?.setDiskShort(isShort);
-    if (isShort) this.core.driver.compact();
+    this.#fullDisks.setOwn(room === 'short');
+    if (room === 'short') this.core.driver.compact();
+    this.parts.onChange();
+  }
+
+  #onFullDisks(): void {
+    const { isAnyFull } = this.#fullDisks;
+    this.core.driver.setDiskShort(isAnyFull);
+    this.core.registers?.setDiskShort(isAnyFull);
     this.parts.onChange();
   }
 
   /** Resolves once links and storage are released. */
   async close(): Promise<void> {
     this.pinger.close();
+    this.#fullDisks.close();
     this.#links.close();
     this.subscriptions.close();
     this.core.lease.close();
@@ -226,6 +251,8 @@ export class NetworkedReplica<S = never> {
     this.extension?.onReceived(message, stamp);
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
+      // An observer or a tab that still waits to be added holds nobody back.
+      if (this.nameOf(message.from) !== null) this.#fullDisks.receive(message);
       return;
     }
     this.pinger.heard(message.from);

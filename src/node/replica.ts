@@ -149,8 +149,15 @@ export function createReplica(parts: NodeParts): Replica {
   );
   const registers =
     parts.registers?.({
-      ...{ clock, random, driver, machine, maxPausedMessages, onEvent },
-      ...{ tickMs: options.tickMs, send: parts.send, onStep: observer.onRegisterStep },
+      clock,
+      random,
+      driver,
+      machine,
+      maxPausedMessages,
+      onEvent,
+      tickMs: options.tickMs,
+      send: parts.send,
+      onStep: observer.onRegisterStep,
     }) ?? null;
   const request: Request = (operation, timeoutMs, onResult) =>
     driver.request(proposalOf(operation, machine.level), timeoutMs, onResult);

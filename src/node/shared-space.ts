@@ -11,7 +11,7 @@ export class SharedSpace {
   readonly #channel = new BroadcastChannel(CHANNEL);
   readonly #space: Space;
 
-  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'onRoom'>) {
+  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onRoom'>) {
     this.#space = new Space({
       ...deps,
       clock: systemClock,
@@ -26,6 +26,10 @@ export class SharedSpace {
 
   get room(): QuotaState {
     return this.#space.room;
+  }
+
+  onState(): void {
+    this.#space.onState();
   }
 
   async makeRoom(): Promise<void> {

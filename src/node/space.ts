@@ -22,6 +22,8 @@ export interface SpaceDeps {
   readonly reserve: Reserve;
   /** What the browser says. It may be wrong. */
   estimate(): Promise<StorageEstimate>;
+  /** As `Storage.reclaim`. */
+  reclaim(): Promise<void>;
   /** The size of the node's state. */
   stateBytes(): number;
   /** Tells the other tabs of this browser that there is no room left. */
@@ -34,26 +36,52 @@ export interface SpaceDeps {
 const FIRST_LOOK_MS = 10_000;
 const PERIOD_MS = 30_000;
 const SHORT_PERIOD_MS = 10_000;
+/** After deletions, one look starts a snapshot, and the next ones find its effect. */
+const QUICK_LOOKS = 5;
+const QUICK_PERIOD_MS = 1500;
 const LOW_SHARE = 0.8;
 const MIN_RESERVE_BYTES = 4 * 1024 * 1024;
 const MAX_RESERVE_BYTES = 64 * 1024 * 1024;
+/** The parts of `MIN_RESERVE_BYTES` that are tried. Some browsers allow a site very little, and a small reserve helps there. */
+const DIVISORS = [1, 8, 64];
+/** The reserve is checked early once the state has grown by an eighth and this much. */
+const GROWTH_BYTES = 256 * 1024;
 
-/** Keeps the reserve, and gives it up when a write finds no room. */
+/**
+ * Keeps a reserve of at least half of the state's size, so a snapshot fits once half of the data is deleted. Gives it up
+ * when a write finds no space, or when it cannot keep up with the state.
+ */
 export class Space {
   room: QuotaState = 'ample';
-  #cancel: () => void;
-  /** There was room for this part of the reserve only. */
-  #part = 1;
+  /** Cancels the next look. Null: a look is running. */
+  #cancel: (() => void) | null = null;
+  /** There was space for this part of `MIN_RESERVE_BYTES` only. */
+  #divisor = 1;
+  /** The size of the state at the last look. */
+  #stateBytes = 0;
+  #quickLooks = 0;
   #isClosed = false;
 
   constructor(private readonly deps: SpaceDeps) {
-    this.#cancel = this.#lookIn(FIRST_LOOK_MS);
+    this.#lookIn(FIRST_LOOK_MS);
     void deps.reserve.isSpent().then(
       (isSpent) => {
         if (isSpent) this.onShort();
       },
       () => undefined, // the first look tells
     );
+  }
+
+  /** The state may have changed. An app can fill the disk, or free it, long before the next regular look. */
+  onState(): void {
+    if (this.#cancel === null) return;
+    const bytes = this.deps.stateBytes();
+    if (this.room !== 'short') {
+      if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#look();
+    } else if (bytes < 0.875 * this.#stateBytes) {
+      [this.#stateBytes, this.#quickLooks] = [bytes, QUICK_LOOKS];
+      this.#lookIn(QUICK_PERIOD_MS);
+    } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
   }
 
   /** A write has found no room. When this resolves, the reserve's room is free. */
@@ -67,49 +95,58 @@ export class Space {
   onShort(): void {
     if (this.#isClosed) return;
     this.#set('short');
-    this.#cancel();
-    this.#cancel = this.#lookIn(SHORT_PERIOD_MS);
+    this.#lookIn(SHORT_PERIOD_MS);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#cancel();
+    this.#cancel?.();
+    this.#cancel = null;
   }
 
-  #lookIn(ms: number): () => void {
-    return this.deps.clock.after(ms, () => void this.#look());
+  #lookIn(ms: number): void {
+    this.#cancel?.();
+    if (!this.#isClosed) this.#cancel = this.deps.clock.after(ms, () => void this.#look());
   }
 
   async #look(): Promise<void> {
+    this.#cancel?.();
+    this.#cancel = null;
+    this.#stateBytes = this.deps.stateBytes();
     const room = await this.#measure().catch(() => this.room); // a browser that cannot tell is asked again later
-    if (this.#isClosed) return;
+    if (!this.#isLooking) return;
+    if (room === 'short' && this.room !== 'short') return this.onFull();
     this.#set(room);
-    this.#cancel = this.#lookIn(room === 'short' ? SHORT_PERIOD_MS : PERIOD_MS);
+    this.#quickLooks -= 1;
+    this.#lookIn(room !== 'short' ? PERIOD_MS : this.#quickLooks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
+  }
+
+  /** False: the result of a running look is outdated, because a write has found no space meanwhile. */
+  get #isLooking(): boolean {
+    return this.#cancel === null && !this.#isClosed;
   }
 
   async #measure(): Promise<QuotaState> {
-    const { reserve } = this.deps;
-    if (!(await this.#hasReserve(await reserve.bytes()))) return 'short';
+    if (this.room === 'short') await this.deps.reclaim();
+    if (!(await this.#hasReserve(await this.deps.reserve.bytes()))) return 'short';
     const { usage = 0, quota = Number.POSITIVE_INFINITY } = await this.deps.estimate();
-    return this.#part > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
+    return this.#divisor > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
   }
 
-  /**
-   * Fills the reserve if there is none, or if the state has outgrown it. Some browsers allow a site very little, and a
-   * small reserve helps there, too. One that was given up must fit again as a whole.
-   */
+  /** Fills the reserve if there is none, or if the state has outgrown it. One that was given up must fit again as a whole. */
   async #hasReserve(held: number): Promise<boolean> {
-    const { reserve } = this.deps;
-    // The reserve must have room for a snapshot.
-    const bytes = Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES + this.deps.stateBytes());
-    if (2 * held >= bytes / this.#part) return true;
-    for (const part of this.room === 'short' ? [this.#part] : [1, 8, 64]) {
-      if (bytes / part <= held) break;
-      if (!(await reserve.fill(Math.ceil(bytes / part)))) continue;
-      this.#part = part;
+    const sizeWith = (divisor: number): number =>
+      Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES / divisor + this.#stateBytes);
+    const fits = async (divisor: number): Promise<boolean> =>
+      2 * held >= sizeWith(divisor) || this.deps.reserve.fill(sizeWith(divisor));
+    if (2 * held >= sizeWith(this.#divisor)) return true;
+    if (this.room === 'short' && !(await fits(this.#divisor))) return false;
+    for (const divisor of DIVISORS) {
+      if (!(await fits(divisor))) continue;
+      this.#divisor = divisor;
       return true;
     }
-    return held > 0;
+    return false;
   }
 
   #set(room: QuotaState): void {

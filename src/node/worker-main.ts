@@ -64,6 +64,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #identity: Identity | null = null;
   #starting: Promise<StartResult> | null = null;
   #space: WatchedSpace | null = null;
+  #storage: Storage | null = null;
   #ports: Record<'links' | 'operations' | 'reports', MessagePort> | null = null;
   #notices: NodeNotice[] = [];
   /** Cancels the next report. */
@@ -156,6 +157,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       await space?.makeRoom();
       return open();
     });
+    this.#storage = storage;
     if (bootstrap) await foundCluster(storage, identity.memberId, config, initialState);
     this.#node = await this.kind.start({
       ...identity,
@@ -163,7 +165,10 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       config,
       storage,
       links: ports.links,
-      onChange: () => this.#scheduleReport(),
+      onChange: () => {
+        space?.onState();
+        this.#scheduleReport();
+      },
       onNotice: (notice) => this.#notify(notice),
     });
     serveOperations(ports.operations, this.#node.operations, this.#node.subscriptions);
@@ -174,6 +179,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #watchSpace(): WatchedSpace {
     const space = this.platform.watchSpace({
       stateBytes: () => this.#node?.stateBytes ?? 0,
+      // A storage that has failed cannot do this, and the node waits for space all the same.
+      reclaim: async () => this.#storage?.reclaim?.().catch(() => undefined),
       onRoom: (room) => this.#node?.setRoom(room),
     });
     this.#space = space;
@@ -238,8 +245,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 /** The parts of a status that every page acts on. */
 export function gistOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room, arriving } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const standing = [name, role, term, leader, hasQuorum, members, links, paused, removed, stoppedReason];
-  return [...standing, level, joinRefusal, isFull, parent, counters, room, arriving];
+  return [...standing, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
 }

@@ -27,6 +27,8 @@ export class CommandQueue {
   /** The next command to send. Null: all are sent. */
   cursor: QueuedCommand | null = null;
   size = 0;
+  /** The size of the commands that were sent at least once. */
+  sentBytes = 0;
   #last: QueuedCommand | null = null;
   lastSequence = 0;
 
@@ -58,6 +60,14 @@ export class CommandQueue {
     return command;
   }
 
+  /** Counts an attempt, and moves the cursor past the command. */
+  onSent(command: QueuedCommand): void {
+    if (command.attempts === 0) this.sentBytes += command.bytes.length;
+    command.attempts += 1;
+    command.inFlight += 1;
+    this.cursor = command.next;
+  }
+
   remove(command: QueuedCommand): void {
     const { previous, next } = command;
     if (previous === null) this.first = next;
@@ -66,6 +76,7 @@ export class CommandQueue {
     else next.previous = previous;
     if (this.cursor === command) this.cursor = next;
     this.size -= 1;
+    if (command.attempts > 0) this.sentBytes -= command.bytes.length;
     command.cancelTimer?.();
     command.isEnded = true;
     command.previous = null;

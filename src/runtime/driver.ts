@@ -64,6 +64,8 @@ export class Driver {
   #isPaused = false;
   #stopped: string | null = null;
   #canRestart = false;
+  /** The core learns of a change only in its next turn. */
+  #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
   readonly #requests: PendingRequests<OperationResult>;
   readonly #snapshots: SnapshotTaker;
@@ -149,9 +151,10 @@ export class Driver {
     this.#feed({ type: 'request', request, operation: this.#measured(operation) });
   }
 
-  /** Tells whether the disk has hardly any room left. The node then refuses what needs more. */
+  /** Tells whether this disk or another member's has hardly any space left. The node then rejects what needs more. */
   setDiskShort(isShort: boolean): void {
-    if (isShort !== this.raft.isDiskShort) this.#feed({ type: 'disk', isShort });
+    if (isShort !== this.#isDiskShort) this.#feed({ type: 'disk', isShort });
+    this.#isDiskShort = isShort;
   }
 
   #measured<O extends Operation>(operation: O): O {
@@ -198,7 +201,7 @@ export class Driver {
     return this.#stopped;
   }
 
-  /** The node has stopped because it lost the way to its storage. Another node on the same storage may run. */
+  /** The node has stopped for a reason that may pass. Another node on the same storage may run. */
   get canRestart(): boolean {
     return this.#canRestart;
   }

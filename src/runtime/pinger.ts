@@ -111,6 +111,10 @@ export class Pinger {
     });
   }
 
+  pingAll(): void {
+    for (const id of this.#peers.keys()) this.#ping(id);
+  }
+
   isReachable(id: MemberId): boolean {
     const heardAt = this.#peers.get(id)?.heardAt;
     return heardAt !== undefined && this.clock.now() - heardAt <= this.options.silenceMs;

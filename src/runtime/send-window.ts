@@ -6,6 +6,8 @@ const SIZE_AFTER_GAP = 8;
 /** Limits on the copies of one command in flight. A large command is more likely to be slow than lost. */
 const MAX_COPIES = 8;
 const MAX_COPIED_BYTES = 16 * 1024;
+/** What is in flight when a disk gets full must fit into half of its smallest regular reserve (`node/space.ts`). */
+const MAX_SENT_BYTES = 2 * 1024 * 1024;
 
 /**
  * Limits how far a node sends ahead of what the cluster has applied. Every command behind a gap wastes a log entry.
@@ -38,7 +40,9 @@ export class SendWindow {
     return inFlight > 0 && sequence <= this.#lastApplied;
   }
 
-  admits({ sequence, previous, inFlight, bytes }: QueuedCommand, lowestPending: number): boolean {
+  admits(command: QueuedCommand, lowestPending: number, sentBytes: number): boolean {
+    const { sequence, previous, attempts, inFlight, bytes } = command;
+    if (attempts === 0 && sentBytes >= MAX_SENT_BYTES) return false;
     if (inFlight >= MAX_COPIES || inFlight * bytes.length > MAX_COPIED_BYTES) return false;
     // The state machine would drop a reply that this node still needs.
     if (sequence - lowestPending > MAX_REPLIES) return false;

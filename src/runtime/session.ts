@@ -130,7 +130,7 @@ export class NodeSession {
     else if (command !== first && level < ORDER_LEVEL) return false;
     else if (level < JSON_LEVEL && hasJsonConditions(command.bytes))
       this.#replaceJsonConditions(command, leftMs);
-    else if (!this.#window.admits(command, first.sequence)) return false;
+    else if (!this.#window.admits(command, first.sequence, this.#queue.sentBytes)) return false;
     else this.#send(command, envelopeOf(command, this.#id, first.sequence), leftMs);
     return true;
   }
@@ -152,9 +152,7 @@ export class NodeSession {
 
   #send(command: QueuedCommand, envelope: Uint8Array, timeoutMs: number): void {
     const { round } = this.#window;
-    this.#queue.cursor = command.next;
-    command.attempts += 1;
-    command.inFlight += 1;
+    this.#queue.onSent(command);
     command.cancelTimer?.();
     command.cancelTimer = null;
     this.deps.request({ kind: 'command', command: envelope, repeatable: true }, timeoutMs, (result) => {

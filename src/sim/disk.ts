@@ -1,5 +1,6 @@
 import type { StoredRegisters } from '../core/abd/register.ts';
 import { createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
+import { totalBytes } from '../core/raft/log.ts';
 import type { HeldSnapshot, Snapshot } from '../core/raft/log-entry.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import { StoredImage } from '../storage/memory.ts';
@@ -21,6 +22,8 @@ export interface DiskOptions {
   readonly log: SimLogOptions | null;
   /** Decides how long pieces of snapshots take. */
   readonly seed: number;
+  /** The time for one piece. Absent: so long that faults often meet a snapshot. */
+  readonly pieceMs?: readonly [number, number];
   /** A known bug may change what a process knows of the pieces on its disk. */
   readonly createPieces?: () => Pieces;
   /** A batch broke the contract of a store, or the store broke it. */
@@ -105,6 +108,18 @@ export class SimDisk {
     if (index <= (snapshot?.metadata.index ?? 0)) return true;
     const [first] = entries;
     return first !== undefined && entries[index - first.index]?.term === term;
+  }
+
+  /** About how much space a database would use for this. */
+  get bytes(): number {
+    const { snapshot, entries } = this.image;
+    const whole = this.#pieces.areNamed ? 0 : (snapshot?.metadata.bytes ?? 0);
+    return this.#pieces.bytes + whole + totalBytes(entries);
+  }
+
+  /** As `SpaceSources.discard`, for a disk without a log in private files. */
+  discard(isChosen: (index: number) => boolean): void {
+    this.#pieces.discard(isChosen);
   }
 
   get isWriting(): boolean {
@@ -197,9 +212,10 @@ export class SimDisk {
     this.#stagedNow = [index, offset, piece];
     return this.#later(
       process,
-      PIECE_MS,
+      this.options.pieceMs ?? PIECE_MS,
       () => {
         this.#stagedNow = null;
+        if (this.#pieces.isDiscarded(index, offset)) return null;
         // Room can be made once, as with a reserve of space.
         if (!this.failNext || isNeeded) {
           this.#log?.stage(index, offset, piece);

@@ -36,6 +36,19 @@ export class SimPieces {
     return stored.checksum;
   }
 
+  isDiscarded(index: number, offset: number): boolean {
+    return !this.#known.mayStage(index, offset);
+  }
+
+  /** As `SpaceSources.discard`. */
+  discard(isChosen: (index: number) => boolean): void {
+    for (const id of this.#known.discard(isChosen)) this.#stored.delete(id);
+  }
+
+  get bytes(): number {
+    return [...this.#stored.values()].reduce((sum, { length }) => sum + length, 0);
+  }
+
   /** The stored snapshot is in pieces. */
   get areNamed(): boolean {
     return this.#named.length > 0;

@@ -42,7 +42,7 @@ export function newerVersion(options?: ErrorOptions): StorageError {
 
 export function noSpace(options?: ErrorOptions): StorageError {
   const text =
-    'There is no space left for this tab’s storage. What it has stored is safe. Free some space, then reload the page.';
+    'There is no space left for this tab’s storage. What it has stored is safe. Free some space on this device.';
   return new StorageError('quota', text, options);
 }
 

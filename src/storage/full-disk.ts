@@ -1,25 +1,69 @@
+import { noSpace } from './errors.ts';
 import type { MakeRoom, WriteBatch } from './storage.ts';
 
-/**
- * Writes a batch on a disk that may be full: again with more room, then without a snapshot. `hasWritten` tells whether
- * there was room. If not, it must have changed nothing.
- */
-export async function writeInRoom(
-  batch: WriteBatch,
-  makeRoom: MakeRoom,
-  hasWritten: (batch: WriteBatch) => boolean | Promise<boolean>,
-  write: (batch: WriteBatch) => void | Promise<void>,
-): Promise<void> {
-  if (await hasWritten(batch)) return;
+/** How a store gets space on a full disk (docs/decisions/0031). */
+export interface SpaceSources {
+  readonly makeRoom: MakeRoom;
+  /** Deletes the pieces of the chosen unfinished snapshots, and all pieces that belong to no snapshot. */
+  readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
+  /** As `Storage.reclaim`. */
+  readonly reclaim?: () => Promise<void>;
+}
+
+/** How often a store waits for the space of deleted data before it gives up. */
+const RECLAIMS = 4;
+
+/** Makes an attempt after each way to get space, the cheapest first. Returns the first result, or null. */
+async function withMoreSpace<T>(
+  { makeRoom, discard, reclaim }: SpaceSources,
+  keptSnapshot: number | null,
+  attempt: (isLastResort: boolean) => Promise<T | null> | T | null,
+): Promise<T | null> {
   await makeRoom();
-  if (!(await hasWritten(batch))) await write(withoutSnapshot(batch));
+  let result = await attempt(false);
+  if (result !== null) return result;
+  await discard((index) => index !== keptSnapshot);
+  result = await attempt(true);
+  for (let round = 0; result === null && reclaim !== undefined && round < RECLAIMS; round += 1) {
+    await reclaim();
+    result = await attempt(true);
+  }
+  return result;
 }
 
 /**
- * The stored log stays longer instead, and means the same. A snapshot that replaces the log must be written, and one that
- * is staged frees room: then this is the batch itself.
+ * Writes a batch on a disk that may be full: again with the reserve's space, then without snapshots. `tryToWrite` returns
+ * whether there was space. If not, it must have changed nothing.
  */
-function withoutSnapshot(batch: WriteBatch): WriteBatch {
-  const isNeeded = batch.truncateFrom !== null || batch.snapshot?.data === null;
-  return isNeeded ? batch : { ...batch, snapshot: null, compactTo: null };
+export async function writeInRoom(
+  batch: WriteBatch,
+  space: SpaceSources,
+  tryToWrite: (batch: WriteBatch) => boolean | Promise<boolean>,
+): Promise<void> {
+  if (await tryToWrite(batch)) return;
+  const staged = batch.snapshot?.data === null ? batch.snapshot.metadata.index : null;
+  // The stored log may stay longer instead. But a snapshot that replaces the log is needed, and a staged one frees space.
+  const needsSnapshot = batch.truncateFrom !== null || staged !== null;
+  const smallest = needsSnapshot ? batch : { ...batch, snapshot: null, compactTo: null };
+  const written = await withMoreSpace(space, staged, async (isLastResort) =>
+    (await tryToWrite(isLastResort ? smallest : batch)) ? true : null,
+  );
+  if (written === null) throw noSpace();
+}
+
+/**
+ * Stages a part of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no space.
+ * A snapshot that does not fit gives back the space of its pieces. If it `isNeeded`, this throws.
+ */
+export async function stageInRoom<T>(
+  index: number,
+  isNeeded: boolean,
+  space: SpaceSources,
+  tryToStage: () => Promise<T | null> | T | null,
+): Promise<T | null> {
+  const staged = (await tryToStage()) ?? (isNeeded ? await withMoreSpace(space, index, tryToStage) : null);
+  if (staged !== null) return staged;
+  await space.discard((other) => other === index);
+  if (isNeeded) throw noSpace();
+  return null;
 }

@@ -2,6 +2,7 @@ import type { IDBPDatabase, IDBPObjectStore } from 'idb';
 import { concatenate } from '../core/bytes.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import type { HeldSnapshot } from '../core/raft/log-entry.ts';
+import { noSpace } from './errors.ts';
 import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from './pieces.ts';
 import { decodeMetadata } from './stored.ts';
 
@@ -32,9 +33,19 @@ export class DatabasePieces {
     piece: Uint8Array<ArrayBuffer>,
     digest: string,
   ): Promise<number> {
+    if (!this.known.mayStage(index, offset)) throw noSpace();
     const stored = this.known.withDigest(digest) ?? (await this.#put(db, piece, digest));
     this.known.add(index, offset, stored);
     return stored.checksum;
+  }
+
+  /** As `SpaceSources.discard`. */
+  async discard(db: PieceDatabase, isChosen: (index: number) => boolean): Promise<void> {
+    const ids = this.known.discard(isChosen);
+    // A database of an earlier version has no store for pieces.
+    if (ids.length === 0) return;
+    const { store, done } = db.transaction('pieces', 'readwrite');
+    await Promise.all([...ids.map((id) => store.delete(id)), done]);
   }
 
   async #put(db: PieceDatabase, piece: Uint8Array<ArrayBuffer>, digest: string): Promise<StoredPiece> {

@@ -7,8 +7,9 @@ import { storedLevel } from '../core/raft/levels.ts';
 import type { Entry, HardState, HeldSnapshot } from '../core/raft/log-entry.ts';
 import { corrupt, databaseError } from './errors.ts';
 import { checkBatch, type LogExtent } from './extent.ts';
-import { writeInRoom } from './full-disk.ts';
+import { stageInRoom, writeInRoom, type SpaceSources } from './full-disk.ts';
 import { DatabasePieces, type PieceDatabase } from './indexeddb-pieces.ts';
+import { reclaimSpace } from './indexeddb-reclaim.ts';
 import {
   databaseName,
   LATER_LEVEL_VERSION,
@@ -78,6 +79,11 @@ class IndexedDbStorage implements Storage {
   #isLoaded = false;
   #lastCall: Promise<unknown> = Promise.resolve();
   readonly #pieces = new DatabasePieces();
+  readonly #space: SpaceSources = {
+    makeRoom: () => this.makeRoom(),
+    discard: (isChosen) => this.#pieces.discard(this.#pieceDatabase, isChosen),
+    reclaim: () => this.reclaim(),
+  };
 
   constructor(
     private db: NodeDatabase,
@@ -89,17 +95,17 @@ class IndexedDbStorage implements Storage {
   readonly staging: StagingStorage = {
     stage: async (index, offset, piece, isNeeded = false) => {
       const digest = await digestOf(piece);
-      const stage = (): Promise<number> => this.#stage(index, offset, piece, digest);
-      return this.#inOrder(async () => {
-        const checksum = await stage().catch(nullIfFull);
-        if (checksum !== null || !isNeeded) return checksum;
-        await this.makeRoom();
-        return stage();
-      });
+      return this.#inOrder(() =>
+        stageInRoom(index, isNeeded, this.#space, () =>
+          this.#stage(index, offset, piece, digest).catch(nullIfFull),
+        ),
+      );
     },
     stageAll: (index, offset, pieces) =>
       this.#inOrder(() =>
-        stageInTurn(offset, pieces, (...piece) => this.#stage(index, ...piece).catch(nullIfFull)),
+        stageInRoom(index, false, this.#space, () =>
+          stageInTurn(offset, pieces, (...piece) => this.#stage(index, ...piece).catch(nullIfFull)),
+        ),
       ),
     read: (index, offset, length) =>
       this.#inOrder(() => this.#pieces.readPart(this.#pieceDatabase, index, offset, length)),
@@ -115,14 +121,11 @@ class IndexedDbStorage implements Storage {
   }
 
   async write(batch: WriteBatch): Promise<void> {
-    return this.#inOrder(() =>
-      writeInRoom(
-        batch,
-        this.makeRoom,
-        (fitting) => this.#hasWritten(fitting),
-        (last) => this.#write(last),
-      ),
-    );
+    return this.#inOrder(() => writeInRoom(batch, this.#space, (fitting) => this.#hasWritten(fitting)));
+  }
+
+  async reclaim(): Promise<void> {
+    await reclaimSpace(this.db, this.#extent.lastIndex).catch(nullIfFull);
   }
 
   async close(): Promise<void> {
@@ -187,12 +190,16 @@ class IndexedDbStorage implements Storage {
 
   /** False: there was no room, and nothing has changed. */
   async #hasWritten(batch: WriteBatch): Promise<boolean> {
+    const hardState = this.#hardState;
+    // Most batches only add a run, so the list needs no copy.
+    const runs = batch.compactTo === null ? this.#runs : [...this.#runs];
+    const { length } = runs;
     try {
       await this.#write(batch);
       return true;
     } catch (error) {
       if (databaseError(error).kind !== 'quota') throw error;
-      await this.#load(); // what the failed write had changed in memory
+      [this.#hardState, this.#runs] = [hardState, runs.slice(0, length)];
       return false;
     }
   }
@@ -304,7 +311,8 @@ class IndexedDbStorage implements Storage {
       const run = { first: first.index, last: last.index };
       const isCommitInRun = hardState !== null && state === null;
       const stored = {
-        ...{ ...run, bytes: encodeEntries(entries) },
+        ...run,
+        bytes: encodeEntries(entries),
         ...(isCommitInRun ? { commitIndex: hardState.commitIndex } : {}),
       };
       put('log', stored, run.first);

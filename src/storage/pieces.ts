@@ -1,6 +1,6 @@
 import { joinedChecksum } from '../core/raft/checksum.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
-import { corrupt } from './errors.ts';
+import { corrupt, noSpace } from './errors.ts';
 import { StorageError } from './storage.ts';
 import { nextTask } from './tasks.ts';
 
@@ -40,15 +40,37 @@ export class Pieces {
   #newestId = 0;
   /** The index of the last snapshot that has replaced another one since the store was opened. */
   #replacedIndex = 0;
+  #storedIndex = 0;
   /** The stored snapshot and those that no write has named yet, by their index. */
   readonly #snapshots = new Map<number, KnownSnapshot>();
+  /** The unfinished snapshots whose pieces were deleted to free space. */
+  readonly #discarded = new Set<number>();
 
   /** `named`: the pieces of the stored snapshot, which is at `index`. `ids`: all pieces in the store. */
   load(index: number, named: readonly StoredPiece[], ids: readonly number[]): void {
     if (named.length > 0) this.#snapshots.set(index, { pieces: [...named], bytes: sizeOf(named) });
+    this.#storedIndex = index;
     this.#keepOnly(named);
     for (const id of ids) this.#ids.add(id);
     this.#newestId = Math.max(this.#newestId, ...named.map(({ id }) => id), ids.at(-1) ?? 0);
+  }
+
+  /** Call this before a piece is stored. False: the earlier pieces of its snapshot were discarded. */
+  mayStage(index: number, offset: number): boolean {
+    if (offset === 0) this.#discarded.delete(index);
+    return !this.#discarded.has(index);
+  }
+
+  /** Forgets the chosen unfinished snapshots. Returns the pieces that the store must delete. */
+  discard(isChosen: (index: number) => boolean): number[] {
+    for (const index of this.#snapshots.keys()) {
+      if (index <= this.#storedIndex || !isChosen(index)) continue;
+      this.#snapshots.delete(index);
+      this.#discarded.add(index);
+    }
+    const ids = [...this.#ids];
+    this.#keepOnly([...this.#snapshots.values()].flatMap(({ pieces }) => pieces));
+    return ids.filter((id) => !this.#ids.has(id));
   }
 
   withDigest(digest: string): StoredPiece | null {
@@ -110,6 +132,8 @@ export class Pieces {
   /** The snapshot at `index` has replaced the former one. */
   replaced(index: number, named: readonly StoredPiece[], inTransfer: readonly number[] = []): void {
     this.#replacedIndex = index;
+    this.#storedIndex = index;
+    for (const discarded of this.#discarded) if (discarded <= index) this.#discarded.delete(discarded);
     this.#keepOnly([...named, ...this.#kept(index, inTransfer)]);
     for (const known of this.#snapshots.keys())
       if (known < index && !inTransfer.includes(known)) this.#snapshots.delete(known);
@@ -132,6 +156,7 @@ export class Pieces {
   }
 
   #snapshotAt(index: number): KnownSnapshot {
+    if (this.#discarded.has(index)) throw noSpace();
     const known = this.#snapshots.get(index);
     if (known === undefined) throw contractError(`no piece of the snapshot at ${index} is stored`);
     return known;

@@ -40,18 +40,26 @@ export async function fillReserve(bytes: number): Promise<boolean> {
   return withDatabase(async (db) => {
     const added: string[] = [];
     try {
-      for (let at = (await db.get('size', 'kept')) ?? 0; at < bytes; at += PART_BYTES) {
+      const held = (await db.get('size', 'kept')) ?? 0;
+      for (let at = held; at < bytes; at += PART_BYTES) {
         added.push(`from ${at}`);
         await put(db, `from ${at}`, noise(Math.min(PART_BYTES, bytes - at)));
       }
-      await db.put('size', bytes, 'kept');
-      await db.delete('reserve', 'spent');
-      return true;
+      // A write without space may have released the reserve meanwhile, in any tab.
+      const [first] = added;
+      const isWhole =
+        ((await db.get('size', 'kept')) ?? 0) >= held &&
+        (first === undefined || (await db.count('reserve', first)) > 0);
+      if (isWhole) {
+        await db.put('size', bytes, 'kept');
+        await db.delete('reserve', 'spent');
+        return true;
+      }
     } catch (error) {
       if (databaseError(error).kind !== 'quota') throw error;
-      await Promise.all(added.map((key) => db.delete('reserve', key)));
-      return false;
     }
+    await Promise.all(added.map((key) => db.delete('reserve', key)));
+    return false;
   });
 }
 

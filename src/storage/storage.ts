@@ -54,6 +54,8 @@ export interface Storage {
   write(batch: WriteBatch): Promise<void>;
   /** Absent: snapshots are written and read only whole. */
   readonly staging?: StagingStorage;
+  /** Waits for the browser to free the space of deleted data. It takes about a second. Absent: it is free immediately. */
+  reclaim?(): Promise<void>;
   /** Waits for writes in progress, then releases everything. Idempotent. */
   close(): Promise<void>;
 }
@@ -63,8 +65,8 @@ export interface StagingStorage {
   /**
    * Adds the piece at `offset` to the snapshot at `index`. Offset 0 starts that snapshot anew. It takes effect with the
    * batch that names it, and is lost if the storage is closed before. Resolves once the piece is durable, with its
-   * checksum (CRC-32). Null: there is no room. A piece that is `needed` gets all the room that can be made, and the storage
-   * fails if that is not enough.
+   * checksum (CRC-32). Null: there is no space, and the snapshot's earlier pieces are deleted. A piece that `isNeeded` gets
+   * all the space that can be freed, and the storage fails if that is not enough.
    */
   stage(
     index: number,
@@ -133,8 +135,8 @@ export class StorageError extends Error {
     super(message, options);
   }
 
-  /** Only the way to the data was lost. Opening the storage again may mend it, and loses nothing durable. */
+  /** Opening the storage again may help, and loses nothing durable. Browsers free deleted data with a delay. */
   get isTransient(): boolean {
-    return this.kind === 'lost';
+    return this.kind === 'lost' || this.kind === 'quota';
   }
 }

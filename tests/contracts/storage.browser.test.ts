@@ -668,6 +668,27 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
+  it('a snapshot that does not fit leaves none of its pieces behind', async () => {
+    const { identity, snapshot } = await stored();
+    const storage = await open(identity);
+    await storage.load();
+    const countPieces = async (): Promise<number> => {
+      const db = await result(indexedDB.open(databaseName(identity)));
+      return result(db.transaction('pieces').objectStore('pieces').count()).finally(() => db.close());
+    };
+    const before = await countPieces();
+    await storage.staging?.stage(7, 0, piece('x'));
+    expect(await countPieces()).toBe(before + 1);
+    vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
+      throw new DOMException('full', 'QuotaExceededError');
+    });
+    expect(await storage.staging?.stage(7, piece('x').length, piece('y'))).toBeNull();
+    vi.restoreAllMocks();
+    expect(await countPieces()).toBe(before);
+    expect(await load(storage)).toMatchObject({ snapshot });
+    await storage.close();
+  });
+
   it('the data of the first release stays as it was until a snapshot is large, and earlier releases call it newer then', async () => {
     const identity = FIRST_RELEASE;
     await deleteStoredMember(identity);

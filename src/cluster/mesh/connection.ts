@@ -86,7 +86,11 @@ export class Connection {
     const trickle = carriedWithinMs === undefined;
     const config = { iceServers };
     this.#peer = new Peer({
-      ...{ initiator, config, trickle, iceCompleteTimeout: GATHER_TIMEOUT_MS, objectMode: true },
+      initiator,
+      config,
+      trickle,
+      iceCompleteTimeout: GATHER_TIMEOUT_MS,
+      objectMode: true,
     });
     const { _pc: connection } = withFields(this.#peer);
     if (connection !== undefined) {

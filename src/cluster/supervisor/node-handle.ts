@@ -63,6 +63,8 @@ export interface NodeStop {
   readonly reason: string;
   /** The reason may pass: starting the node again loses nothing, and may help. */
   readonly canRestart: boolean;
+  /** The reason has passed, so earlier attempts to restart do not count. */
+  readonly isResolved?: true;
   /** What a person can do if the node does not start again by itself. Empty: `reason` says it. */
   readonly advice: string;
 }
@@ -295,7 +297,7 @@ export class NodeHandle<
   /** A node that stopped on a full disk begins again once there is room. */
   #startInRoom(): void {
     this.stoppedReason = null;
-    this.stop({ reason: 'The browser has space again.', canRestart: true, advice: RELOAD });
+    this.stop({ reason: 'The browser has space again.', canRestart: true, isResolved: true, advice: RELOAD });
   }
 
   closeMesh(): void {

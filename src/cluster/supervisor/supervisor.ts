@@ -212,9 +212,10 @@ export class Supervisor<R extends Supervised> {
     this.#recover(this.#givenUp);
   }
 
-  #onStopped(run: R, { reason, canRestart, advice }: NodeStop): StopView {
+  #onStopped(run: R, { reason, canRestart, isResolved, advice }: NodeStop): StopView {
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
       return { reason: [reason, advice].join(' ').trim(), isRestarting: false };
+    if (isResolved) this.#recovery.cancel();
     const ranForMs = this.deps.platform.clock.now() - this.startedAt;
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
     if (!isRestarting) this.#givenUp = run;

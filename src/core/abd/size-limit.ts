@@ -34,7 +34,7 @@ export class RegisterRoom {
     const growth = bytesOf(operation) - (held === undefined ? 0 : bytesOf(held));
     if (growth <= 0) return null;
     if (this.isDiskShort)
-      return 'This browser has hardly any space left for this site. Until it has, no register can grow.';
+      return 'A browser of this cluster has hardly any space left for this site. Until it has, no register can grow.';
     if (this.#bytes + growth <= this.maxBytes) return null;
     return `The registers have reached their limit of ${inWords(this.maxBytes)}. Write shorter values to make room.`;
   }

@@ -24,7 +24,7 @@ export type Input =
       readonly answers: readonly Answer[];
       readonly stateBytes?: number;
     }
-  /** This server's disk has hardly any room left, or has enough again. */
+  /** The disk of this server or another member has hardly any space left, or all have enough again. */
   | { readonly type: 'disk'; readonly isShort: boolean }
   /** The state machine's snapshot at `index`, which a `snapshot` effect asked for. */
   | { readonly type: 'snapshotTaken'; readonly index: number; readonly data: Uint8Array }

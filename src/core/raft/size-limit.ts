@@ -33,7 +33,7 @@ export function whyNoRoom(
   // A long command needs room in the log, unless it frees more.
   const fitsLog = !raft.isDiskShort || command.length <= SHORT_COMMAND_BYTES || growth <= -command.length;
   if (growth <= 0 && fitsLog) return null;
-  if (raft.isDiskShort) return isForwarded ? LEADERS_DISK_SHORT : DISK_SHORT;
+  if (raft.isDiskShort) return DISK_SHORT;
   const { maxStateBytes } = raft.options;
   const mostBytes = isForwarded ? maxStateBytes * 1.125 : maxStateBytes;
   if (!(expectedBytes(raft) + growth > mostBytes)) return null;
@@ -43,9 +43,7 @@ export function whyNoRoom(
 const SHORT_COMMAND_BYTES = 4096;
 
 const DISK_SHORT =
-  'This browser has hardly any space left for this site. Delete keys or free space. Until then nothing can be added.';
-const LEADERS_DISK_SHORT =
-  'The leader’s browser has hardly any space left for this site. Until it has, nothing can be added.';
+  'A browser of this cluster has hardly any space left for this site. Delete keys or free space. Until then nothing can be added.';
 
 /** A limit, for people. */
 export function inWords(bytes: number): string {

@@ -220,7 +220,7 @@ export interface Raft {
   deliveredTimeMs: number;
   /** The size of the state machine's state at `appliedIndex`. */
   stateBytes: number;
-  /** The disk has hardly any room left, so commands that need more are refused. */
+  /** A member's disk has hardly any space left, so commands that need more are rejected. */
   isDiskShort: boolean;
   /** The snapshot that the state machine was asked for. Its size and checksum are not known yet. */
   snapshotUnderWay: Omit<SnapshotMetadata, 'bytes' | 'checksum'> | null;

@@ -65,8 +65,12 @@ const REPLACED: Banner = {
 const FREE_SPACE =
   'To free space, delete keys that are no longer needed, or files and other sites’ data on this device.';
 
-/** The browser has little space left for this site. */
-function spaceBanners({ status: { room } }: PageView): Banner[] {
+/** This browser or that of another member has little space left for this site. */
+function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
+  if (room !== 'short' && fullMembers !== undefined) {
+    const text = `The browser of ${fullMembers.join(', ')} has hardly any space left, so nothing can be added. Delete keys, free space on that device, or close that tab.`;
+    return [{ id: 'space', level: 'warning', title: 'Another tab has no space left', text, action: null }];
+  }
   if (room !== 'low' && room !== 'short') return [];
   const isShort = room === 'short';
   return [

@@ -25,6 +25,7 @@ const DEFAULT_TIMEOUT_MS = 5000;
 export class App {
   readonly page: Thread;
   isClosed = false;
+  heldLocks = 0;
   #names = 0;
 
   constructor(

@@ -68,7 +68,9 @@ export class LockClient {
           );
           this.#granted = number;
         }
+        app.heldLocks += Number(lock !== null);
         await (lock === null ? app.pause([0, 2000]) : this.#work(lock, label));
+        app.heldLocks -= Number(lock !== null);
         return label;
       });
       referee.check(result === label, 'settles', `${label} resolved with ${result}`);

@@ -34,9 +34,10 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
     user.tab.browser.clearSiteData();
     return () => user.reload(0);
   },
-  'storage-full': ({ tab: { browser } }) => {
-    browser.storage.isFull = true;
-    return () => (browser.storage.isFull = false);
+  'storage-full': ({ tab }) => {
+    const { storage } = tab.browser;
+    storage.quotaBytes = storage.usedBytes;
+    return () => (storage.quotaBytes = Infinity);
   },
   sleep: ({ tab: { browser } }) => {
     browser.sleep();

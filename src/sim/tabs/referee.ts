@@ -37,6 +37,7 @@ export class Referee {
   /** Checks that run once the cluster is idle at the end. */
   readonly finalChecks: (() => void)[] = [];
   #calmAt = 0;
+  readonly #restarting = new Set<string>();
 
   constructor(
     readonly time: VirtualTime,
@@ -58,8 +59,16 @@ export class Referee {
     this.#calmAt = Math.max(this.#calmAt, this.time.now + forMs + AFTERMATH_MS);
   }
 
+  /** A node that stops often waits up to 30 seconds before its restart. The fault lasts that long. */
+  setRestarting(user: string, isRestarting: boolean): void {
+    if (isRestarting) {
+      this.check(!this.isCalmSince(this.time.now), 'works', `the node of ${user} has stopped`);
+      this.#restarting.add(user);
+    } else if (this.#restarting.delete(user)) this.onFault(0);
+  }
+
   /** No fault can have had an effect since this time. */
   isCalmSince(timeMs: number): boolean {
-    return timeMs >= this.#calmAt;
+    return timeMs >= this.#calmAt && this.#restarting.size === 0;
   }
 }

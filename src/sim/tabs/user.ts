@@ -41,9 +41,11 @@ export class User {
     gathering.invitation = cluster.invitation;
     const app = new App(name, tab, cluster, referee);
     this.app = app;
-    cluster.addEventListener('change', () =>
-      referee.note(`phase ${cluster.status.phase}`, `${name} ${cluster.status.role}`),
-    );
+    cluster.addEventListener('change', () => {
+      const { phase, role } = cluster.status;
+      referee.note(`phase ${phase}`, `${name} ${role}`);
+      referee.setRestarting(this.name, phase === 'starting');
+    });
     new KeyClient(app);
     new LockClient(app, grants);
     void stayPresent(app);
@@ -54,6 +56,7 @@ export class User {
   /** Closes the tab, and loads it again later. */
   reload(afterMs: number): void {
     this.app = null;
+    this.gathering.referee.setRestarting(this.name, false);
     this.tab.reload();
     this.tab.page.after(afterMs, () => void this.open());
   }

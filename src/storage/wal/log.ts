@@ -4,7 +4,7 @@ import { FIRST_LEVEL } from '../../core/level.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { storedLevel } from '../../core/raft/levels.ts';
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
-import { anotherMembers, corrupt, deleted, newerVersion, olderVersion } from '../errors.ts';
+import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../errors.ts';
 import { checkBatch } from '../extent.ts';
 import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from '../pieces.ts';
 import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../storage.ts';
@@ -59,6 +59,8 @@ export class Log {
   #rewriting: Rewriting | null = null;
   /** The log is not rewritten before it ends here, because there was no room the last time. */
   #rewriteFrom = 0;
+  /** The pieces at the end of the file, with the positions of their records. */
+  #lastPieces: { readonly id: number; readonly at: number }[] = [];
 
   /** Opens the log, or creates it. */
   static open(files: LogFiles, options: LogOptions): Log {
@@ -142,12 +144,14 @@ export class Log {
     if (snapshot !== null) {
       this.#live.removePieces(this.#pieces.obsolete(index, pieces, inTransfer));
       this.#pieces.replaced(index, pieces, inTransfer);
+      this.#rewriteFrom = 0; // less may have to be copied now
     }
     this.#tidy(written);
   }
 
   /** As `StagingStorage.stage`. The piece is durable when this returns. */
   stage(index: number, offset: number, data: Uint8Array, digest: string): number {
+    if (!this.#pieces.mayStage(index, offset)) throw noSpace();
     this.#raiseTo(PIECES_VERSION);
     const known = this.#pieces.withDigest(digest);
     const piece = known ?? { id: this.#pieces.newId(), bytes: data.length, digest, checksum: crc32(data) };
@@ -155,6 +159,17 @@ export class Log {
     this.#pieces.add(index, offset, piece);
     this.#tidy(written);
     return piece.checksum;
+  }
+
+  /** As `SpaceSources.discard`. Pieces at the end of the file free their space now, and others with the next rewrite. */
+  discard(isChosen: (index: number) => boolean): void {
+    this.#live.removePieces(this.#pieces.discard(isChosen));
+    const kept = this.#lastPieces.findLastIndex(({ id }) => this.#live.pieces.has(id));
+    const [first] = this.#lastPieces.splice(kept + 1);
+    if (first === undefined) return;
+    this.#end = first.at;
+    this.current.truncate(first.at);
+    this.current.flush();
   }
 
   /** As `StagingStorage.read`. */
@@ -189,6 +204,8 @@ export class Log {
   /** Returns how much was written. */
   #write(content: RecordContent): number {
     const length = writeRecord(content, this.current, this.#end, this.#generation, this.#live);
+    if (content.piece === null) this.#lastPieces.length = 0;
+    else this.#lastPieces.push({ id: content.piece.id, at: this.#end });
     this.#end += length;
     this.current.flush();
     return length;
@@ -238,7 +255,7 @@ export class Log {
     empty(old);
     [this.current, this.spare, this.#generation] = [rewriting.target, old, rewriting.generation];
     [this.#live, this.#end, this.headBytes] = [rewriting.live, rewriting.end, rewriting.headBytes];
-    [this.#version, this.#rewriting, this.#rewriteFrom] = [version, null, 0];
+    [this.#version, this.#rewriting, this.#rewriteFrom, this.#lastPieces] = [version, null, 0, []];
   }
 }
 

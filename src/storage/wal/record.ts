@@ -52,7 +52,11 @@ export function contentOf(batch: WriteBatch, pieces: readonly StoredPiece[]): Re
   const [first] = entries;
   const last = entries.at(-1);
   return {
-    ...{ hardState, replica, truncateFrom, compactTo, piece: null },
+    hardState,
+    replica,
+    truncateFrom,
+    compactTo,
+    piece: null,
     run:
       first === undefined || last === undefined
         ? null
@@ -78,8 +82,14 @@ const SMALL_PARTS_BYTES = 1024;
 
 /** The parts that follow, as bits of one byte. */
 const PARTS = {
-  ...{ hardState: 1, replica: 2, truncateFrom: 4, run: 8, snapshot: 16, compactTo: 32 },
-  ...{ piece: 64, piecewise: 128 },
+  hardState: 1,
+  replica: 2,
+  truncateFrom: 4,
+  run: 8,
+  snapshot: 16,
+  compactTo: 32,
+  piece: 64,
+  piecewise: 128,
 } as const;
 type Part = keyof typeof PARTS;
 
@@ -138,7 +148,9 @@ export function decodeRecord(payload: Uint8Array): RecordContent {
     run: part('run', () => ({ first: reader.integer(), last: reader.integer(), bytes: bytes() })),
     snapshot: part('snapshot', () => ({ metadata: bytes(), data: bytes() })),
     piece: part('piece', () => ({
-      ...{ id: reader.integer(), digest: reader.text(MAX_DIGEST_BYTES), checksum: reader.integer() },
+      id: reader.integer(),
+      digest: reader.text(MAX_DIGEST_BYTES),
+      checksum: reader.integer(),
       data: bytes(),
     })),
     piecewise: part('piecewise', () => ({

@@ -1,6 +1,6 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import { storageError, takenAway } from '../errors.ts';
-import { writeInRoom } from '../full-disk.ts';
+import { stageInRoom, writeInRoom, type SpaceSources } from '../full-disk.ts';
 import { digestOf, stageInTurn } from '../pieces.ts';
 import {
   StorageError,
@@ -50,6 +50,10 @@ export class LogStorage implements Storage {
    * before the next task, so that their writes share the next flush.
    */
   readonly #tasks = new Tasks();
+  readonly #space: SpaceSources = {
+    makeRoom: () => this.host.makeRoom(),
+    discard: (isChosen) => this.log.discard(isChosen),
+  };
 
   constructor(
     private readonly log: Log,
@@ -61,19 +65,16 @@ export class LogStorage implements Storage {
     stage: async (index, offset, piece, isNeeded = false) => {
       const digest = await digestOf(piece);
       const stage = (): number => this.log.stage(index, offset, piece, digest);
-      return this.#inOrder(async () => {
-        const checksum = this.log.inRoom(stage);
-        if (checksum !== null || !isNeeded) return checksum;
-        await this.host.makeRoom();
-        return stage();
-      });
+      return this.#inOrder(() => stageInRoom(index, isNeeded, this.#space, () => this.log.inRoom(stage)));
     },
     stageAll: (index, offset, pieces) =>
       this.#inOrder(() =>
-        stageInTurn(offset, pieces, (...piece) => {
-          if (this.#failure !== null) throw this.#failure; // the files were taken away between two pieces
-          return this.log.inRoom(() => this.log.stage(index, ...piece));
-        }),
+        stageInRoom(index, false, this.#space, () =>
+          stageInTurn(offset, pieces, (...piece) => {
+            if (this.#failure !== null) throw this.#failure; // the files were taken away between two pieces
+            return this.log.inRoom(() => this.log.stage(index, ...piece));
+          }),
+        ),
       ),
     read: (...range) => this.#inOrder(() => this.log.read(...range)),
   };
@@ -88,12 +89,7 @@ export class LogStorage implements Storage {
 
   async write(batch: WriteBatch): Promise<void> {
     return this.#inOrder(() =>
-      writeInRoom(
-        batch,
-        this.host.makeRoom,
-        (fitting) => this.log.inRoom(() => this.log.append(fitting)) !== null,
-        (last) => this.log.append(last),
-      ),
+      writeInRoom(batch, this.#space, (fitting) => this.log.inRoom(() => this.log.append(fitting)) !== null),
     );
   }
 

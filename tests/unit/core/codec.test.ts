@@ -118,6 +118,17 @@ const snapshotRequest = fc
   );
 
 const type = <T extends MessageType>(name: T): fc.Arbitrary<T> => fc.constant(name);
+const probe = <T extends 'ping' | 'pong'>(name: T) =>
+  fc.record(
+    {
+      type: type(name),
+      from: memberId,
+      to: memberId,
+      nonce: integer,
+      isDiskFull: fc.constant(true as const),
+    },
+    { requiredKeys: ['type', 'from', 'to', 'nonce'] },
+  );
 const end = { lastIndex: integer, lastTerm: integer };
 
 const tag = fc.record({
@@ -180,7 +191,7 @@ const MESSAGES: { readonly [T in MessageType]: fc.Arbitrary<Extract<Message, { t
     memberAt: integer,
   }),
   removedNotice: fc.record({ type: type('removedNotice'), ...envelope, configurationIndex: integer }),
-  ping: fc.record({ type: type('ping'), from: memberId, to: memberId, nonce: integer }),
+  ping: probe('ping'),
   registerQuery: fc.record({ type: type('registerQuery'), ...asked, operation: integer, key: text }),
   registerQueryResponse: fc.record({
     type: type('registerQueryResponse'),
@@ -198,7 +209,7 @@ const MESSAGES: { readonly [T in MessageType]: fc.Arbitrary<Extract<Message, { t
   registerTransferResponse: fc
     .tuple(fc.record({ type: type('registerTransferResponse'), ...asked }), page)
     .map(([envelopeOf, rest]) => ({ ...envelopeOf, ...rest })),
-  pong: fc.record({ type: type('pong'), from: memberId, to: memberId, nonce: integer }),
+  pong: probe('pong'),
 };
 
 const anyMessage: fc.Arbitrary<Message> = fc.oneof(...MESSAGE_TYPES.map((name) => MESSAGES[name]));

@@ -25,6 +25,7 @@ function browser(freeBytes: number, isSpent = false) {
       },
     },
     estimate: () => Promise.resolve({ usage: site.usage, quota: 100 }),
+    reclaim: () => Promise.resolve(),
     stateBytes: () => site.stateBytes,
     tellOthers: () => {
       site.told += 1;
@@ -33,7 +34,7 @@ function browser(freeBytes: number, isSpent = false) {
   });
   const pass = async (ms: number): Promise<void> => {
     clock.advance(ms);
-    for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
+    for (let turn = 0; turn < 50; turn += 1) await Promise.resolve();
   };
   return { site, rooms, space, pass, clock };
 }
@@ -97,4 +98,21 @@ it('looks no more once it is closed', async () => {
   space.onShort();
   expect(clock.pendingTimers).toBe(0);
   await Promise.resolve();
+});
+
+it('fills the reserve as soon as the state has grown', async () => {
+  const { site, space, pass } = browser(1000 * MEBIBYTE);
+  site.stateBytes = MEBIBYTE;
+  space.onState();
+  await pass(0);
+  expect(site.reserve).toBe(5 * MEBIBYTE);
+});
+
+it('gives the reserve up once it is less than half of the state and cannot grow', async () => {
+  const { site, rooms, space, pass } = browser(6 * MEBIBYTE);
+  await pass(10_000);
+  site.stateBytes = 9 * MEBIBYTE;
+  space.onState();
+  await pass(0);
+  expect([rooms, site.reserve, site.told]).toEqual([['short'], 0, 1]);
 });

@@ -244,7 +244,7 @@ describe('pause and stop', () => {
     ['lost', true],
     ['io', false],
     ['corrupt', false],
-    ['quota', false],
+    ['quota', true],
     ['newer-version', false],
   ] as const)('a node whose storage failed with `%s` can restart: %s', async (kind, canRestart) => {
     const { driver, clock, storage } = rig();

@@ -1,8 +1,11 @@
+import { assert } from '../../../core/assert.ts';
+import { totalBytes } from '../../../core/raft/log.ts';
 import type { WatchedSpace, WorkerPlatform } from '../../../node/platform.ts';
 import { Space } from '../../../node/space.ts';
 import type { Identity, StoreHandlers } from '../../../node/stores.ts';
 import { deleted, takenAway } from '../../../storage/errors.ts';
-import type { Storage, StorageError } from '../../../storage/storage.ts';
+import { stageInRoom, writeInRoom, type SpaceSources } from '../../../storage/full-disk.ts';
+import type { Storage, StorageError, WriteBatch } from '../../../storage/storage.ts';
 import { SimDisk } from '../../disk.ts';
 import type { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
@@ -11,10 +14,11 @@ const nameOf = ({ clusterId, memberId }: Identity): string => `${clusterId}/${me
 
 /** The databases of the members in one browser. */
 export class SiteStorage {
-  /** Only the reserve is left of the site's quota. */
-  isFull = false;
+  quotaBytes = Infinity;
+  #reserveBytes = 0;
   #isReserveSpent = false;
   readonly #disks = new Map<string, SimDisk>();
+  readonly #spaces = new Map<Space, Thread>();
   /** Each function breaks one open connection. */
   readonly #connections = new Set<(error: StorageError) => void>();
 
@@ -23,6 +27,10 @@ export class SiteStorage {
     private readonly diskMs: Span,
   ) {}
 
+  get usedBytes(): number {
+    return [...this.#disks.values()].reduce((sum, { bytes }) => sum + bytes, this.#reserveBytes);
+  }
+
   /** The browser closes all connections, as Safari does in the background. */
   close(): void {
     for (const lose of this.#connections) lose(takenAway());
@@ -30,6 +38,7 @@ export class SiteStorage {
 
   clear(): void {
     this.#disks.clear();
+    [this.#reserveBytes, this.#isReserveSpent] = [0, false];
     this.close();
   }
 
@@ -58,11 +67,16 @@ export class SiteStorage {
     };
   }
 
+  #fits(bytes: number): boolean {
+    return this.quotaBytes === Infinity || this.usedBytes + bytes <= this.quotaBytes;
+  }
+
   #createDisk(): SimDisk {
     const { time, diskMs } = this;
     const onBreach = (error: unknown): void => time.fail(error);
     return new SimDisk(time.scheduler, time.random, {
       latencyMs: diskMs,
+      pieceMs: [diskMs[0], 3 * diskMs[1]],
       log: null,
       seed: time.draw([0, 2 ** 31]),
       onBreach,
@@ -83,13 +97,34 @@ export class SiteStorage {
     const check = (): void => {
       if (failure !== null) throw failure;
     };
+    const space: SpaceSources = { makeRoom: handlers.makeRoom, discard: (chosen) => disk.discard(chosen) };
+    const tryToWrite = async (batch: WriteBatch): Promise<boolean> => {
+      check();
+      if (!this.#fits(1 + totalBytes(batch.entries) + (batch.snapshot?.data?.length ?? 0))) return false;
+      await storage.write(batch);
+      check();
+      return true;
+    };
+    const { staging } = storage;
+    assert(staging !== undefined, 'a simulated disk stores pieces');
+    // A database runs its calls one after the other.
+    let lastCall: Promise<unknown> = Promise.resolve();
+    const inOrder = <T>(call: () => Promise<T>): Promise<T> => {
+      const result = lastCall.then(call);
+      lastCall = result.catch(() => undefined); // the caller gets the error through `result`
+      return result;
+    };
     return {
       ...storage,
-      write: async (batch) => {
-        check();
-        if (this.isFull && !this.#isReserveSpent) await handlers.makeRoom();
-        await storage.write(batch);
-        check();
+      write: (batch) => inOrder(() => writeInRoom(batch, space, tryToWrite)),
+      staging: {
+        ...staging,
+        stage: (index, offset, piece, isNeeded = false) =>
+          inOrder(() =>
+            stageInRoom(index, isNeeded, space, () =>
+              this.#fits(piece.length) ? staging.stage(index, offset, piece) : null,
+            ),
+          ),
       },
       close: async () => {
         this.#connections.delete(lose);
@@ -99,28 +134,35 @@ export class SiteStorage {
   }
 
   #watchSpace(clock: Thread, deps: Parameters<WorkerPlatform['watchSpace']>[0]): WatchedSpace {
-    const space = new Space({
+    const space: Space = new Space({
       ...deps,
       clock,
       reserve: {
         isSpent: () => Promise.resolve(this.#isReserveSpent),
-        bytes: () => Promise.resolve(this.#isReserveSpent ? 0 : Infinity),
-        fill: () => {
-          this.#isReserveSpent = this.isFull;
-          return Promise.resolve(!this.isFull);
+        bytes: () => Promise.resolve(this.#reserveBytes),
+        fill: (bytes) => {
+          const fits = this.#fits(bytes - this.#reserveBytes);
+          if (fits) [this.#reserveBytes, this.#isReserveSpent] = [bytes, false];
+          return Promise.resolve(fits);
         },
         release: () => {
-          this.#isReserveSpent = true;
+          [this.#reserveBytes, this.#isReserveSpent] = [0, true];
           return Promise.resolve();
         },
       },
       estimate: () => Promise.resolve({}),
-      tellOthers: () => undefined,
+      tellOthers: () => {
+        for (const [other, thread] of this.#spaces)
+          if (other !== space) thread.after(0, () => other.onShort());
+      },
     });
+    this.#spaces.set(space, clock);
+    clock.onEnd(() => this.#spaces.delete(space));
     return {
       get room() {
         return space.room;
       },
+      onState: () => space.onState(),
       makeRoom: () => space.onFull(),
       close: () => space.close(),
     };

@@ -91,6 +91,31 @@ describe('a log on a full disk', () => {
     expect(reopened(files).entries).toEqual(entries(1, 5));
   });
 
+  it('gives back the space of a snapshot that does not fit', async () => {
+    const disk = { freeBytes: 5000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 10) }));
+    expect(await storage.staging.stage(8, 0, new Uint8Array(2000).fill(1))).not.toBeNull();
+    const before = disk.freeBytes;
+    expect(await storage.staging.stage(8, 2000, new Uint8Array(4000).fill(2))).toBeNull();
+    expect(disk.freeBytes).toBeGreaterThan(before + 2000);
+    await storage.write(batch({ entries: entries(11, 12) }));
+    expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 12) });
+  });
+
+  it('gives up an unfinished snapshot for a write that needs its space', async () => {
+    const disk = { freeBytes: 10_000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 10) }));
+    await storage.staging.stage(8, 0, new Uint8Array(4000).fill(1));
+    disk.freeBytes = 0;
+    await storage.write(batch({ entries: entries(11, 12) }));
+    expect(await storage.staging.stage(8, 4000, new Uint8Array(10))).toBeNull();
+    expect(reopened(files).entries).toEqual(entries(1, 12));
+  });
+
   it('stays in its file if it cannot be rewritten', () => {
     const disk = { freeBytes: 100_000 };
     const files = filesOn(disk);
