@@ -1,11 +1,7 @@
-import type { HistoryEvent, OperationName, OperationValue } from './history.ts';
+import type { HistoryEvent } from './history.ts';
 
 /** An operation, in the form of a history. */
-export interface Asked {
-  readonly f: OperationName;
-  readonly key: string;
-  readonly value: OperationValue;
-}
+export type Asked = Pick<HistoryEvent, 'f' | 'key' | 'value'>;
 
 /** Records the operations of one client, and their outcomes. */
 export class Recorder {
@@ -22,13 +18,14 @@ export class Recorder {
   record(
     type: HistoryEvent['type'],
     asked: Asked,
-    more: Pick<HistoryEvent, 'applied'> & { value?: string | null } = {},
+    more: Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>> = {},
   ): number {
     const { history, name } = this;
     const process = this.#generation === 0 ? name : `${name}.${this.#generation}`;
     const time = Math.round(this.now() * 1e6);
     const index = history.length;
-    history.push({ index, time, process, type, ...asked, ...more });
+    // The value of an answer belongs to what was asked.
+    history.push({ index, time, process, type, ...asked, ...more } as HistoryEvent);
     // After an unknown outcome, the client continues as another process.
     if (type === 'info') this.#generation += 1;
     return index;

@@ -257,5 +257,7 @@ export interface Tabraft {
     cancel(): Promise<void>;
     /** The calls and answers of the last test's clients. */
     history(): Promise<HistoryEvent[]>;
+    /** Internal: a running test makes the library's calls in this tab through it. */
+    agent(name: string, args: readonly unknown[], o: { timeoutMs: number }): Promise<ReadResult>;
   };
 }

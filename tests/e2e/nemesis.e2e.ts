@@ -15,12 +15,20 @@ const EVERY_FAULT = [
   ...['reload', 'freeze', 'kill-tab', 'kill-browser'],
 ];
 
+/** Duplicated messages reveal the bug of Raft, and a replica that is cut off reveals that of the registers. */
+const REVEALING = ['--fault', 'flaky', '--fault', 'isolate', '--duration', `${SECONDS / 2}s`];
+
 test.describe.configure({ mode: 'parallel', timeout: 180_000 + 12_000 * SECONDS });
 
 /** In a browser as a person runs it, from outside: tabs are killed, reloaded and frozen, and the browser is killed. */
-async function nemesis(url: string, seed: number, logDir: string): Promise<ClientResult> {
+async function nemesis(
+  url: string,
+  seed: number,
+  logDir: string,
+  faults = ['--duration', `${SECONDS}s`],
+): Promise<ClientResult> {
   const what = ['--algorithm', 'both', '--test', 'nemesis', '--seed', `${seed}`, '--log-dir', logDir];
-  const result = await runClient(['--url', url, ...what, '--duration', `${SECONDS}s`]);
+  const result = await runClient(['--url', url, ...what, ...faults]);
   if (result.reports.length === 0) throw new Error(`There is no report: ${result.err}`);
   return result;
 }
@@ -67,6 +75,9 @@ test('both algorithms are linearizable while every fault strikes, and the trace 
     const description = `${report.algorithm}: ${report.completed} operations in ${(report.durationMs / 1000).toFixed(0)} s`;
     test.info().annotations.push({ type: 'measured', description });
   }
+  expect(reports[0]?.steps).toContainEqual(
+    expect.stringMatching(/^the library: [1-9]\d* transactions, [1-9]\d* locks/),
+  );
   expect(status).toBe(0);
   await expectGoodTrace(profile);
 });
@@ -76,7 +87,7 @@ test('the same nemesis catches a known bug of each algorithm', async ({ profile 
   const server = new TestServer(undefined, profile);
   await server.start();
   try {
-    const { reports, status, err } = await nemesis(server.url, 1, join(profile, 'logs'));
+    const { reports, status, err } = await nemesis(server.url, 1, join(profile, 'logs'), REVEALING);
     const verdict = { passed: false, verdict: 'not linearizable' };
     expect(reports).toMatchObject([
       { algorithm: 'raft', ...verdict },

@@ -222,6 +222,7 @@ export class FakeController implements PageController {
         },
         cancel: () => this.#called('tests.cancel'),
         history: () => Promise.resolve(STALE_READ),
+        agent: () => Promise.resolve({ outcome: 'ok', value: null }),
       },
     };
   }

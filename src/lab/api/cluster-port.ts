@@ -10,7 +10,7 @@ const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
 
 export interface PageClusterDeps {
-  readonly api: Pick<Tabraft, 'raft' | 'abd' | 'ping' | 'node' | 'trace'>;
+  readonly api: Pick<Tabraft, 'raft' | 'abd' | 'ping' | 'node' | 'trace' | 'tests'>;
   status(): Promise<Status>;
   members(): readonly RemoteMember[];
   /** The name of this tab's member. */
@@ -33,7 +33,7 @@ export async function invoke(
   args: readonly unknown[],
 ): Promise<CallAnswer> {
   if (method === 'ping') return api.ping(String(args[0]));
-  const [group, name] = method.split('.') as ['raft' | 'abd' | 'trace' | 'node', string];
+  const [group, name] = method.split('.') as ['raft' | 'abd' | 'trace' | 'tests' | 'node', string];
   // All `CALL_METHODS` exist. Each method checks its own arguments.
   const target = api[group] as unknown as Record<
     string,

@@ -1,6 +1,7 @@
 import { whyNotStartAnew, type SharedData } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
+import type { Agent } from '../consistency/library/agent.ts';
 import type { Tests } from '../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft } from '../api.ts';
 import { NO_NODE, type LabHandle } from '../lab-handle.ts';
@@ -32,6 +33,7 @@ export function createApi(deps: ApiDeps): Tabraft {
   const { config } = deps;
   const member = (): LabHandle | null => deps.member();
   const status = (): Promise<Status> => freshStatus(deps);
+  let agent: Promise<Agent> | null = null;
   return {
     ...createOperations({
       config,
@@ -75,6 +77,10 @@ export function createApi(deps: ApiDeps): Tabraft {
       run: (name, options) => deps.tests().api.run(name, options),
       cancel: () => deps.tests().api.cancel(),
       history: () => deps.tests().api.history(),
+      agent: async (...call) => {
+        agent ??= import('../consistency/library/agent.ts').then(({ createAgent }) => createAgent(deps.data));
+        return (await agent)(...call);
+      },
     },
   };
 }

@@ -7,10 +7,18 @@ export interface Endpoint {
   readonly raft: Pick<Tabraft['raft'], 'get' | 'transact' | 'openSession' | 'removeMember'>;
   readonly abd: Tabraft['abd'];
   readonly ping: Tabraft['ping'];
+  readonly agent: Tabraft['tests']['agent'];
 }
 
 export type Method =
-  'raft.get' | 'raft.transact' | 'raft.openSession' | 'raft.removeMember' | 'abd.get' | 'abd.put' | 'ping';
+  | 'raft.get'
+  | 'raft.transact'
+  | 'raft.openSession'
+  | 'raft.removeMember'
+  | 'abd.get'
+  | 'abd.put'
+  | 'ping'
+  | 'tests.agent';
 
 /** Carries a call to a member's tab, and the answer back. Expected failures are values. */
 export type Carrier = (method: Method, args: readonly unknown[]) => Promise<unknown>;
@@ -33,6 +41,7 @@ export function endpointOf(carry: Carrier): Endpoint {
       put: method<Tabraft['abd']['put']>('abd.put'),
     },
     ping: method<Tabraft['ping']>('ping'),
+    agent: method<Tabraft['tests']['agent']>('tests.agent'),
   };
 }
 

@@ -46,7 +46,7 @@ export class Tests {
     return this.#running === null ? null : (this.view?.name ?? null);
   }
 
-  get api(): Tabraft['tests'] {
+  get api(): Omit<Tabraft['tests'], 'agent'> {
     return {
       list: () => TESTS.map(({ name, about, algorithms }) => ({ name, about, algorithms: [...algorithms] })),
       run: (name, options) => this.run(name, options ?? {}),

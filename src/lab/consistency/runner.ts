@@ -54,6 +54,7 @@ export async function runTest(
     error ??= new (check.verdict === 'unknown' ? Inconclusive : TestFailure)(
       `The history is judged ${check.verdict}.`,
     );
+  error ??= run.sideFailure;
   if (check !== null) run.step(`the checker: ${check.operations} operations, ${check.verdict}`);
   const report: TestReport = {
     name,

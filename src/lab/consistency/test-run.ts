@@ -64,6 +64,8 @@ export class TestRun {
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
   voters: readonly string[] = [];
+  /** The first failure of `checkBeside`. */
+  sideFailure: TestFailure | null = null;
   readonly #clients: Client[] = [];
   readonly #keys = new Set<string>();
   /** Part of all keys, so that a run never reads what another run wrote. */
@@ -71,6 +73,7 @@ export class TestRun {
   #rules: readonly string[] = [];
   #fraction = 0;
   readonly #broken: Undo[] = [];
+  readonly #atEnd: Undo[] = [];
 
   constructor(
     readonly options: TestOptions,
@@ -97,6 +100,17 @@ export class TestRun {
 
   get completed(): number {
     return this.#clients.reduce((sum, { completed }) => sum + completed, 0);
+  }
+
+  /** Merges events that were recorded apart, by their time. The clients must have stopped. */
+  addHistory(events: readonly HistoryEvent[]): void {
+    const { history, openWrites } = this;
+    const merged = [...history, ...events].sort((one, other) => one.time - other.time);
+    const positions = new Map(merged.map((event, index) => [event, index]));
+    const moved = history.map((event) => positions.get(event) ?? 0);
+    for (const [at, write] of openWrites.entries())
+      openWrites[at] = { ...write, call: moved[write.call] ?? 0 };
+    for (const [index, event] of merged.entries()) history[index] = { ...event, index };
   }
 
   step(text: string): void {
@@ -150,6 +164,17 @@ export class TestRun {
   need(holds: boolean, claim: string): asserts holds {
     this.checkCancelled();
     if (!holds) throw new Inconclusive(claim);
+  }
+
+  /** Runs a check whose failure may only be a symptom. The checker's verdict is reported before it. */
+  async checkBeside(check: () => Promise<void> | undefined): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof TestFailure)) throw error;
+      this.step(error.message);
+      this.sideFailure ??= error;
+    }
   }
 
   checkCancelled(): void {
@@ -226,6 +251,11 @@ export class TestRun {
     this.#broken.push(undo);
   }
 
+  /** `undo` runs when the test cleans up, however it has ended. */
+  onEnd(undo: Undo): void {
+    this.#atEnd.push(undo);
+  }
+
   /** Undoes all faults, the last one first. */
   async repair(): Promise<void> {
     for (let undo = this.#broken.pop(); undo !== undefined; undo = this.#broken.pop()) await undo();
@@ -257,6 +287,7 @@ export class TestRun {
   async cleanUp(): Promise<void> {
     await this.clearRules();
     await this.repair();
+    for (const undo of this.#atEnd) await undo();
     const client = new Client({
       name: 'cleaner',
       algorithm: this.options.algorithm,

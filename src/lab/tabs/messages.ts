@@ -57,6 +57,7 @@ export const CALL_METHODS = [
   'abd.put',
   'ping',
   'trace.page',
+  'tests.agent',
   'node.pause',
   'node.resume',
   'node.restart',
@@ -64,7 +65,7 @@ export const CALL_METHODS = [
   'node.campaign',
   'node.wipe',
 ] as const satisfies readonly (
-  `${'raft' | 'abd'}.${string}` | 'ping' | 'trace.page' | `node.${NodeAction}`
+  `${'raft' | 'abd'}.${string}` | 'ping' | 'trace.page' | 'tests.agent' | `node.${NodeAction}`
 )[];
 export type CallMethod = (typeof CALL_METHODS)[number];
 const MAX_ARGUMENTS = 4;

@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '../../check/history.ts';
+import { Recorder } from '../../check/recorder.ts';
 import type { RequestedChange, Condition, LockWish, Transaction } from '../../check/store/request.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
@@ -20,26 +21,21 @@ export type Answered = (type: 'ok' | 'fail' | 'info', answer?: Answer) => void;
 /** Records what one client asks, and what it is told. */
 export class StoreRecorder {
   #end: Answered = () => undefined;
-  #generation = 0;
+  readonly #recorder: Recorder;
 
-  constructor(
-    private readonly name: string,
-    private readonly history: HistoryEvent[],
-    /** Milliseconds from an arbitrary origin. */
-    private readonly now: () => number,
-  ) {}
+  constructor(...parts: ConstructorParameters<typeof Recorder>) {
+    this.#recorder = new Recorder(...parts);
+  }
 
   /** If the call before has no answer yet, its outcome is unknown. */
   begin(asked: Asked): Answered {
     this.#end('info');
-    this.#push('invoke', asked);
+    this.#recorder.record('invoke', asked);
     let isOpen = true;
     this.#end = (type, answer = {}) => {
       if (!isOpen) return;
       isOpen = false;
-      this.#push(type, { ...asked, value: null, ...answer });
-      // After an unknown outcome, the client continues as another process.
-      if (type === 'info') this.#generation += 1;
+      this.#recorder.record(type, { ...asked, value: null }, answer);
     };
     return this.#end;
   }
@@ -47,13 +43,6 @@ export class StoreRecorder {
   /** Something may happen at any later time, or never. */
   mayHappen(asked: Asked): void {
     this.begin(asked)('info');
-  }
-
-  #push(type: HistoryEvent['type'], about: Answer & Pick<HistoryEvent, 'f' | 'key'>): void {
-    const process = this.#generation === 0 ? this.name : `${this.name}.${this.#generation}`;
-    const time = Math.round(this.now() * 1e6);
-    // The value of an answer belongs to what was asked.
-    this.history.push({ index: this.history.length, time, process, type, ...about } as HistoryEvent);
   }
 }
 

@@ -7,6 +7,7 @@ import { formatHistory } from '../../check/history.ts';
 import type { Algorithm } from '../../lab/consistency/endpoint.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
 import { findTest, TESTS } from '../../lab/consistency/tests/catalog.ts';
+import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { findOrInstallBrowser } from '../../../scripts/browser.mjs';
 import { build, ROOT } from '../../../scripts/setup.mjs';
@@ -15,8 +16,10 @@ import { readConfig } from '../../../signaling/services.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
 import { durationOf, exitStatusOf, integerOf, UsageError } from './usage.ts';
 
+const FAULTS = FAULT_KINDS.map(({ name }) => name);
+
 const HELP = `Usage: npm run client -- [--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
-                             [--duration TIME] [--config FILE] [--log-dir DIR] [--json]
+                             [--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]
 
 Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
 that they form. Without --url, it also builds the page and serves it.
@@ -28,6 +31,9 @@ that they form. Without --url, it also builds the page and serves it.
 ${TESTS.map(({ name, about }) => `                     ${name}:\n                       ${about}`).join('\n')}
   --seed N           the seed for the random choices of the tests (default: a random one)
   --duration TIME    how long the nemesis causes faults, such as 30s or 2m (default: 30s)
+  --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
+                     ${FAULTS.slice(0, 9).join(', ')},
+                     ${FAULTS.slice(9).join(', ')}
   --config FILE      the configuration of the server that it starts (default: config.json)
   --log-dir DIR      the directory for histories and logs (default: logs)
   --json             print one JSON object per test (with npm run -s, nothing else), and progress on
@@ -69,6 +75,8 @@ interface Options {
   readonly tests: readonly string[] | null;
   readonly seed: number;
   readonly durationMs: number;
+  /** Empty: all kinds. */
+  readonly faults: readonly string[];
   readonly config: string | undefined;
   readonly logDir: string;
   readonly json: boolean;
@@ -88,6 +96,7 @@ async function main(): Promise<number> {
       test: { type: 'string', multiple: true },
       seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
       duration: { type: 'string', default: '30s' },
+      fault: { type: 'string', multiple: true, default: [] },
       config: { type: 'string' },
       'log-dir': { type: 'string', default: 'logs' },
       json: { type: 'boolean', default: false },
@@ -104,12 +113,16 @@ async function main(): Promise<number> {
   if (url !== undefined && config !== undefined)
     throw new UsageError('--config is for the server that is started without --url');
   if (config !== undefined) expectConfig(config);
+  const unknown = values.fault.find((kind) => !FAULTS.includes(kind));
+  if (unknown !== undefined)
+    throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
   const algorithms = algorithmsOf(values.algorithm);
   return run({
     ...{ url, json, algorithms, tests: values.test ?? null },
     tabs: integerOf('--tabs', values.tabs, 1, 9),
     seed: integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER),
     durationMs: durationOf('--duration', values.duration, 1000, 3_600_000),
+    faults: values.fault,
     config,
     logDir: values['log-dir'],
   });
@@ -205,14 +218,14 @@ async function serve(configFile = join(ROOT, 'config.json')): Promise<RunningSer
 }
 
 async function runOne(options: Options, cluster: DrivenCluster, planned: Planned): Promise<TestReport> {
-  const { seed, durationMs, json, logDir } = options;
+  const { seed, durationMs, faults, json, logDir } = options;
   const { test, algorithm } = planned;
   const tell = json ? console.error : console.log;
   const progress = new ProgressLine();
   tell(`\n${test.name} (${algorithm}, seed ${seed})`);
   const { report, history } = await runTest(
     test,
-    { algorithm, seed, durationMs, faults: [] },
+    { algorithm, seed, durationMs, faults },
     {
       port: cluster,
       actions: DRIVEN_ACTIONS,
@@ -237,13 +250,18 @@ async function runOne(options: Options, cluster: DrivenCluster, planned: Planned
 }
 
 /** The command that repeats a test. */
-function repeating({ url, config, tabs, seed, durationMs }: Options, { test, algorithm }: Planned): string {
+function repeating(
+  { url, config, tabs, seed, durationMs, faults }: Options,
+  { test, algorithm }: Planned,
+): string {
   return [
     'npm run client --',
     ...(url === undefined ? [] : [`--url ${url}`]),
     ...(config === undefined ? [] : [`--config ${config}`]),
     `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
-    ...(test.name === 'nemesis' ? [`--duration ${durationMs / 1000}s`] : []),
+    ...(test.name === 'nemesis'
+      ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
+      : []),
   ].join(' ');
 }
 

@@ -50,7 +50,7 @@ export const TESTS = [
   {
     name: 'nemesis',
     about:
-      'concurrent clients on several keys while every fault strikes, one after the other; the checker judges',
+      'clients use keys, with Raft also transactions, watches and locks, while every fault strikes; the checker judges',
     algorithms: ['raft', 'abd'],
     voters: 3,
   },

@@ -1,5 +1,6 @@
 import { nextFraction, nextInteger } from '../../../core/random.ts';
 import type { Client } from '../client.ts';
+import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../test-run.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 
@@ -36,15 +37,17 @@ const EFFECTS_OF: Readonly<Record<string, readonly (typeof EFFECTS)[number][]>> 
 /** A client gives up on a silent tab after this time. Its write is then unknown. */
 const PATIENCE = { attemptMs: 1000, totalMs: 6000 };
 
-/** Runs clients on several keys while faults strike. The checker judges what the clients were told. */
+/** Runs clients while faults strike. With Raft, some use the library's calls. The checker judges their answers. */
 export async function nemesis(run: TestRun): Promise<void> {
   const kinds = kindsOf(run);
   const workload = new Workload(run);
+  const library = run.options.algorithm === 'raft' ? new LibraryWorkload(run) : null;
+  run.onEnd(async () => library?.endWatches());
   const seen = new FaultsSeen(run);
   try {
     await strikeAll(run, kinds, seen);
   } finally {
-    await workload.stop();
+    await workload.stop().finally(() => run.checkBeside(() => library?.stop()));
   }
   const completedUnderFaults = run.completed;
   await run.clearRules();
@@ -52,6 +55,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   run.step('all faults have ended, and all members are back');
   await workload.readAll();
   run.step(`${CLIENTS} clients did ${run.completed} operations; faults: ${seen.describe()}`);
+  if (run.sideFailure === null) await run.checkBeside(() => library?.finish());
   const rate = run.options.faults.length === 0 ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
   run.need(

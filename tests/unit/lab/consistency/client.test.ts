@@ -50,6 +50,8 @@ class FakeCluster implements ClusterPort {
     const [first, second] = args;
     if (method.endsWith('.get')) return { outcome: 'ok', value: this.store.get(String(first)) ?? null };
     if (method === 'raft.openSession') return { outcome: 'ok', session: ++this.#sessions };
+    // The library's calls have tests of their own, on simulated tabs.
+    if (method === 'tests.agent') return failed;
     if (method === 'ping') return { ok: true, rttMs: 0 };
     if (method === 'abd.put')
       return this.#apply([{ op: 'SET', key: String(first), val: second as string | null }]);

@@ -18,6 +18,7 @@ describe('npm run client', () => {
     [['--algorithm', 'paxos'], /--algorithm: expected raft, abd or both, received "paxos"/],
     [['--tabs', '0'], /--tabs: expected a number from 1 to 9, received "0"/],
     [['--seed', '-1'], /--seed/],
+    [['--fault', 'flood'], /--fault: expected one of isolate, .*received "flood"/],
     [
       ['--duration', '30'],
       /--duration: expected a time such as 500ms, 30s or 2m, from 1000 ms to 60 minutes, received "30"/,

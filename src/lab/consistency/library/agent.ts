@@ -1,0 +1,125 @@
+import {
+  ClusterError,
+  type Lock,
+  type Shared,
+  type Transaction,
+  type WatchBatch,
+} from '../../../cluster/index.ts';
+import type { ReadResult } from '../../api.ts';
+
+/** A test that has stopped calling leaves no lock and no watch behind. */
+const LOCK_IDLE_MS = 8000;
+const WATCH_IDLE_MS = 120_000;
+/** The size of a message between pages is limited. */
+const MAX_BATCHES = 50;
+
+/** A lock request or a watch. It ends when the test does not use it for a while. */
+class Subscription {
+  readonly ended = new AbortController();
+  lock: Lock | null = null;
+  /** Resolves when the request or the watch is over. */
+  done: Promise<unknown> = Promise.resolve();
+  /** The batches that the test has not confirmed, and the number of those before them. */
+  batches: WatchBatch<string>[] = [];
+  confirmed = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  endIn(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.ended.abort(), delayMs);
+  }
+
+  end(): void {
+    clearTimeout(this.#timer);
+    this.ended.abort();
+  }
+}
+
+/** What a test can make a tab do. Each function gets the timeout first. The test chooses the ids. */
+function callsOf(cluster: Shared) {
+  const subscriptions = new Map<string, Subscription>();
+  const subscribe = (id: string, idleMs: number): Subscription => {
+    const subscription = new Subscription();
+    subscription.endIn(idleMs);
+    subscription.ended.signal.addEventListener('abort', () => subscriptions.delete(id));
+    subscriptions.set(id, subscription);
+    return subscription;
+  };
+  return {
+    get: (timeoutMs: number, key: string) => cluster.get(key, { timeoutMs }),
+    put: (timeoutMs: number, key: string, value: string | null) =>
+      value === null ? cluster.delete(key, { timeoutMs }) : cluster.put(key, value, { timeoutMs }),
+    entries: (timeoutMs: number, prefix: string) => cluster.entries({ prefix }, { timeoutMs }),
+    transact: (timeoutMs: number, transaction: Transaction<string>) =>
+      cluster.transact(transaction, { timeoutMs }),
+
+    /** Resolves with the token. Null: the lock was not granted in time. */
+    acquire: (timeoutMs: number, id: string, name: string, mode: Lock['mode']) =>
+      new Promise<number | null>((resolve) => {
+        const request = subscribe(id, timeoutMs);
+        const { signal } = request.ended;
+        request.done = cluster.locks
+          .request(name, { mode, signal }, async (lock) => {
+            request.lock = lock;
+            request.endIn(LOCK_IDLE_MS);
+            resolve(lock.token);
+            await new Promise((release) => signal.addEventListener('abort', release));
+          })
+          .catch(() => resolve(null)); // after the grant, the lock's signal shows the loss
+      }),
+    /** Whether the holder would still work. */
+    holds: (_timeoutMs: number, id: string) => {
+      const request = subscriptions.get(id);
+      request?.endIn(LOCK_IDLE_MS);
+      return request?.lock?.signal.aborted === false;
+    },
+    /** Ends a request or a watch. Resolves with whether it held a lock until now. */
+    end: async (_timeoutMs: number, id: string) => {
+      const subscription = subscriptions.get(id);
+      const wasHeld = subscription?.lock?.signal.aborted === false;
+      subscription?.end();
+      await subscription?.done;
+      return wasHeld;
+    },
+
+    watch: (_timeoutMs: number, id: string, scope: { prefix: string; from?: number }) => {
+      const watch = subscribe(id, WATCH_IDLE_MS);
+      const read = async (): Promise<void> => {
+        const options = { batch: true, previous: true, signal: watch.ended.signal } as const;
+        for await (const batch of cluster.watch(scope, options)) watch.batches.push(batch);
+      };
+      watch.done = read().catch(() => watch.end()); // the test starts another one
+      return true;
+    },
+    /** The batches after the first `received`, so a lost answer loses none. Null: this page has no such watch. */
+    take: (_timeoutMs: number, id: string, received: number) => {
+      const watch = subscriptions.get(id);
+      if (watch === undefined) return null;
+      watch.endIn(WATCH_IDLE_MS);
+      watch.confirmed += watch.batches.splice(0, received - watch.confirmed).length;
+      return watch.batches.slice(0, MAX_BATCHES);
+    },
+  };
+}
+
+export type AgentCalls = ReturnType<typeof callsOf>;
+export type Agent = (
+  name: string,
+  args: readonly unknown[],
+  options: { timeoutMs: number },
+) => Promise<ReadResult>;
+
+/** Makes the library's public calls in this tab, for a test that runs elsewhere. The value of an answer is JSON. */
+export function createAgent(cluster: Shared): Agent {
+  const calls = new Map(Object.entries(callsOf(cluster)));
+  return async (name, args, { timeoutMs }) => {
+    const call = calls.get(name) as ((...given: unknown[]) => unknown) | undefined;
+    if (call === undefined) throw new TypeError(`The agent has no call "${name}".`);
+    try {
+      return { outcome: 'ok', value: JSON.stringify(await call(timeoutMs, ...args)) };
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      return { outcome: error.outcome, code: error.code, reason: error.message };
+    }
+  };
+}

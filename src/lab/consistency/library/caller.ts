@@ -1,0 +1,66 @@
+import type { HistoryEvent } from '../../../check/history.ts';
+import { Recorder, type Asked } from '../../../check/recorder.ts';
+import type { Transaction } from '../../../check/store/request.ts';
+import type { TransactionResult } from '../../../cluster/index.ts';
+import type { TestRun } from '../test-run.ts';
+import type { AgentCalls } from './agent.ts';
+
+type Arguments<N extends keyof AgentCalls> =
+  Parameters<AgentCalls[N]> extends [number, ...infer A] ? A : never;
+export type Answer<V> =
+  { readonly outcome: 'ok'; readonly value: V } | { readonly outcome: 'failed' | 'unknown' };
+
+const TIMEOUT_MS = 2000;
+const EVENT_TYPES = { failed: 'fail', unknown: 'info' } as const;
+
+/** One client of the library. It calls the agents of tabs, and never retries: the library does that. */
+export class Caller {
+  readonly recorder: Recorder;
+  #names = 0;
+
+  constructor(
+    readonly run: TestRun,
+    readonly name: string,
+    readonly history: HistoryEvent[],
+  ) {
+    this.recorder = new Recorder(name, history, () => performance.now());
+  }
+
+  /** No other call of this run gets the same string. */
+  uniqueName(): string {
+    this.#names += 1;
+    return `${this.name}, ${this.#names}`;
+  }
+
+  async call<N extends keyof AgentCalls>(
+    member: string,
+    name: N,
+    ...args: Arguments<N>
+  ): Promise<Answer<Awaited<ReturnType<AgentCalls[N]>>>> {
+    const result = await this.run.cluster.member(member).agent(name, args, { timeoutMs: TIMEOUT_MS });
+    if (result.outcome !== 'ok') return result;
+    return { outcome: 'ok', value: JSON.parse(result.value ?? 'null') as Awaited<ReturnType<AgentCalls[N]>> };
+  }
+
+  /** Records a call and its outcome. `describe` gives what the history needs of an answer. */
+  async recorded<V>(
+    asked: Asked,
+    call: () => Promise<Answer<V>>,
+    describe: (value: V) => Parameters<Recorder['record']>[2],
+  ): Promise<Answer<V>> {
+    this.recorder.record('invoke', asked);
+    const answer = await call();
+    const isRead = asked.f === 'get' || asked.f === 'entries';
+    if (answer.outcome === 'ok') this.recorder.record('ok', asked, describe(answer.value));
+    else this.recorder.record(isRead ? 'fail' : EVENT_TYPES[answer.outcome], asked);
+    return answer;
+  }
+
+  transact(member: string, transaction: Transaction): Promise<Answer<TransactionResult>> {
+    return this.recorded(
+      { f: 'transact', key: '', value: transaction },
+      () => this.call(member, 'transact', transaction),
+      ({ applied, revision }) => ({ revision, ...(!applied && { applied }) }),
+    );
+  }
+}

@@ -1,0 +1,53 @@
+import { Recorder } from '../../../check/recorder.ts';
+import type { Lock } from '../../../cluster/index.ts';
+import type { Caller } from './caller.ts';
+
+const PROBE_MS = 100;
+
+export interface Holding {
+  readonly member: string;
+  readonly name: string;
+  readonly mode: Lock['mode'];
+  /** The holder works until this returns true, or until it loses the lock. */
+  isDone(heldForMs: number): boolean;
+}
+
+/**
+ * Requests a lock, writes under it, and keeps it for a while. The history has the lock as held until the last call that
+ * found its signal not aborted. So the checker finds two tabs that believe in one lock. Returns whether it was granted.
+ */
+export async function holdLock(caller: Caller, holding: Holding): Promise<boolean> {
+  const { member, name, mode } = holding;
+  const { recorder, run } = caller;
+  const turn = caller.uniqueName();
+  const id = name + turn;
+  const request = { f: 'acquire', key: name, value: { mode, ifAvailable: false, steal: false } } as const;
+  let heldAt = performance.now();
+  recorder.record('invoke', request);
+  const answer = await caller.call(member, 'acquire', id, name, mode);
+  const token = answer.outcome === 'ok' ? answer.value : null;
+  // A grant that nobody has seen only makes others wait.
+  recorder.record(token === null ? 'fail' : 'ok', request, { value: token });
+  if (token === null) return false;
+
+  const grantedAt = performance.now();
+  const then = [{ put: name, value: turn }];
+  const written = await caller.transact(member, { if: [{ lock: name, token }], then, else: [] });
+  const isHeld = async (call: 'holds' | 'end'): Promise<boolean> => {
+    const calledAt = performance.now();
+    const found = await caller.call(member, call, id);
+    if (found.outcome !== 'ok' || !found.value) return false;
+    heldAt = calledAt;
+    return true;
+  };
+  while (!holding.isDone(performance.now() - grantedAt) && (await isHeld('holds'))) await run.nap(PROBE_MS);
+  // An unknown write may still find the lock in the cluster, so the release gets no end then.
+  const isReleased = (await isHeld('end')) && written.outcome !== 'unknown';
+  const ending = { f: isReleased ? 'release' : 'lose', key: name, value: token } as const;
+  let time = heldAt;
+  const endings = new Recorder(`${turn} ends`, caller.history, () => time);
+  endings.record('invoke', ending);
+  time = performance.now();
+  endings.record(isReleased ? 'ok' : 'info', ending);
+  return true;
+}

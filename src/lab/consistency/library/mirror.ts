@@ -1,0 +1,80 @@
+import type { WatchBatch } from '../../../cluster/index.ts';
+import { TestFailure } from '../test-run.ts';
+import { balanceOf, describeChanges, TOTAL, type Bank } from './bank.ts';
+import type { Caller } from './caller.ts';
+
+/** The accounts as one reader sees them through a watch. If its page is gone, it resumes in another one. */
+export class Mirror {
+  readonly batches: WatchBatch<string>[] = [];
+  readonly #values = new Map<string, string>();
+  #watch: { readonly member: string; readonly id: string; received: number } | null = null;
+
+  constructor(
+    private readonly caller: Caller,
+    private readonly bank: Bank,
+  ) {}
+
+  get content(): string {
+    return describeChanges([...this.#values].map(([key, value]) => ({ key, value })));
+  }
+
+  /** Takes what has arrived since the last call. A new watch starts at `preferred` if that is still a member. */
+  async update(preferred: string): Promise<void> {
+    const { caller, bank } = this;
+    const { run } = caller;
+    const watch = this.#watch;
+    if (watch !== null && run.members.includes(watch.member)) {
+      const answer = await caller.call(watch.member, 'take', watch.id, watch.received);
+      if (answer.outcome !== 'ok') return;
+      if (answer.value === null) this.#watch = null;
+      for (const batch of answer.value ?? []) this.#add(batch);
+      watch.received += answer.value?.length ?? 0;
+      return;
+    }
+    const member = run.members.includes(preferred) ? preferred : run.pick(run.members);
+    const { revision = 0 } = this.batches.at(-1) ?? {};
+    const scope = { prefix: bank.prefix, ...(revision > 0 && { from: revision + 1 }) };
+    this.#watch = { member, id: bank.prefix + caller.uniqueName(), received: 0 };
+    // Whatever becomes of this call, the next one shows whether the watch exists.
+    await caller.call(member, 'watch', this.#watch.id, scope);
+  }
+
+  async end(): Promise<void> {
+    if (this.#watch !== null) await this.caller.call(this.#watch.member, 'end', this.#watch.id);
+  }
+
+  /** Compares the batches with the answers that the writers got. A `state` stands for all changes before it. */
+  checkAgainstWriters(): void {
+    const { applied, rejected } = this.bank;
+    for (const { changes } of this.batches)
+      for (const { value } of changes)
+        if (rejected.has(value ?? '')) this.#fail(`got "${value}" of a rejected transaction`);
+    for (const [revision, expected] of applied) {
+      const batch = this.batches.find((each) => each.revision >= revision);
+      if (batch?.type === 'state') continue;
+      if (batch?.revision !== revision || describeChanges(batch.changes) !== expected)
+        this.#fail(`did not get revision ${revision}: ${expected}`);
+    }
+  }
+
+  #add(batch: WatchBatch<string>): void {
+    const { type, revision, changes } = batch;
+    const { revision: before = -1 } = this.batches.at(-1) ?? {};
+    if (revision <= before) this.#fail(`got revision ${revision} after ${before}`);
+    this.batches.push(batch);
+    if (type === 'state') this.#values.clear();
+    for (const { key, value, previous } of changes) {
+      if (previous !== (this.#values.get(key) ?? null))
+        this.#fail(`missed a change of ${key} before revision ${revision}`);
+      if (value === null) this.#values.delete(key);
+      else this.#values.set(key, value);
+    }
+    const total = [...this.#values.values()].reduce((sum, value) => sum + balanceOf(value), 0);
+    if (this.#values.size > 0 && total !== TOTAL)
+      this.#fail(`shows a total of ${total} at revision ${revision}`);
+  }
+
+  #fail(what: string): never {
+    throw new TestFailure(`The watch of ${this.caller.name} ${what}.`);
+  }
+}

@@ -1,0 +1,154 @@
+import type { HistoryEvent } from '../../../check/history.ts';
+import { nextFraction, nextInteger } from '../../../core/random.ts';
+import type { TestRun } from '../test-run.ts';
+import { Bank, describeChanges } from './bank.ts';
+import { Caller } from './caller.ts';
+import { holdLock } from './lock-holder.ts';
+import { Mirror } from './mirror.ts';
+
+const TELLERS = 2;
+const LOCKS = 2;
+const HOLDERS = 3;
+const THINK_MS = 150;
+const WATCH_POLL_MS = 250;
+/** Most holders keep a lock briefly. The others keep it through a fault or two. */
+const HOLD_MS = { short: [0, 400], long: [3000, 12_000] } as const;
+/** The lease of a killed tab and an election fit into this several times. */
+const RECOVERY_MS = 60_000;
+
+/** Clients that make the calls of an app: single keys, transactions, watches and locks. */
+export class LibraryWorkload {
+  readonly #history: HistoryEvent[] = [];
+  readonly #bank: Bank;
+  readonly #locks: readonly string[];
+  readonly #mirrors: readonly Mirror[];
+  readonly #loops: Promise<void>[] = [];
+  #grants = 0;
+  #isStopped = false;
+
+  constructor(private readonly run: TestRun) {
+    this.#bank = new Bank(run.key('account/'));
+    for (const number of this.#bank.keys.keys()) run.key(`account/${number + 1}`);
+    this.#locks = Array.from({ length: LOCKS }, (_, number) => run.key(`lock-${number + 1}`));
+    this.#mirrors = run.members.map((member) => {
+      const mirror = new Mirror(this.#caller(`watcher at ${member}`), this.#bank);
+      this.#repeat(WATCH_POLL_MS, () => mirror.update(member));
+      return mirror;
+    });
+    this.#start('teller', TELLERS, (caller) => this.#bank.transfer(caller));
+    this.#start('holder', HOLDERS, (caller) => this.#hold(caller));
+    this.#start('writer', 1, (caller) => this.#useKey(caller));
+  }
+
+  /** Rejects if a watch has broken its guarantees. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.allSettled(this.#loops);
+    this.run.addHistory(this.#history.splice(0));
+    await Promise.all(this.#loops);
+  }
+
+  /** Call this after `stop`, once all faults have ended. Every lock must be free, and every mirror must catch up. */
+  async finish(): Promise<void> {
+    const { run } = this;
+    const [transfers, grants] = [this.#bank.applied.size, this.#grants];
+    const caller = this.#caller('last caller');
+    try {
+      for (const name of this.#locks)
+        await this.#eventually(`the lock ${name} is not granted`, () =>
+          holdLock(caller, { member: run.pick(run.members), name, mode: 'exclusive', isDone: () => true }),
+        );
+      // A watch that has missed the last change shows that at the next one.
+      await this.#eventually('no transaction is applied', async () => {
+        await this.#bank.transfer(caller);
+        return this.#bank.applied.size > transfers;
+      });
+      for (const mirror of this.#mirrors) {
+        await this.#eventually('a watch does not reach the state of the accounts', async () => {
+          await mirror.update('');
+          const entries = await this.#bank.read(caller, run.pick(run.members));
+          return entries !== null && describeChanges(entries) === mirror.content;
+        });
+        mirror.checkAgainstWriters();
+      }
+    } finally {
+      run.addHistory(this.#history.splice(0));
+    }
+    const batches = this.#mirrors.reduce((sum, { batches: { length } }) => sum + length, 0);
+    run.step(`the library: ${transfers} transactions, ${grants} locks, ${batches} batches of watches`);
+    // Chosen faults may leave the cluster no time at all.
+    if (run.options.faults.length === 0)
+      this.run.need(
+        transfers > 0 && grants > 0,
+        'no transaction or no lock succeeded while the faults lasted',
+      );
+  }
+
+  async endWatches(): Promise<void> {
+    await Promise.all(this.#mirrors.map((mirror) => mirror.end()));
+  }
+
+  #caller(name: string): Caller {
+    return new Caller(this.run, name, this.#history);
+  }
+
+  #start(role: string, count: number, act: (caller: Caller) => Promise<void>): void {
+    for (let number = 1; number <= count; number += 1) {
+      const caller = this.#caller(`${role} ${number}`);
+      this.#repeat(THINK_MS, () => act(caller));
+    }
+  }
+
+  get #isOver(): boolean {
+    return this.#isStopped || this.run.signal.aborted;
+  }
+
+  #repeat(pauseMs: number, act: () => Promise<void>): void {
+    const loop = async (): Promise<void> => {
+      while (!this.#isOver) {
+        await act();
+        await this.run.nap(nextInteger(this.run.random, 0, 2 * pauseMs));
+      }
+    };
+    const running = loop();
+    running.catch(() => undefined); // `stop` reports the error
+    this.#loops.push(running);
+  }
+
+  async #hold(caller: Caller): Promise<void> {
+    const { run } = this;
+    const [min, max] = nextFraction(run.random) < 0.1 ? HOLD_MS.long : HOLD_MS.short;
+    const forMs = nextInteger(run.random, min, max);
+    const isGranted = await holdLock(caller, {
+      member: run.pick(run.members),
+      name: run.pick(this.#locks),
+      mode: nextFraction(run.random) < 0.25 ? 'shared' : 'exclusive',
+      isDone: (heldForMs) => heldForMs >= forMs || this.#isOver,
+    });
+    if (isGranted) this.#grants += 1;
+  }
+
+  /** Puts or deletes a key at one tab, and gets it at another. */
+  async #useKey(caller: Caller): Promise<void> {
+    const { run } = this;
+    const [key, value] = [run.key('single'), nextFraction(run.random) < 0.1 ? null : caller.uniqueName()];
+    await caller.recorded(
+      { f: 'put', key, value },
+      () => caller.call(run.pick(run.members), 'put', key, value),
+      () => ({}),
+    );
+    await caller.recorded(
+      { f: 'get', key, value: null },
+      () => caller.call(run.pick(run.members), 'get', key),
+      (entry) => ({ value: entry?.value ?? null }),
+    );
+  }
+
+  async #eventually(otherwise: string, attempt: () => Promise<boolean>): Promise<void> {
+    const deadline = performance.now() + RECOVERY_MS;
+    while (!(await attempt())) {
+      this.run.expect(performance.now() < deadline, `${otherwise}, although all faults have ended`);
+      await this.run.pause(THINK_MS);
+    }
+  }
+}
