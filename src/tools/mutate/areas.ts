@@ -19,10 +19,26 @@ const simulator = (args: string): Check => ({ command: ['src/tools/cli/sim.ts', 
 const data = (...names: string[]): string[] => names.map((name) => `src/cluster/data/${name}.ts`);
 
 const SEEDS = [simulator('--algorithm tabs --seeds 5'), simulator('--algorithm coordination --seeds 3')];
-const LOCK_TESTS = [
-  ...unit('core/kv/coordination', 'runtime/lease'),
-  'tests/contracts/locks.node.test.ts',
-  ...unit('cluster/data/call-order', 'cluster/data/lock-faults'),
+const LOCK_CHECKS: readonly Check[] = [
+  {
+    tests: unit(
+      'runtime/held-locks',
+      'runtime/lease',
+      'runtime/expiry',
+      'cluster/data/locks',
+      'cluster/data/lease-guard',
+      'node/subscriptions',
+      'core/kv/lock-table',
+      'core/kv/coordination',
+    ),
+  },
+  {
+    tests: [
+      'tests/contracts/locks.node.test.ts',
+      ...unit('cluster/data/call-order', 'cluster/data/lock-faults'),
+    ],
+  },
+  ...SEEDS,
 ];
 
 export const AREAS: Readonly<Record<string, Area>> = {
@@ -33,7 +49,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ['src/node/subscriptions.ts', /^(handle|#onLock)$/],
       ...data('locks', 'lock-request', 'lock-arguments'),
     ],
-    checks: [{ tests: LOCK_TESTS }, ...SEEDS],
+    checks: LOCK_CHECKS,
   },
   watches: {
     files: [
@@ -44,7 +60,17 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...data('watch', 'watch-formats'),
     ],
     checks: [
-      { tests: unit('core/kv/coordination', 'cluster/data/watch-calls', 'cluster/data/watch') },
+      {
+        tests: unit(
+          'cluster/data/watch-port',
+          'node/watches',
+          'node/subscriptions',
+          'core/kv/history',
+          'core/kv/coordination',
+          'cluster/data/watch-calls',
+          'cluster/data/watch',
+        ),
+      },
       ...SEEDS,
     ],
   },
@@ -55,7 +81,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'src/core/kv/owner-index.ts',
       ...data('lease-guard'),
     ],
-    checks: [{ tests: LOCK_TESTS }, ...SEEDS],
+    checks: LOCK_CHECKS,
   },
   snapshots: {
     files: [
@@ -74,7 +100,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
     checks: [
       {
         tests: [
-          ...unit('storage/pieces', 'runtime/arriving-snapshots', 'core/raft/large-snapshots'),
+          ...unit('storage/pieces', 'core/raft/snapshot-steps', 'runtime/snapshot-faults', 'core/kv/pieces'),
+          ...unit('runtime/arriving-snapshots', 'core/raft/large-snapshots', 'storage/wal/full-disk'),
           'tests/paper/section-7-compaction.test.ts',
           ...unit(
             'core/raft/slow-links',

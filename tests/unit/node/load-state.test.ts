@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parseConfig } from '../../../src/config/schema.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import { createRandom } from '../../../src/core/random.ts';
@@ -39,15 +39,14 @@ function stateAt(index: number): Uint8Array<ArrayBuffer> {
   return machine.snapshot().slice();
 }
 
-async function filledStorage(): Promise<Storage> {
+async function filledStorage(index = SNAPSHOT, data = stateAt(index)): Promise<Storage> {
   const identity = { clusterId: 'cluster-of-tests', memberId: id('A') };
   const storage = openLogStorage(fakeFiles(), { identity, mustExist: false, maxDeadBytes: 1e9 });
   await storage.write(
     batch({ hardState: { term: 1, votedFor: null, commitIndex: COMMITTED }, entries: LOG }),
   );
-  const data = stateAt(SNAPSHOT);
-  await storage.staging.stage(SNAPSHOT, 0, data);
-  const metadata = { ...snapshotAt(SNAPSHOT, 1).metadata, bytes: data.length, checksum: crc32(data) };
+  await storage.staging.stage(index, 0, data);
+  const metadata = { ...snapshotAt(index, 1).metadata, bytes: data.length, checksum: crc32(data) };
   await storage.write(batch({ snapshot: { metadata, data: null } }));
   return storage;
 }
@@ -71,6 +70,17 @@ describe('a node that starts from a snapshot in pieces', () => {
     expect(raft.levels).toEqual([{ index: RAISED, level: LEVEL }]);
     expect(machine.snapshot()).toEqual(stateAt(COMMITTED));
     await driver.close('The test is over.');
+  });
+
+  it('has the state of a snapshot of its own level, also where no committed entry follows', async () => {
+    const { state, ahead } = await loadState(await filledStorage(COMMITTED));
+    expect(ahead).toEqual({ appliedIndex: COMMITTED, snapshotLevel: LEVEL });
+    expect(state.machine.snapshot()).toEqual(stateAt(COMMITTED));
+  });
+
+  it('does not read a snapshot of a later level', async () => {
+    const storage = await filledStorage(SNAPSHOT, Uint8Array.of(...encodeNotice(LEVEL + 1), 255));
+    await expect(loadState(storage)).rejects.toMatchObject({ kind: 'newer-version' });
   });
 
   it('lets other tasks run, if each entry takes a millisecond', async () => {

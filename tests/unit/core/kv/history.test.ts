@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { encoded, Reader } from '../../../../src/core/bytes.ts';
+import { History, type StoredChange } from '../../../../src/core/kv/history.ts';
+
+const bytesOf = (history: History) => encoded((writer) => history.snapshot(writer));
+
+function historyOf(changes: readonly StoredChange[]): History {
+  const history = new History();
+  for (const { revision, key, value, previous } of changes) history.add(revision, key, value, previous);
+  return history;
+}
+
+/** A history that held other changes before it was restored. */
+function copyOf(history: History): History {
+  const copy = historyOf([{ revision: 9, key: 'replaced', value: 'x'.repeat(1000), previous: 'y' }]);
+  copy.restore(new Reader(bytesOf(history)));
+  return copy;
+}
+
+it('a history holds exactly the last 4,096 changes, and finds each revision', () => {
+  const changes = Array.from({ length: 5000 }, (_, at) => ({
+    revision: 2 * Math.floor(at / 2) + 2,
+    key: `k${at % 10}`,
+    value: at % 3 === 0 ? null : `${at}`,
+    previous: at % 5 === 0 ? null : '',
+  }));
+  const whole = historyOf(changes);
+  for (const history of [whole, copyOf(whole)]) {
+    expect(history.from(904)).toBeNull();
+    for (const revision of [905, 906, 907, 4096, 4097, 4098, 5000, 5001])
+      expect(JSON.stringify(history.from(revision))).toBe(
+        JSON.stringify(changes.filter((change) => change.revision >= revision)),
+      );
+  }
+});
+
+it.each(['key', 'value', 'previous'] as const)(
+  'a history holds exactly 262,144 characters of each %s',
+  (field) => {
+    const change = (revision: number, length: number) => ({
+      ...{ revision, key: '', value: null, previous: null },
+      [field]: 'x'.repeat(length),
+    });
+    const whole = historyOf([1, 2, 3, 4, 5].map((revision) => change(revision, 65_536)));
+    for (const history of [copyOf(whole), whole]) {
+      expect([history.from(1), history.from(2)?.length]).toEqual([null, 4]);
+      history.add(6, 'k', null, null);
+      expect([history.from(2), history.from(3)?.length]).toEqual([null, 4]);
+    }
+  },
+);
+
+it('a new history knows everything from the first revision on, until it is started later', () => {
+  const history = historyOf([{ revision: 1, key: 'k', value: 'v', previous: null }]);
+  expect([history.from(0), history.from(1)?.length]).toEqual([null, 1]);
+  history.startAt(7);
+  expect([history.from(7), history.from(8), bytesOf(history)]).toEqual([null, [], Uint8Array.of(7, 0)]);
+});
+
+it('a snapshot whose changes are out of order, or too many, is rejected', () => {
+  const change = { key: 'k', value: null, previous: null };
+  const unordered = historyOf([5, 4].map((revision) => ({ ...change, revision })));
+  expect(() => copyOf(unordered)).toThrow('out of order');
+  const tooMany = new Uint8Array(50_000);
+  tooMany.set([0, 0x81, 0x20]);
+  expect(() => new History().restore(new Reader(tooMany))).toThrow('4096');
+});

@@ -1,0 +1,132 @@
+import { describe, expect, it } from 'vitest';
+import { concatenate, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
+import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
+import { ArrivingItems } from '../../../../src/core/kv/pieces.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
+import { crc32 } from '../../../../src/core/raft/checksum.ts';
+import { PiecewiseRestoring } from '../../../../src/core/session/restoring.ts';
+import { entryAt } from '../../../support/entry-context.ts';
+
+/** `raisedAt`: so many keys are written before the cluster has revisions. */
+function machineOf(count: number, valueBytes: (at: number) => number, raisedAt = 0): KeyValueMachine {
+  const machine = new KeyValueMachine();
+  for (let at = 0; at < count; at += 1) {
+    if (at === raisedAt) machine.raise(FIRST_LEVEL, LEVEL, 2 * at + 1);
+    const val = `${at}`.padEnd(valueBytes(at), '.');
+    machine.transact([{ op: 'SET', key: `key ${at}`, val }], entryAt(2 * at + 2));
+  }
+  return machine;
+}
+
+const piecesOf = (machine: KeyValueMachine, pieceBytes: number, level = LEVEL) => [
+  ...machine.capture(new Writer(), level, pieceBytes),
+];
+
+function restored(pieces: readonly Uint8Array[], level: number): KeyValueMachine {
+  const machine = new KeyValueMachine();
+  const restoring = new PiecewiseRestoring(() => machine.restoring(level));
+  for (const piece of pieces) restoring.add(piece);
+  restoring.finish();
+  return machine;
+}
+
+describe('the pieces of a snapshot', () => {
+  it.each([
+    ['small values', 6000, 20, 32_768],
+    ['small values in small pieces', 600, 20, 200],
+    ['large values', 200, 6000, 32_768],
+  ])(
+    'with %s have about the wanted size, and a deleted key changes few of them',
+    (_, count, valueBytes, pieceBytes) => {
+      const machine = machineOf(count, () => valueBytes);
+      const items = piecesOf(machine, pieceBytes).slice(1, -1);
+      const sizes = items.slice(0, -1).map(({ length }) => length);
+      const mean = sizes.reduce((sum, size) => sum + size) / sizes.length;
+      expect(mean / pieceBytes).toBeGreaterThan(0.6);
+      expect(mean / pieceBytes).toBeLessThan(1.1);
+      expect(Math.max(...sizes)).toBeLessThan(2 * pieceBytes + valueBytes + 30);
+      if (valueBytes < 100) expect(Math.min(...sizes)).toBeGreaterThanOrEqual(pieceBytes / 2);
+      else expect(Math.min(...sizes)).toBeLessThan(pieceBytes / 2);
+
+      machine.transact([{ op: 'SET', key: 'key 3', val: null }], entryAt(1e6));
+      const known = new Set(items.map((piece) => crc32(piece)));
+      const changed = piecesOf(machine, pieceBytes).filter((piece) => !known.has(crc32(piece)));
+      expect(changed.length).toBeLessThanOrEqual(5);
+    },
+  );
+
+  it('end at the same keys as in earlier releases, so stored pieces stay in use', () => {
+    const machine = machineOf(400, (at) => (at % 9 === 0 ? 1100 + 7 * at : at % 50));
+    expect(
+      piecesOf(machine, 8192)
+        .map(({ length }) => length)
+        .join(),
+    ).toMatchInlineSnapshot(
+      `"2,4130,3015,17829,2290,4985,4981,5265,5923,8628,15835,6905,7151,7185,7725,20029,4529,125674"`,
+    );
+  });
+
+  it.each([
+    ['without revisions', Infinity, FIRST_LEVEL],
+    ['with keys from before the revisions', 300, LEVEL],
+    ['with revisions', 0, LEVEL],
+  ])('%s give the same keys, whatever their size', (_, raisedAt, level) => {
+    const machine = machineOf(700, (at) => (at % 100 === 0 ? 3000 : 5), raisedAt);
+    const whole = concatenate(piecesOf(machine, 1e9, level));
+    for (const pieceBytes of [100, 5000, 1e9]) {
+      const pieces = piecesOf(machine, pieceBytes, level);
+      expect(pieces.every(({ length }) => length > 0)).toBe(true);
+      expect(crc32(concatenate(pieces))).toBe(crc32(whole));
+      const copy = restored(pieces, level);
+      expect([copy.size, [...copy.owners()]]).toEqual([700, []]);
+      const before = level === FIRST_LEVEL ? { created: 0, modified: 0, version: 0 } : {};
+      for (const key of ['key 0', 'key 299', 'key 699'])
+        expect(copy.item(key)).toEqual({ ...machine.item(key), ...before });
+    }
+  });
+});
+
+describe('arriving items', () => {
+  it('are at most thirty million', () => {
+    const read = (count: number) => () =>
+      new ArrivingItems(true).read(new Reader(encoded((writer) => writer.integer(count))));
+    expect(read(30_000_000)).not.toThrow();
+    expect(read(30_000_001)).toThrow('the limit is 30000000');
+  });
+
+  it('keep the piece of a record that fills much of it, and copy a smaller record', () => {
+    const pieces = piecesOf(
+      machineOf(2, (at) => (at === 0 ? 9000 : 2000)),
+      1e9,
+    );
+    const machine = restored(pieces, LEVEL);
+    for (const piece of pieces) piece.set(piece.map((byte) => (byte === 46 ? 33 : byte)));
+    expect([machine.get('key 0')?.at(-1), machine.get('key 1')?.at(-1)]).toEqual(['!', '.']);
+  });
+});
+
+describe('restoring from pieces', () => {
+  it('tries a long start only each time that the bytes have doubled, and reads items as they come', () => {
+    const attempts: number[] = [];
+    const reads: number[] = [];
+    const restoring = new PiecewiseRestoring((reader) => {
+      attempts.push(reader.rest.length);
+      for (let left = 100; left > 0; left -= 1) reader.byte();
+      const read = (rest: Reader): void => {
+        reads.push(rest.rest.length);
+        while (!rest.isAtEnd) rest.byte();
+      };
+      return { read, finish: read };
+    });
+    for (let left = 18; left > 0; left -= 1) restoring.add(new Uint8Array(10));
+    restoring.finish();
+    expect([attempts, reads]).toEqual([
+      [10, 20, 40, 80, 160],
+      [60, 10, 10, 0],
+    ]);
+  });
+
+  it('rejects a snapshot without its start', () => {
+    expect(() => restored([], LEVEL)).toThrow('lacks its start');
+  });
+});

@@ -1,0 +1,419 @@
+import { describe, expect, it } from 'vitest';
+import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
+import { crc32 } from '../../../../src/core/raft/checksum.ts';
+import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
+import { MAX_SNAPSHOT_BYTES, type SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
+import { entryBytes } from '../../../../src/core/raft/log.ts';
+import { createProgress, type Progress } from '../../../../src/core/raft/progress.ts';
+import { retryTick } from '../../../../src/core/raft/retry.ts';
+import * as receiver from '../../../../src/core/raft/snapshot-receiver.ts';
+import * as sender from '../../../../src/core/raft/snapshot-sender.ts';
+import * as taking from '../../../../src/core/raft/snapshots.ts';
+import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
+import { configuration, id, logOf, options } from '../../../support/core-cluster.ts';
+
+// Each step of taking, sending and receiving a snapshot, at its limits.
+
+const MEBI = 1024 * 1024;
+const DATA = Uint8Array.from({ length: 20 }, (_, at) => at + 1);
+
+function metadataOf(index: number, data: Uint8Array = DATA): SnapshotMetadata {
+  const position = {
+    index,
+    term: 2,
+    timeMs: 700,
+    configuration: configuration('ABC'),
+    configurationIndex: 1,
+  };
+  return { ...position, bytes: data.length, checksum: crc32(data) };
+}
+
+/** C, with ten entries of term 1. It has applied those up to `applied`. */
+function raftOf(applied: number, overrides: Partial<RaftOptions> = {}): Raft {
+  const raft = createRaft(options('C', { level: LEVEL, ...overrides }), {
+    hardState: { term: 2, votedFor: null, commitIndex: applied },
+    snapshot: null,
+    entries: logOf(configuration('ABC'), ...Array<number>(9).fill(1)),
+  });
+  return Object.assign(raft, { appliedIndex: applied, deliveredIndex: applied, leader: id('A') });
+}
+
+/** The effects since the last call, and then the messages, in short. */
+function effectsOf({ effects, outbox }: Raft): string[] {
+  const done = effects.splice(0).map((effect) => {
+    if (effect.type !== 'trace') return effect.type;
+    return `trace ${'reason' in effect.event ? effect.event.reason : effect.event.kind}`;
+  });
+  const sent = outbox.splice(0).map(({ message, partBytes }) => {
+    expect(message).toMatchObject({ from: id('C'), term: 2 });
+    expect([id('A'), id('B')]).toContain(message.to);
+    if ('part' in message) return `part ${message.offset}+${message.part.length}`;
+    if (message.type === 'snapshotRequest') return `read ${message.offset}+${partBytes}`;
+    if (message.type === 'snapshotResponse') return `received ${message.receivedBytes} of ${message.index}`;
+    return 'result' in message ? Object.values(message.result).join(' ') : message.type;
+  });
+  return [...done, ...sent];
+}
+
+describe('a snapshot is due', () => {
+  const isAsked = (raft: Raft, state: Partial<Raft> = {}): boolean => {
+    taking.askForSnapshot(Object.assign(raft, state));
+    return effectsOf(raft).includes('snapshot');
+  };
+  const stored = (index: number, bytes: number) => ({
+    metadata: { ...metadataOf(index), bytes },
+    data: null,
+  });
+
+  it.each<[string, number, Partial<Raft>, boolean]>([
+    ['after enough entries', 5, {}, true],
+    ['not before', 4, {}, false],
+    ['after enough bytes', 2, { deliveredBytes: 1000 }, true],
+    ['not after fewer', 2, { deliveredBytes: 999 }, false],
+    ['on request', 1, { isSnapshotWanted: true }, true],
+    ['not without new entries', 2, { isSnapshotWanted: true, snapshot: stored(2, 0) }, false],
+    ['counted from the last one', 6, { snapshot: stored(2, 0) }, false],
+    ['or from a failed one', 6, { failedSnapshotIndex: 2 }, false],
+    ['not while entries are being applied', 6, { deliveredIndex: 7 }, false],
+    ['not at a removed server', 6, { removed: true }, false],
+    ['not without a configuration', 6, { configurations: [] }, false],
+    ['not beyond the log', 11, {}, false],
+  ])('%s', (_, applied, state, expected) => {
+    expect(isAsked(raftOf(applied, { snapshotEntries: 5, snapshotBytes: 1000 }), state)).toBe(expected);
+  });
+
+  it('once for a request, and not for a request that came without new entries', () => {
+    const raft = raftOf(2);
+    expect(isAsked(raft, { isSnapshotWanted: true, deliveredBytes: 50, deliveredTimeMs: 33 })).toBe(true);
+    expect(raft).toMatchObject({ isSnapshotWanted: false, deliveredBytes: 0 });
+    const position = {
+      index: 2,
+      term: 1,
+      timeMs: 33,
+      configuration: configuration('ABC'),
+      configurationIndex: 1,
+    };
+    expect(raft.snapshotUnderWay).toEqual(position);
+    expect(isAsked(raft, { isSnapshotWanted: true })).toBe(false);
+    taking.handleSnapshotTaken(raft, 2, DATA);
+    expect(isAsked(raft)).toBe(false);
+    expect(isAsked(raft, { appliedIndex: 3, deliveredIndex: 3 })).toBe(false);
+  });
+
+  const member = (state: Partial<Progress>) => new Map([[id('B'), { ...createProgress(1, 100), ...state }]]);
+  const leading = (state: Partial<Progress>) =>
+    ({ leadership: { progress: member(state) } }) as Partial<Raft>;
+  const supplying = (transfer: object | null) =>
+    ({ children: member({ transfer } as Progress) }) as unknown as Partial<Raft>;
+
+  it.each<[number, number, string, Partial<Raft>]>([
+    [6, 6, 'as large as a small state', {}],
+    [12, 8, 'no smaller than 8 MiB', {}],
+    [40, 20, 'half of a large state', {}],
+    [40, 20, 'half while all members are caught up', leading({ isCaughtUp: true })],
+    [40, 20, 'half while a member is away', leading({ heardAtTick: 79 })],
+    [40, 40, 'all of it while a member catches up', leading({ heardAtTick: 80 })],
+    [40, 20, 'half while an observer gets entries', supplying(null)],
+    [40, 40, 'all of it while an observer gets a snapshot', supplying({})],
+  ])('at a state of %i MiB once the log has %i MiB: %s', (stateMebi, logMebi, _, state) => {
+    const raft = Object.assign(
+      raftOf(9, { snapshotEntries: 1 }),
+      { ticks: 100, snapshot: stored(1, stateMebi * MEBI) },
+      state,
+    );
+    expect(isAsked(raft, { deliveredBytes: logMebi * MEBI - 1 })).toBe(false);
+    expect(isAsked(raft, { deliveredBytes: logMebi * MEBI })).toBe(true);
+  });
+});
+
+describe('a snapshot that was taken', () => {
+  function begun(overrides: Partial<RaftOptions> = {}): Raft {
+    const raft = Object.assign(raftOf(8, overrides), { isSnapshotWanted: true });
+    taking.askForSnapshot(raft);
+    effectsOf(raft);
+    return raft;
+  }
+  const size = entryBytes(raftOf(1).log.at(2));
+
+  it.each<[Partial<RaftOptions>, boolean, number | null]>([
+    [{ retainedEntries: 0 }, false, 8],
+    [{ retainedEntries: 3 }, false, 5],
+    [{ retainedEntries: 3 }, true, 8],
+    [{ retainedEntries: 7 }, false, 1],
+    [{ retainedEntries: 100 }, false, null],
+    [{ retainedEntries: 5, snapshotBytes: 2 * size }, false, 6],
+    [{ retainedEntries: 5, snapshotBytes: 2 * size - 1 }, false, 7],
+  ])('with %j (full disk: %s) compacts the log up to %j', (overrides, isDiskShort, compactTo) => {
+    const raft = Object.assign(begun(overrides), { isDiskShort });
+    taking.handleSnapshotStaged(raft, 8, { bytes: 5, checksum: 6 });
+    expect(raft).toMatchObject({ compactTo, unwrittenSnapshot: true, snapshotUnderWay: null });
+    expect(raft.snapshot).toMatchObject({ metadata: { index: 8, bytes: 5, checksum: 6 }, data: null });
+    expect([raft.log.firstIndex, raft.configurations.length]).toEqual([(compactTo ?? 0) + 1, 1]);
+    expect(raft.effects).toEqual([{ type: 'trace', event: { kind: 'snapshot', index: 8, origin: 'taken' } }]);
+  });
+
+  it('drops the configurations before its own', () => {
+    const raft = raftOf(8);
+    raft.configurations.push(...[3, 9].map((index) => ({ index, configuration: configuration('ABC') })));
+    taking.askForSnapshot(Object.assign(raft, { isSnapshotWanted: true }));
+    taking.handleSnapshotTaken(raft, 8, DATA);
+    expect(raft.configurations.map(({ index }) => index)).toEqual([3, 9]);
+  });
+
+  it('counts for nothing if it is not the one that was asked for, or if one as new is there', () => {
+    const raft = begun();
+    taking.handleSnapshotTaken(raft, 7, DATA);
+    taking.handleSnapshotFailed(raft, 7);
+    expect(raft).toMatchObject({ snapshot: null, snapshotUnderWay: { index: 8 }, failedSnapshotIndex: 0 });
+    const installed = { metadata: metadataOf(8), data: null };
+    taking.handleSnapshotTaken(Object.assign(raft, { snapshot: installed }), 8, DATA);
+    expect([raft.snapshot, raft.snapshotUnderWay, raft.effects]).toEqual([installed, null, []]);
+  });
+});
+
+describe('the sender of a snapshot', () => {
+  function sending(data: Uint8Array | null = DATA) {
+    const raft = Object.assign(raftOf(9, { maxAppendBytes: 3 }), {
+      snapshot: { metadata: metadataOf(9), data },
+    });
+    const progress = createProgress(1, 0);
+    sender.offerSnapshot(raft, id('B'), progress);
+    const answer = (receivedBytes: number, index = 9): string[] => {
+      const envelope = { from: id('B'), to: raft.id, term: 2 };
+      sender.advanceSnapshot(raft, progress, { type: 'snapshotResponse', ...envelope, index, receivedBytes });
+      return effectsOf(raft);
+    };
+    const heartbeat = (): string[] => {
+      sender.resumeSnapshot(raft, id('B'), progress);
+      return effectsOf(raft);
+    };
+    return { raft, progress, first: effectsOf(raft), answer, heartbeat };
+  }
+
+  it('keeps four parts in flight, and follows the receiver’s count in both directions', () => {
+    const { first, answer } = sending();
+    expect(first).toEqual(['part 0+3', 'part 3+3', 'part 6+3', 'part 9+3']);
+    expect([answer(3), answer(3), answer(6, 8)]).toEqual([['part 12+3'], [], []]);
+    expect(answer(21)).toEqual(['trace it acknowledges more bytes than the snapshot has']);
+    expect([answer(17), answer(20)]).toEqual([['part 17+3'], []]);
+    expect(answer(12)).toEqual(['part 12+3', 'part 15+3', 'part 18+2']);
+  });
+
+  it('sends parts again only if none was acknowledged between two heartbeats', () => {
+    const { answer, heartbeat } = sending(null);
+    answer(15);
+    expect([heartbeat(), heartbeat()]).toEqual([[], ['read 15+3', 'read 18+2']]);
+    answer(20);
+    expect([heartbeat(), heartbeat()]).toEqual([[], ['read 19+1']]);
+  });
+
+  it('waits longer for more bytes in flight, counted from the last progress', () => {
+    const large = { metadata: { ...metadataOf(9), bytes: 7 * 131_072 }, data: null };
+    const raft = Object.assign(raftOf(9, { maxAppendBytes: MEBI }), { snapshot: large });
+    const progress = createProgress(1, 0);
+    const answer = (parts: number, ticks: number): void => {
+      const message = { from: id('B'), to: raft.id, term: 2, index: 9, receivedBytes: parts * 131_072 };
+      sender.advanceSnapshot(Object.assign(raft, { ticks }), progress, {
+        type: 'snapshotResponse',
+        ...message,
+      });
+    };
+    sender.offerSnapshot(raft, id('B'), progress);
+    answer(3, 50);
+    expect(progress.retryAtTick).toBe(retryTick(raft, 4 * 131_072));
+    answer(5, 100);
+    const expected = retryTick(raft, 2 * 131_072);
+    answer(5, 150);
+    expect(progress.retryAtTick).toBe(expected);
+  });
+
+  it('waits with a large snapshot until the storage has it', () => {
+    const raft = Object.assign(raftOf(9), {
+      snapshot: { metadata: metadataOf(9), data: null },
+      unwrittenSnapshot: true,
+    });
+    const progress = createProgress(1, 0);
+    sender.offerSnapshot(raft, id('B'), progress);
+    sender.resumeSnapshot(raft, id('B'), progress);
+    expect([progress.transfer, progress.probeSent, effectsOf(raft)]).toEqual([null, true, []]);
+    expect(
+      sender.snapshotToSend(Object.assign(raft, { snapshot: { metadata: metadataOf(9), data: DATA } })),
+    ).not.toBeNull();
+  });
+
+  it('names the stored snapshots that members and observers are getting', () => {
+    const getting = (index: number, data: Uint8Array | null) => ({
+      transfer: { snapshot: { metadata: { index }, data } },
+    });
+    const progress = new Map<string, object>([
+      ['B', getting(5, null)],
+      ['D', getting(6, DATA)],
+      ['E', { transfer: null }],
+    ]);
+    const raft = {
+      leadership: { progress },
+      children: new Map([['F', getting(7, null)]]),
+    } as unknown as Raft;
+    expect(sender.snapshotsInTransfer(raft)).toEqual([5, 7]);
+  });
+
+  it('tells an observer its route', () => {
+    const [raft, route] = [raftOf(9), { leader: id('A'), depth: 1 }];
+    sender.sendPart(raft, id('F'), { metadata: metadataOf(9), data: DATA }, 0, 3, route as never);
+    expect(raft.outbox).toMatchObject([{ message: { from: raft.id, to: id('F'), term: 2, route } }]);
+  });
+});
+
+describe('the receiver of a snapshot', () => {
+  const ENVELOPE = { type: 'snapshotRequest', from: id('A'), to: id('C'), term: 2 } as const;
+  function part(
+    raft: Raft,
+    from: number,
+    to: number,
+    metadata = metadataOf(15),
+    data: Uint8Array = DATA,
+  ): string[] {
+    receiver.receivePart(raft, { ...ENVELOPE, metadata, offset: from, part: data.subarray(from, to) });
+    return effectsOf(raft);
+  }
+  const INSTALLED = ['restore', 'trace configuration', 'trace snapshot', 'accepted 15'];
+
+  it('collects a small one in order, and starts over for another one', () => {
+    const raft = raftOf(3, { pieceBytes: 20 });
+    const answers = [
+      part(raft, 0, 5),
+      part(raft, 0, 5),
+      part(raft, 9, 12),
+      part(raft, 5, 5),
+      part(raft, 5, 19),
+    ];
+    expect(answers.flat()).toEqual([5, 5, 5, 5, 19].map((bytes) => `received ${bytes} of 15`));
+    expect(part(raft, 19, 20, metadataOf(16))).toEqual(['received 0 of 16']);
+    expect([part(raft, 0, 20), raft.incoming]).toEqual([INSTALLED, null]);
+  });
+
+  it('replaces everything that the log stood for', () => {
+    const data = Uint8Array.of(...encodeNotice(3), 1);
+    const metadata = { ...metadataOf(15, data), configurationIndex: 12 };
+    const raft = Object.assign(raftOf(3), {
+      ...{ removed: true, compactTo: 2, deliveredBytes: 9, logTimeMs: 5, snapshotUnderWay: metadataOf(3) },
+      writes: [{ sequence: 1, lastIndex: 10 }],
+    });
+    receiver.receivePart(raft, { ...ENVELOPE, metadata, offset: 0, part: data });
+    expect(raft).toMatchObject({
+      ...{
+        commitIndex: 15,
+        deliveredIndex: 15,
+        appliedIndex: 15,
+        durableIndex: 3,
+        writes: [{ lastIndex: 3 }],
+      },
+      ...{
+        unwrittenSnapshot: true,
+        removeFrom: 1,
+        compactTo: null,
+        unwrittenFrom: 16,
+        snapshotUnderWay: null,
+      },
+      ...{ removed: false, deliveredBytes: 0, stateBytes: data.length, deliveredTimeMs: 700, logTimeMs: 700 },
+      ...{
+        levels: [{ index: 15, level: 3 }],
+        configurations: [{ index: 12, configuration: metadata.configuration }],
+      },
+    });
+    expect([raft.log.firstIndex, raft.log.lastIndex, raft.log.lastTerm]).toEqual([16, 15, 2]);
+    expect(raft.effects.slice(0, 3)).toEqual([
+      { type: 'restore', snapshot: { metadata, data } },
+      { type: 'trace', event: { kind: 'configuration', index: 12, configuration: metadata.configuration } },
+      { type: 'trace', event: { kind: 'snapshot', index: 15, origin: 'installed' } },
+    ]);
+  });
+
+  it('stays removed if the snapshot does not name it, and keeps a later log time', () => {
+    const raft = Object.assign(raftOf(3), {
+      removed: true,
+      logTimeMs: 900,
+      levels: [{ index: 2, level: 2 }],
+    });
+    part(raft, 0, 20, { ...metadataOf(15), configuration: configuration('ABD') });
+    expect(raft).toMatchObject({ removed: true, logTimeMs: 900, levels: [] });
+  });
+
+  it.each([
+    ['what is committed', { index: 3, term: 2 }, 3],
+    ['less than that', { index: 2, term: 1 }, 3],
+    ['an entry of its log', { index: 7, term: 1 }, 7],
+  ])('needs none that ends at %s', (_, end, commitIndex) => {
+    const raft = raftOf(3);
+    part(raft, 0, 5);
+    expect(part(raft, 0, 5, { ...metadataOf(1), ...end })).toEqual([`accepted ${commitIndex}`]);
+    expect(raft).toMatchObject({ commitIndex, incoming: null, snapshot: null });
+  });
+
+  it('rejects one that is too large, corrupt, too new, or only a notice of a level that it reads', () => {
+    const raft = raftOf(3, { level: 3 });
+    const sized = (bytes: number) => ({ ...metadataOf(15), bytes });
+    expect(part(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES))).toEqual(['received 5 of 15']);
+    expect(part(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES + 1))).toEqual([expect.stringContaining('too large')]);
+    for (const metadata of [sized(19), { ...metadataOf(15), checksum: 1 }])
+      expect(part(raft, 0, 20, metadata)).toEqual([expect.stringContaining('checksum'), 'received 0 of 15']);
+    const notice = (level: number) =>
+      part(raft, 0, 20, metadataOf(15, encodeNotice(level)), encodeNotice(level));
+    expect(notice(3)).toEqual([expect.stringContaining('reads the level')]);
+    expect(() => notice(4)).toThrow('newer version');
+    expect(raft.snapshot).toBeNull();
+  });
+
+  it('acknowledges staged bytes once, and only those of the snapshot that it expects', () => {
+    const raft = raftOf(3, { pieceBytes: 19 });
+    const staged = (bytes: number, index = 15): string[] => {
+      receiver.handlePartStaged(raft, metadataOf(index), bytes);
+      return effectsOf(raft);
+    };
+    expect([staged(5), part(raft, 0, 9), part(raft, 9, 9)]).toEqual([
+      [],
+      ['stagePart'],
+      ['received 0 of 15'],
+    ]);
+    expect([staged(5, 16), staged(10), staged(9), staged(9), staged(5)]).toEqual([
+      [],
+      [],
+      ['received 9 of 15'],
+      [],
+      [],
+    ]);
+    part(raft, 9, 20);
+    raft.leader = null;
+    expect(staged(20)).toEqual(['loadState']);
+  });
+
+  it('gives up a corrupt staged one silently if it knows no leader', () => {
+    const [raft, metadata] = [raftOf(3, { pieceBytes: 4 }), { ...metadataOf(15), checksum: 1 }];
+    part(raft, 0, 20, metadata);
+    receiver.handlePartStaged(Object.assign(raft, { leader: null }), metadata, 20);
+    expect([raft.incoming, effectsOf(raft)]).toEqual([null, []]);
+  });
+
+  it.each<[string, number, Partial<Raft>, string[]]>([
+    ['installs and confirms it', 15, {}, INSTALLED],
+    ['confirms it to no leader', 15, { leader: null }, INSTALLED.slice(0, 3)],
+    ['does not confirm it to itself', 15, { leader: id('C') }, INSTALLED.slice(0, 3)],
+    ['only confirms it if the log has caught up', 15, { commitIndex: 15 }, ['accepted 15']],
+    ['ignores it if it is of another snapshot', 16, {}, []],
+  ])('with a loaded state %s', (_, index, state, expected) => {
+    const raft = raftOf(3, { pieceBytes: 4 });
+    part(raft, 0, 20);
+    receiver.handleStateLoaded(Object.assign(raft, state), metadataOf(index), FIRST_LEVEL);
+    expect([effectsOf(raft), raft.incoming === null]).toEqual([expected, index === 15]);
+  });
+
+  it('forgets a transfer exactly when its entries are committed', () => {
+    const raft = raftOf(3);
+    part(raft, 0, 5);
+    const isKept = [14, 15].map((commitIndex) => {
+      receiver.forgetCovered(Object.assign(raft, { commitIndex }));
+      return raft.incoming !== null;
+    });
+    expect(isKept).toEqual([true, false]);
+  });
+});
