@@ -142,7 +142,19 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
 }
 
 /** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
+/** A lease runs out only under a long fault that no other one cuts short. */
+function drawLastingFaults(random: Random): Fault[] {
+  return [0, 1].map((turn) => ({
+    kind: drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep',
+    atMs: turn * 19_000 + nextInteger(random, 2000, 4000),
+    forMs: nextInteger(random, 9000, 16_000),
+    pick: nextInteger(random, 500, 1000),
+    strength: 1,
+  }));
+}
+
 function drawTabFaults(seed: number, random: Random): Fault[] {
+  if (seed % 8 === 4) return drawLastingFaults(random);
   const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.3);
   const faults = Array.from({ length: seed % 7 === 3 ? 0 : nextInteger(random, 2, 12) }, () => ({
     kind: drawOne(random, kinds) ?? 'reload',

@@ -42,6 +42,15 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'abd-no-transfer': 9,
   'abd-amnesia': 15,
   'abd-reused-tags': 18,
+  'expires-by-writes': 79,
+  'given-up-lock-stays': 168,
+  'lease-only-in-worker': 12,
+  'lease-ignores-sleep': 12,
+  'lock-outlives-node': 16,
+  'denied-callback-again': 13,
+  'lock-needs-leader': 4,
+  'lock-not-requeued': 4,
+  'lost-worker-is-failed': 22,
 };
 
 it.each(MUTANTS)('the simulator catches $name: $bug', { timeout: 600_000 }, async (mutant) => {

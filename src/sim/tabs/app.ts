@@ -25,7 +25,10 @@ const DEFAULT_TIMEOUT_MS = 5000;
 export class App {
   readonly page: Thread;
   isClosed = false;
+  /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
+  /** The holders of locks work at least until this virtual time. */
+  busyUntil = 0;
   #names = 0;
 
   constructor(
@@ -56,8 +59,11 @@ export class App {
 
   /** Runs `act` after each pause, while the app is open and the run is busy. */
   async repeat(pauseMs: Span, act: () => unknown): Promise<void> {
-    for (await this.pause(pauseMs); this.isOpen && this.referee.isBusy; await this.pause(pauseMs))
+    await this.pause(pauseMs);
+    while (this.isOpen && this.referee.isBusy) {
       await act();
+      await this.pause(pauseMs);
+    }
   }
 
   /** Resolves with the value of a call, or with its error. */

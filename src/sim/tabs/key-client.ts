@@ -122,11 +122,14 @@ export async function stayPresent(app: App): Promise<void> {
     referee.check(isThere() === app.isOpen, 'ephemeral', `${key} exists: ${isThere()}`),
   );
   let setAt: number | null = null;
-  for (await app.pause([0, 8000]); app.isOpen; await app.pause([500, 1000])) {
-    if (isThere()) continue;
-    referee.check(setAt === null || !referee.isCalmSince(setAt), 'ephemeral', `${key} is gone`);
-    setAt = referee.time.now;
-    await app.call(`put ${key}`, cluster.put(key, 'yes', { ephemeral: true }));
+  await app.pause([0, 8000]);
+  while (app.isOpen) {
+    if (!isThere()) {
+      referee.check(setAt === null || !referee.isCalmSince(setAt), 'ephemeral', `${key} is gone`);
+      setAt = referee.time.now;
+      await app.call(`put ${key}`, cluster.put(key, 'yes', { ephemeral: true }));
+    }
+    await app.pause([500, 1000]);
   }
 }
 

@@ -68,9 +68,10 @@ export class LockClient {
           );
           this.#granted = number;
         }
-        app.heldLocks += Number(lock !== null);
+        const isCounted = lock !== null && name !== STOLEN;
+        app.heldLocks += Number(isCounted);
         await (lock === null ? app.pause([0, 2000]) : this.#work(lock, label));
-        app.heldLocks -= Number(lock !== null);
+        app.heldLocks -= Number(isCounted);
         return label;
       });
       referee.check(result === label, 'settles', `${label} resolved with ${result}`);
@@ -116,7 +117,7 @@ export class LockClient {
         'oneHolder',
         `${label} works with ${token} after ${rival()} was granted`,
       );
-      if (page.now() >= endsAt || !referee.isBusy) return;
+      if ((page.now() >= endsAt && referee.time.now >= app.busyUntil) || !referee.isBusy) return;
       const before = referee.time.now;
       await page.sleep(WORK_STEP_MS);
       if (referee.time.now > before + WORK_STEP_MS) wokeAt = page.now();

@@ -114,12 +114,13 @@ class TabRun {
     const kind = TAB_FAULT_KINDS.find((known) => known === fault.kind);
     const leader = users.find(({ app }) => app?.cluster.status.role === 'leader');
     const holder = users.find(({ app }) => app !== null && app.heldLocks > 0);
-    // Half of the faults hit a tab that holds a lock.
+    // Half of the faults hit a tab that holds a lock. It keeps the lock for longer than the fault lasts.
     const chosen =
       (fault.pick >= 500 ? holder : undefined) ?? users[fault.pick % (users.length + 1)] ?? leader;
     // Only one voter may lose its data, or the cluster would lose its quorum permanently.
     const user = kind === 'storage-cleared' ? users[1] : chosen;
     if (kind === undefined || user === undefined) return;
+    if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${user.name} for ${fault.forMs} ms`);
     referee.onFault(fault.forMs);
