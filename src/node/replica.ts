@@ -147,18 +147,8 @@ export function createReplica(parts: NodeParts): Replica {
       },
     },
   );
-  const registers =
-    parts.registers?.({
-      clock,
-      random,
-      driver,
-      machine,
-      maxPausedMessages,
-      onEvent,
-      tickMs: options.tickMs,
-      send: parts.send,
-      onStep: observer.onRegisterStep,
-    }) ?? null;
+  const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
+  const registers = parts.registers?.({ ...surroundings, onStep: observer.onRegisterStep }) ?? null;
   const request: Request = (operation, timeoutMs, onResult) =>
     driver.request(proposalOf(operation, machine.level), timeoutMs, onResult);
   // An observer has compressed its commands by itself.
@@ -175,15 +165,8 @@ export function createReplica(parts: NodeParts): Replica {
     storedValue: (key) => values.get(key),
   });
   const expiry = new Expiry(clock, raft, machine, request);
-  const { onTurn, ...own } = createOwnCalls({
-    clock,
-    raft,
-    values,
-    machine,
-    request,
-    session,
-    rules: parts.lockRules ?? LOCK_RULES,
-  });
+  const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
+  const { onTurn, ...own } = createOwnCalls(ownDeps);
   return {
     ...own,
     raft,

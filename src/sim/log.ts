@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { HeldSnapshot } from '../core/raft/log-entry.ts';
 import { createRandom, nextInteger, type Random } from '../core/random.ts';
 import type { StoredImage } from '../storage/memory.ts';
@@ -6,6 +5,7 @@ import { StorageError, type WriteBatch } from '../storage/storage.ts';
 import { FileReader } from '../storage/wal/file.ts';
 import { readHead } from '../storage/wal/format.ts';
 import { Log, type LogFiles } from '../storage/wal/log.ts';
+import { isDeepEqual } from './deep-equal.ts';
 import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
 import { digestOf } from './pieces.ts';
 
@@ -136,10 +136,10 @@ function holds(
   const storedLast = stored.entries.at(-1)?.index ?? stored.snapshot?.metadata.index ?? 0;
   return (
     storedLast === lastIndex &&
-    isDeepStrictEqual(stored.hardState, hardState) &&
-    isDeepStrictEqual(found, snapshot) &&
-    isDeepStrictEqual(stored.entries.slice(stored.entries.length - entries.length), entries) &&
-    isDeepStrictEqual(state, replica) &&
-    isDeepStrictEqual(new Map(storedRegisters.map((register) => [register.key, register])), registers)
+    isDeepEqual(stored.hardState, hardState) &&
+    isDeepEqual(found, snapshot) &&
+    isDeepEqual(stored.entries.slice(stored.entries.length - entries.length), entries) &&
+    isDeepEqual(state, replica) &&
+    isDeepEqual(new Map(storedRegisters.map((register) => [register.key, register])), registers)
   );
 }

@@ -1,10 +1,4 @@
-import {
-  ClusterError,
-  type Lock,
-  type Shared,
-  type Transaction,
-  type WatchBatch,
-} from '../../../cluster/index.ts';
+import type { ClusterError, Lock, Shared, Transaction, WatchBatch } from '../../../cluster/index.ts';
 import type { ReadResult } from '../../api.ts';
 
 /** A test that has stopped calling leaves no lock and no watch behind. */
@@ -102,6 +96,10 @@ function callsOf(cluster: Shared) {
   };
 }
 
+/** Importing the class would split the page's first script into several, which are larger together. */
+const isClusterError = (error: unknown): error is ClusterError =>
+  error instanceof Error && error.name === 'ClusterError';
+
 export type AgentCalls = ReturnType<typeof callsOf>;
 export type Agent = (
   name: string,
@@ -118,7 +116,7 @@ export function createAgent(cluster: Shared): Agent {
     try {
       return { outcome: 'ok', value: JSON.stringify(await call(timeoutMs, ...args)) };
     } catch (error) {
-      if (!(error instanceof ClusterError)) throw error;
+      if (!isClusterError(error)) throw error;
       return { outcome: error.outcome, code: error.code, reason: error.message };
     }
   };

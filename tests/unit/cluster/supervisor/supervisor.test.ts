@@ -246,11 +246,11 @@ describe('a restart', () => {
 describe('a member that the cluster has removed', () => {
   it('is replaced by a new one, however often its node reports it', async () => {
     const supervisor = await startMember();
-    const { onObsolete } = runOf(supervisor).options;
-    onObsolete();
-    onObsolete();
+    const { options } = runOf(supervisor);
+    options.onObsolete();
+    options.onObsolete();
     await vi.waitFor(() => expect(supervisor.isChanging).toBe(false));
-    onObsolete();
+    options.onObsolete();
     expect(supervisor.isChanging).toBe(false);
     expect(happened()).toEqual([
       'info: The member stored here was removed earlier; this tab joins as a new one.',

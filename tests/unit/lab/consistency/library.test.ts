@@ -39,8 +39,8 @@ async function play(tabs: SimTabs, bug: Bug): Promise<string> {
     const changed = bug(cluster);
     const shared = new Proxy(cluster, {
       get: (_, name: keyof Shared) => {
-        const found = changed[name] ?? cluster[name];
-        return typeof found === 'function' ? found.bind(cluster) : found;
+        const found: unknown = Reflect.get(name in changed ? changed : cluster, name);
+        return typeof found === 'function' ? (found.bind(cluster) as unknown) : found;
       },
     });
     agents.set(cluster.status.name ?? '', createAgent(shared));
