@@ -1,9 +1,28 @@
 import { availableParallelism } from 'node:os';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig } from 'vitest/config';
-import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
+import { BROWSER_ARGS, findBrowser, findHeadlessShell } from './scripts/browser.mjs';
 
-const executablePath = findBrowser();
+const executablePath = findHeadlessShell() ?? findBrowser();
+
+/** Machines are slow and shared, and the tests in browsers go first. */
+const IN_NODE = { environment: 'node', testTimeout: 300_000 };
+/** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
+const LONG = [
+  'tests/sim/{command,coordination-history,idle-states,recordings,simulator}.test.ts',
+  'tests/unit/signaling/{fleet,redis,turn}.test.ts',
+  'tests/unit/tools/**/{*-command,mutate}.test.ts',
+];
+const MUTANTS = ['tests/sim/known-bugs.test.ts'];
+/** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
+const ISOLATED = [
+  'tests/unit/{lab,signaling}/**/*.test.ts',
+  'tests/unit/cluster/mesh/*.test.ts',
+  'tests/unit/cluster/supervisor/supervisor.test.ts',
+  'tests/unit/node/{claim,link-table}.test.ts',
+  'tests/unit/runtime/clock.test.ts',
+  'tests/unit/storage/private-files.test.ts',
+];
 
 export default defineConfig({
   test: {
@@ -12,16 +31,20 @@ export default defineConfig({
     projects: [
       {
         test: {
+          ...IN_NODE,
           name: 'node',
-          environment: 'node',
-          // Machines are slow and shared, and the tests in browsers go first.
-          testTimeout: 300_000,
+          // Loading and compiling the sources for each file would take a third of the time.
+          isolate: false,
           include: [
             'tests/{unit,paper,scenarios,sim,replays}/**/*.test.ts',
             'tests/contracts/**/*.node.test.ts',
           ],
+          exclude: [...ISOLATED, ...LONG, ...MUTANTS],
         },
       },
+      { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: LONG } },
+      { test: { ...IN_NODE, name: 'mutants', include: MUTANTS } },
+      { test: { ...IN_NODE, name: 'long', include: LONG } },
       {
         // Found while a test runs, a dependency makes Vite reload the page under it: name them all.
         optimizeDeps: {

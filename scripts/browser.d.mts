@@ -3,3 +3,4 @@ export declare const FIREFOX_PREFS: Record<string, string | number | boolean>;
 export declare function findBrowser(): string | undefined;
 export declare function findOrInstallBrowser(): string;
 export declare function findFirefox(): string | undefined;
+export declare function findHeadlessShell(): string | undefined;

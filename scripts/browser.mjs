@@ -69,6 +69,15 @@ export function findBrowser() {
   return findNamed(CHROMIUM) ?? (isExecutable(own) ? own : findInSystem(CHROMIUM));
 }
 
+/**
+ * The system's Chromium without the browser's own windows, which needs a seventh less CPU for a tab. Undefined if there is
+ * none, or if CHROMIUM_PATH names the browser to test.
+ */
+export function findHeadlessShell() {
+  if (findNamed(CHROMIUM) !== undefined) return undefined;
+  return findInSystem({ names: ['chromium-headless-shell'], paths: [] });
+}
+
 /** Returns the path of a Firefox as Mozilla ships it: FIREFOX_PATH, else the system's. Undefined if there is none. */
 export function findFirefox() {
   return findNamed(FIREFOX) ?? findInSystem(FIREFOX);

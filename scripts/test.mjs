@@ -1,41 +1,51 @@
-// npm test: runs all tests. The last line has the counts.
+// npm test and its variants. The last line has the counts.
 
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, ROOT, setUp } from './setup.mjs';
 
-/** Measured on two cores that also did other work. */
-const WHOLE_SUITE = 'about half an hour';
-
-const HELP = `Usage: npm test [-- --unit | --e2e | --nemesis [ARGUMENT...]]
+const HELP = `Usage: npm test [-- --all | --rest | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
        npm run test:watch [-- ARGUMENT...]
 
-Installs missing packages and a missing browser, builds the page and runs all tests. On two cores the
-whole suite takes ${WHOLE_SUITE}.
+Installs missing packages and a missing browser, and builds the page. Then runs the unit tests, some seeds
+of the simulator, and the main tests in real tabs. This takes about three minutes on two cores.
 
-  --unit      only the tests that need no built page (vitest, in Node and in a browser)
-  --e2e       only the tests of the built page in a browser (playwright)
+  --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
+  --rest      all tests that npm test leaves out
+  --unit      all tests that need no built page (vitest, in Node and in a browser)
+  --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
 
-  test:quick  runs unit, paper and scenario tests, and the simulator with its known bugs, without a
-              browser; leaves out tests of commands and the longest others; takes about one minute on
-              two cores
+  test:quick  runs the unit tests of npm test and the simulator's mutants, without a browser
   test:watch  runs the same tests, then the affected tests after each change, until Ctrl-C
 
-Further arguments go to the test runner, as in npm run test:quick -- tests/paper. The last line is
-"N passed, N failed", followed by ", N skipped" if tests were skipped. The exit status is 0 only if
-tests ran and none failed. CHROMIUM_PATH and FIREFOX_PATH set the browsers. Tests in Firefox are
-skipped if there is none.`;
+After --unit, --e2e and --nemesis, and for test:quick and test:watch, further arguments go to the test runner,
+as in npm run test:quick -- tests/paper. The last line is "N passed, N failed", followed by ", N skipped" if
+tests were skipped. The exit status is 0 only if tests ran and none failed. CHROMIUM_PATH and FIREFOX_PATH
+set the browsers. Tests in Firefox are skipped if there is none.`;
 
-/** Only tests in Node, without the longest ones. */
-const QUICK = [
-  '--project=node',
-  '--exclude=tests/**/*command.test.ts',
-  '--exclude=tests/sim/recordings.test.ts',
-  '--exclude=tests/unit/core/raft/idle.test.ts',
+/** The groups of vitest.config.ts. */
+const projects = (...names) => names.map((name) => `--project=${name}`);
+const MAIN = projects('node', 'isolated');
+/** A run that names files gets them, however long they take. */
+const quick = (args) => [
+  ...MAIN,
+  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long'] : [])),
+  ...args,
 ];
+
+/** The arguments of each suite, for each way to run tests. */
+const RUNS = {
+  main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
+  '--rest': () => ({ unit: projects('mutants', 'long', 'browser'), e2e: ['--grep-invert=@main'] }),
+  '--all': () => ({ unit: [], e2e: [] }),
+  '--quick': (args) => ({ unit: quick(args) }),
+  '--unit': (args) => ({ unit: args }),
+  '--e2e': (args) => ({ e2e: args }),
+  '--nemesis': (args) => ({ e2e: ['nemesis', ...args] }),
+};
 
 const SUITES = {
   unit: {
@@ -55,31 +65,26 @@ const SUITES = {
 };
 
 const [option, ...rest] = process.argv.slice(2);
-const isOwnCommand = option === '--quick' || option === '--watch';
+const isOwnCommand = ['--quick', '--watch', '--all'].includes(option);
+const run = option === undefined ? RUNS.main : option.startsWith('--') ? RUNS[option] : undefined;
 if (option === '--help' || option === '-h' || (isOwnCommand && rest[0] === '--help')) console.log(HELP);
-else if (option === undefined) {
-  console.log(`The whole suite takes ${WHOLE_SUITE} on two cores, and npm run test:quick about one.\n`);
-  await main(['unit', 'e2e'], []);
-} else if (option === '--quick') await main(['unit'], [...QUICK, ...rest], { needsBrowser: false });
 else if (option === '--watch') await watch(rest);
-else if (option === '--unit') await main(['unit'], rest);
-else if (option === '--e2e') await main(['e2e'], rest);
-else if (option === '--nemesis') {
-  process.env.NEMESIS_SECONDS ??= '90';
-  await main(['e2e'], ['nemesis', ...rest]);
-} else {
-  console.error(`Unknown argument ${option}: see npm test -- --help`);
+else if (run === undefined || (run.length === 0 && rest.length > 0)) {
+  console.error(`Unknown argument ${run === undefined ? option : rest[0]}: see npm test -- --help`);
   process.exitCode = 2;
+} else {
+  if (option === '--nemesis') process.env.NEMESIS_SECONDS ??= '90';
+  await main(run(rest), option !== '--quick');
 }
 
 /** Runs until Ctrl-C and counts nothing. */
 async function watch(args) {
   setUp();
-  const { code } = await runNode([join(ROOT, SUITES.unit.cli), 'watch', ...QUICK, ...args], {});
+  const { code } = await runNode([join(ROOT, SUITES.unit.cli), 'watch', ...quick(args)], {});
   process.exitCode = code ?? 0;
 }
 
-async function main(names, args, { needsBrowser = true } = {}) {
+async function main(suites, needsBrowser) {
   const total = { passed: 0, failed: 0, skipped: 0 };
   try {
     setUp();
@@ -88,9 +93,9 @@ async function main(names, args, { needsBrowser = true } = {}) {
       const { findOrInstallBrowser } = await import('./browser.mjs');
       findOrInstallBrowser();
     }
-    if (names.includes('e2e')) await build();
+    if ('e2e' in suites) await build();
     // One after the other. Side by side they take longer: the clusters of waiting tests use the processor, too.
-    for (const name of names) {
+    for (const [name, args] of Object.entries(suites)) {
       const counts = await runSuite(name, args);
       for (const key of Object.keys(total)) total[key] += counts[key];
     }

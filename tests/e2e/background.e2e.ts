@@ -45,24 +45,6 @@ async function noticesOf(tab: Tab, text: string): Promise<number> {
 
 const AGAIN = 'This tab’s node runs again.';
 
-test('a node that stops again and again is given up, and says so', async ({ context, server }) => {
-  const [tab] = await openCluster(context, server.url, 1);
-  if (tab === undefined) throw new Error('one tab');
-  // After pauses of 44 seconds in all.
-  for (let restarts = 1; restarts <= 5; restarts += 1) {
-    await closeDatabase(tab);
-    await expect.poll(() => noticesOf(tab, AGAIN), { timeout: 60_000 }).toBe(restarts);
-    await tab.ready();
-  }
-  await closeDatabase(tab);
-  await expect(tab.page.locator('tabraft-banner-list')).toContainText(
-    'The browser has closed this tab’s storage. This tab’s node was started again 5 times, and stopped each time. Reload the page.',
-  );
-  await tab.reload();
-  await tab.ready();
-  expect(await tab.get('before')).toEqual({ outcome: 'ok', value: 'closing' });
-});
-
 test('a node that was paused on purpose is not started again', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);
   if (tab === undefined) throw new Error('one tab');

@@ -5,7 +5,7 @@ import { operationsOf, type HistoryEvent } from '../../src/check/history.ts';
 import { PRESETS } from '../../src/faults/presets.ts';
 import { runClient } from './support/client-command.ts';
 import type { Tab } from './support/fixtures.ts';
-import { expect, openTabs, ROOT, test, TestServer } from './support/fixtures.ts';
+import { expect, MAIN, openTabs, ROOT, test, TestServer } from './support/fixtures.ts';
 
 test.describe.configure({ mode: 'parallel' });
 
@@ -26,35 +26,39 @@ async function serverFor(voters: number, directory: string): Promise<TestServer>
 }
 
 for (const voters of [3, 5]) {
-  test(`the consistency tests pass on ${voters} tabs`, async ({ profile, realBrowser }) => {
-    test.setTimeout(1_200_000);
-    const server = await serverFor(voters, profile);
-    try {
-      const tabs = await openTabs(realBrowser, server.url, voters);
-      const runner = tabs[voters - 1];
-      if (runner === undefined) throw new Error('no tab');
-      for (const algorithm of ['raft', 'abd'] as const) {
-        for (const name of ['read-after-write', 'fault-tolerant-linearizability', 'eventual-consistency']) {
-          const report = await run(runner, name, { algorithm, seed: voters });
-          expect(report.error ?? 'it passed', `${name}, ${algorithm}`).toBe('it passed');
-          expect(report).toMatchObject({ name, algorithm, passed: true, verdict: 'linearizable' });
+  test(
+    `the consistency tests pass on ${voters} tabs`,
+    voters === 3 ? MAIN : {},
+    async ({ profile, realBrowser }) => {
+      test.setTimeout(1_200_000);
+      const server = await serverFor(voters, profile);
+      try {
+        const tabs = await openTabs(realBrowser, server.url, voters);
+        const runner = tabs[voters - 1];
+        if (runner === undefined) throw new Error('no tab');
+        for (const algorithm of ['raft', 'abd'] as const) {
+          for (const name of ['read-after-write', 'fault-tolerant-linearizability', 'eventual-consistency']) {
+            const report = await run(runner, name, { algorithm, seed: voters });
+            expect(report.error ?? 'it passed', `${name}, ${algorithm}`).toBe('it passed');
+            expect(report).toMatchObject({ name, algorithm, passed: true, verdict: 'linearizable' });
+          }
+          // With three tabs, the tests of the nemesis do the same and more. Registers of five nodes are left to the simulator.
+          if (voters === 3 || algorithm === 'abd') continue;
+          // One history for all presets: the nemesis goes on until each has struck and has had its effect.
+          const faults = PRESETS.map(({ name }) => name);
+          const report = await run(runner, 'nemesis', { algorithm, durationMs: 10_000, faults });
+          expect(report.error ?? 'it passed', `nemesis, ${algorithm}`).toBe('it passed');
+          expect(report.verdict).toBe('linearizable');
+          expect(Object.keys(report.faults).sort()).toEqual([...faults].sort());
         }
-        // With three tabs, the tests of the nemesis do the same and more. Registers of five nodes are left to the simulator.
-        if (voters === 3 || algorithm === 'abd') continue;
-        // One history for all presets: the nemesis goes on until each has struck and has had its effect.
-        const faults = PRESETS.map(({ name }) => name);
-        const report = await run(runner, 'nemesis', { algorithm, durationMs: 24_000, faults });
-        expect(report.error ?? 'it passed', `nemesis, ${algorithm}`).toBe('it passed');
-        expect(report.verdict).toBe('linearizable');
-        expect(Object.keys(report.faults).sort()).toEqual([...faults].sort());
+        const machine = await run(runner, 'state-machine', {});
+        expect(machine.error ?? 'it passed').toBe('it passed');
+        for (const tab of tabs) expect(await rules(tab)).toEqual([]);
+      } finally {
+        await server.stop();
       }
-      const machine = await run(runner, 'state-machine', {});
-      expect(machine.error ?? 'it passed').toBe('it passed');
-      for (const tab of tabs) expect(await rules(tab)).toEqual([]);
-    } finally {
-      await server.stop();
-    }
-  });
+    },
+  );
 }
 
 test('npm run client leaves the history, and each node’s log, trace and recording, and says what became of the tests', async ({

@@ -1,5 +1,5 @@
 import type { LinkCounters } from '../../src/lab/api.ts';
-import { agreedLeader, connectedTo, expect, Tab, test, goTo } from './support/fixtures.ts';
+import { agreedLeader, connectedTo, expect, Tab, MAIN, test, goTo } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
 const preset = (tab: Tab, name: string, ...names: string[]): Promise<string[]> =>
@@ -37,7 +37,7 @@ async function three(tabs: readonly Tab[]): Promise<readonly [Tab, Tab, Tab]> {
 
 const cluster = shareCluster();
 
-test('each preset cuts the links that it names, in every tab, and another tab heals it', async () => {
+test('each preset cuts the links that it names, in every tab, and another tab heals it', MAIN, async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = await three(tabs);
   const cases: readonly {
@@ -123,49 +123,58 @@ test('each preset cuts the links that it names, in every tab, and another tab he
   }
 });
 
-test('held messages come late, all counters tell, and a follower that was cut off catches up', async () => {
-  const tabs = await cluster.tabs();
-  const leader = await agreedLeader(tabs);
-  const leads = (await leader.status()).name ?? '';
-  const [follower, other] = tabs.filter((tab) => tab !== leader);
-  if (follower === undefined || other === undefined) throw new Error('three tabs');
-  const follows = (await follower.status()).name ?? '';
-  const rule = { id: 'hold', kind: 'hold', from: leads, to: follows, messages: ['appendRequest'] } as const;
-  await other.page.evaluate(
-    (set) => window.tabraft.faults.set({ ...set, messages: [...set.messages] }),
-    rule,
-  );
-  const before = await follower.get('key', 'local');
-  expect(await leader.put('key', 'held')).toMatchObject({ outcome: 'ok' });
-  await expect.poll(async () => (await link(other, leads, follows)).held).toBeGreaterThan(0);
-  expect(await follower.get('key', 'local')).toEqual(before);
-  await clear(follower);
-  await expect.poll(() => follower.get('key', 'local')).toEqual({ outcome: 'ok', value: 'held' });
-
-  for (const [kind, counter] of [
-    ['drop', 'dropped'],
-    ['delay', 'delayed'],
-    ['duplicate', 'duplicated'],
-    ['reorder', 'reordered'],
-  ] as const) {
-    const set = { id: kind, kind, from: leads, to: follows, probability: 0.5 };
-    await leader.page.evaluate(
-      ([plain, isLate]) => window.tabraft.faults.set(isLate ? { ...plain, delayMs: [5, 50] } : plain),
-      [set, kind === 'delay'] as const,
+test(
+  'held messages come late, all counters tell, and a follower that was cut off catches up',
+  MAIN,
+  async () => {
+    const tabs = await cluster.tabs();
+    const leader = await agreedLeader(tabs);
+    const leads = (await leader.status()).name ?? '';
+    const [follower, other] = tabs.filter((tab) => tab !== leader);
+    if (follower === undefined || other === undefined) throw new Error('three tabs');
+    const follows = (await follower.status()).name ?? '';
+    const rule = { id: 'hold', kind: 'hold', from: leads, to: follows, messages: ['appendRequest'] } as const;
+    await other.page.evaluate(
+      (set) => window.tabraft.faults.set({ ...set, messages: [...set.messages] }),
+      rule,
     );
-    await expect.poll(async () => (await link(other, leads, follows))[counter]).toBeGreaterThan(0);
+    const before = await follower.get('key', 'local');
+    expect(await leader.put('key', 'held')).toMatchObject({ outcome: 'ok' });
+    await expect.poll(async () => (await link(other, leads, follows)).held).toBeGreaterThan(0);
+    expect(await follower.get('key', 'local')).toEqual(before);
+    await clear(follower);
+    await expect.poll(() => follower.get('key', 'local')).toEqual({ outcome: 'ok', value: 'held' });
+
+    for (const [kind, counter] of [
+      ['drop', 'dropped'],
+      ['delay', 'delayed'],
+      ['duplicate', 'duplicated'],
+      ['reorder', 'reordered'],
+    ] as const) {
+      const set = { id: kind, kind, from: leads, to: follows, probability: 0.5 };
+      await leader.page.evaluate(
+        ([plain, isLate]) => window.tabraft.faults.set(isLate ? { ...plain, delayMs: [5, 50] } : plain),
+        [set, kind === 'delay'] as const,
+      );
+      await expect.poll(async () => (await link(other, leads, follows))[counter]).toBeGreaterThan(0);
+      await clear(other);
+    }
+    await leader.page.evaluate(() =>
+      window.tabraft.faults.set({
+        id: 'slow',
+        kind: 'delay',
+        messages: ['ping', 'pong'],
+        delayMs: [100, 120],
+      }),
+    );
+    const ping = await follower.page.evaluate((to) => window.tabraft.ping(to), leads);
+    expect(ping.ok && ping.rttMs).toBeGreaterThan(199);
     await clear(other);
-  }
-  await leader.page.evaluate(() =>
-    window.tabraft.faults.set({ id: 'slow', kind: 'delay', messages: ['ping', 'pong'], delayMs: [100, 120] }),
-  );
-  const ping = await follower.page.evaluate((to) => window.tabraft.ping(to), leads);
-  expect(ping.ok && ping.rttMs).toBeGreaterThan(199);
-  await clear(other);
-  const { sent, delivered } = await link(other, leads, follows);
-  expect(sent).toBeGreaterThan(0);
-  expect(delivered).toBeGreaterThan(0);
-});
+    const { sent, delivered } = await link(other, leads, follows);
+    expect(sent).toBeGreaterThan(0);
+    expect(delivered).toBeGreaterThan(0);
+  },
+);
 
 test('rules outlive the tab that set them, reach who comes later, and a reload', async () => {
   const tabs = await cluster.tabs();
@@ -189,40 +198,44 @@ test('rules outlive the tab that set them, reach who comes later, and a reload',
   for (const tab of [a, b, late]) expect(await rules(tab)).toEqual([]);
 });
 
-test('any node is paused, crashed and brought back from any tab, and nothing acknowledged is lost', async () => {
-  const tabs = await cluster.tabs();
-  const [a, b, c] = await three(tabs);
-  expect(await a.put('key', '1')).toMatchObject({ outcome: 'ok' });
-  await act(a, 'crash', 'B');
-  expect((await b.status()).role).toBe('stopped');
-  await a.show();
-  await goTo(a.page, 'Inspect', 'Faults');
-  await expect(a.page.getByRole('rowheader', { name: 'B stopped' })).toBeVisible();
-  await expect.poll(() => canPing(a, 'B')).toBe(false);
-  expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
-  await act(c, 'restart', 'B');
-  await b.ready();
-  expect(await b.get('key')).toEqual({ outcome: 'ok', value: '2' });
+test(
+  'any node is paused, crashed and brought back from any tab, and nothing acknowledged is lost',
+  MAIN,
+  async () => {
+    const tabs = await cluster.tabs();
+    const [a, b, c] = await three(tabs);
+    expect(await a.put('key', '1')).toMatchObject({ outcome: 'ok' });
+    await act(a, 'crash', 'B');
+    expect((await b.status()).role).toBe('stopped');
+    await a.show();
+    await goTo(a.page, 'Inspect', 'Faults');
+    await expect(a.page.getByRole('rowheader', { name: 'B stopped' })).toBeVisible();
+    await expect.poll(() => canPing(a, 'B')).toBe(false);
+    expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
+    await act(c, 'restart', 'B');
+    await b.ready();
+    expect(await b.get('key')).toEqual({ outcome: 'ok', value: '2' });
 
-  await act(c, 'pause', 'A');
-  await b.show();
-  await goTo(b.page, 'Inspect', 'Faults');
-  await expect(b.page.getByRole('rowheader', { name: 'A paused' })).toBeVisible();
-  expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
-  await act(b, 'resume', 'A');
-  await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });
+    await act(c, 'pause', 'A');
+    await b.show();
+    await goTo(b.page, 'Inspect', 'Faults');
+    await expect(b.page.getByRole('rowheader', { name: 'A paused' })).toBeVisible();
+    expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
+    await act(b, 'resume', 'A');
+    await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });
 
-  const refused = (name: string): Promise<string> =>
-    a.page.evaluate(
-      (who) =>
-        window.tabraft.node.pause(who).then(
-          () => '',
-          (error: unknown) => String(error),
-        ),
-      name,
-    );
-  expect(await refused('X')).toContain('There is no member "X", only A, B, C.');
-});
+    const refused = (name: string): Promise<string> =>
+      a.page.evaluate(
+        (who) =>
+          window.tabraft.node.pause(who).then(
+            () => '',
+            (error: unknown) => String(error),
+          ),
+        name,
+      );
+    expect(await refused('X')).toContain('There is no member "X", only A, B, C.');
+  },
+);
 
 test('what makes no sense is refused, and changes nothing', async () => {
   const [tab] = await cluster.tabs();

@@ -27,82 +27,48 @@ async function kindsIn(tab: Tab): Promise<Record<string, string>> {
 // Its tabs are opened when a test first asks for them, so the tests that share them come last.
 const cluster = shareCluster();
 
-for (const role of ['a follower', 'the leader']) {
-  test(`a learner takes the place of ${role} that is lost, which comes back as a learner`, async ({
-    context,
-    profile,
-  }) => {
-    const config = JSON.parse(await readFile(join(ROOT, 'config.json'), 'utf8')) as {
-      timing: Record<string, unknown>;
-    };
-    const configFile = join(profile, 'config.json');
-    const timing = { ...config.timing, replaceVoterMs: 5000 };
-    await writeFile(configFile, JSON.stringify({ ...config, timing }));
-    const server = new TestServer(configFile);
-    await server.start();
-    try {
-      const tabs = await openCluster(context, server.url, 4);
-      const [founder, , , fourth] = tabs;
-      if (founder === undefined || fourth === undefined) throw new Error('four tabs');
-      expect(await kindsIn(fourth)).toEqual({ A: 'voter', B: 'voter', C: 'voter', D: 'learner' });
-      const leader = await agreedLeader(tabs);
-      const lost = role === 'the leader' ? leader : tabs.find((tab) => tab !== leader && tab !== fourth);
-      if (lost === undefined) throw new Error('three voters');
-      const { memberId } = await lost.status();
-      const name = await nameOf(lost);
-      expect(await lost.put('before', '1')).toMatchObject({ outcome: 'ok' });
-      await lost.page.close();
-
-      const rest = tabs.filter((tab) => tab !== lost);
-      const expected = { A: 'voter', B: 'voter', C: 'voter', D: 'voter', [name]: 'learner' };
-      for (const tab of rest) await expect.poll(() => kindsIn(tab)).toEqual(expected);
-      await agreedLeader(rest);
-      expect(await fourth.put('after', '2')).toMatchObject({ outcome: 'ok' });
-
-      const reopened = await Tab.open(context, server.url);
-      expect(await reopened.ready()).toMatchObject({ memberId, name });
-      // What it has stored says otherwise, until it hears what came after.
-      await expect.poll(async () => (await reopened.status()).role).toBe('learner');
-      expect(await reopened.get('before')).toEqual({ outcome: 'ok', value: '1' });
-      expect(await reopened.get('after')).toEqual({ outcome: 'ok', value: '2' });
-      expect(await reopened.put('back', '3')).toMatchObject({ outcome: 'ok' });
-      expect(await fourth.get('back')).toEqual({ outcome: 'ok', value: '3' });
-      expect(await kindsIn(fourth)).toEqual(expected);
-      await expect(reopened.page.getByText('Replaced as a voter')).toBeVisible();
-    } finally {
-      await server.stop();
-    }
-  });
-}
-
-test('a learner that is removed while it is cut off hears of it, and one whose tab was closed joins as a new one', async ({
+test('a learner takes the place of a lost leader, whose page says so when it comes back', async ({
   context,
-  server,
+  profile,
 }) => {
-  const tabs = await openCluster(context, server.url, 4);
-  const [first, , , fourth] = tabs;
-  if (first === undefined || fourth === undefined) throw new Error('four tabs');
-  const { name, memberId } = await fourth.status();
-  await first.page.evaluate((learner) => window.tabraft.faults.preset('isolate', learner), name ?? '');
-  await expect.poll(async () => (await fourth.status()).leader).toBeNull();
-  expect(await first.page.evaluate((n) => window.tabraft.raft.removeMember(n), name ?? '')).toMatchObject({
-    outcome: 'ok',
-  });
-  await first.page.evaluate(() => window.tabraft.faults.clear());
-  await expect.poll(async () => (await fourth.status()).stoppedReason).toContain('removed from the cluster');
-  expect((await first.status()).members.map((m) => m.id)).not.toContain(memberId);
-  await fourth.reload();
-  const again = await fourth.ready();
-  expect(again.memberId).not.toBe(memberId);
-  const second = again.name ?? '';
-  await fourth.page.close();
-  expect(await first.page.evaluate((n) => window.tabraft.raft.removeMember(n), second)).toMatchObject({
-    outcome: 'ok',
-  });
-  const opened = await Tab.open(context, server.url);
-  const last = await opened.ready();
-  expect(last.memberId).not.toBe(again.memberId);
-  expect((await first.status()).members).toHaveLength(4);
+  const config = JSON.parse(await readFile(join(ROOT, 'config.json'), 'utf8')) as {
+    timing: Record<string, unknown>;
+  };
+  const configFile = join(profile, 'config.json');
+  const timing = { ...config.timing, replaceVoterMs: 5000 };
+  await writeFile(configFile, JSON.stringify({ ...config, timing }));
+  const server = new TestServer(configFile);
+  await server.start();
+  try {
+    const tabs = await openCluster(context, server.url, 4);
+    const [founder, , , fourth] = tabs;
+    if (founder === undefined || fourth === undefined) throw new Error('four tabs');
+    expect(await kindsIn(fourth)).toEqual({ A: 'voter', B: 'voter', C: 'voter', D: 'learner' });
+    const lost = await agreedLeader(tabs);
+    const { memberId } = await lost.status();
+    const name = await nameOf(lost);
+    expect(await lost.put('before', '1')).toMatchObject({ outcome: 'ok' });
+    await lost.page.close();
+
+    const rest = tabs.filter((tab) => tab !== lost);
+    const expected = { A: 'voter', B: 'voter', C: 'voter', D: 'voter', [name]: 'learner' };
+    for (const tab of rest) await expect.poll(() => kindsIn(tab)).toEqual(expected);
+    await agreedLeader(rest);
+    expect(await fourth.put('after', '2')).toMatchObject({ outcome: 'ok' });
+
+    const reopened = await Tab.open(context, server.url);
+    expect(await reopened.ready()).toMatchObject({ memberId, name });
+    // What it has stored says otherwise, until it hears what came after.
+    await expect.poll(async () => (await reopened.status()).role).toBe('learner');
+    expect(await reopened.get('before')).toEqual({ outcome: 'ok', value: '1' });
+    expect(await reopened.get('after')).toEqual({ outcome: 'ok', value: '2' });
+    expect(await reopened.put('back', '3')).toMatchObject({ outcome: 'ok' });
+    expect(await fourth.get('back')).toEqual({ outcome: 'ok', value: '3' });
+    expect(await kindsIn(fourth)).toEqual(expected);
+    await expect(reopened.page.getByText('Replaced as a voter')).toBeVisible();
+  } finally {
+    await server.stop();
+  }
 });
 
 test('leadership is handed over by the page’s button, and writes go on', async () => {

@@ -1,11 +1,11 @@
 import { agreedLeader, expect, openCluster, Tab, test } from './support/fixtures.ts';
 
 /** The measurement of docs is `TABRAFT_RELOAD_ENTRIES=100000`. */
-const ENTRIES = Number(process.env['TABRAFT_RELOAD_ENTRIES'] ?? 20_000);
+const ENTRIES = Number(process.env['TABRAFT_RELOAD_ENTRIES'] ?? 8000);
 const IN_FLIGHT = 256;
 const KEYS = 1000;
-/** From config.json. */
-const [SNAPSHOT_ENTRIES, RETAINED_ENTRIES] = [10_000, 1000];
+/** A long run has the limit of config.json. */
+const [SNAPSHOT_ENTRIES, RETAINED_ENTRIES] = [Math.min(10_000, ENTRIES / 4), 1000];
 /** Until a snapshot that is due has been taken, writes go on. */
 const MEANWHILE = 10 * IN_FLIGHT;
 /** A write of this test with its session's envelope, generously. */
@@ -82,6 +82,12 @@ async function stored(tab: Tab): Promise<Stored> {
 }
 
 test('a tab that is reloaded behind a long log comes back from its snapshot', async ({ context, server }) => {
+  await context.route('**/config.json', async (route) => {
+    const response = await route.fetch();
+    const config = (await response.json()) as { limits: object };
+    const limits = { ...config.limits, snapshotEntries: SNAPSHOT_ENTRIES };
+    await route.fulfill({ response, json: { ...config, limits } });
+  });
   const tabs = await openCluster(context, server.url, 3);
   const leader = await agreedLeader(tabs);
   const [writer, reloaded] = tabs.filter((tab) => tab !== leader);

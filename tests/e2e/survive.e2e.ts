@@ -1,4 +1,4 @@
-import { agreedLeader, expect, openTabs, test, type Tab } from './support/fixtures.ts';
+import { agreedLeader, expect, openTabs, MAIN, test, type Tab } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 import { LAUNCH } from './support/launch.ts';
 import { RealBrowser } from '../../src/tools/drive/browser.ts';
@@ -53,7 +53,7 @@ test('the browser is killed in the middle of writes, and its profile opened agai
   }
 });
 
-test('every tab is reloaded in turn under a stream of writes', async () => {
+test('every tab is reloaded in turn under a stream of writes', MAIN, async () => {
   const tabs = await cluster.tabs();
   let available: readonly Tab[] = tabs;
   const writer = new Writer('reload', () => available);

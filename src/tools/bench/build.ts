@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { build } from 'vite';
 import { ROOT } from '../../../scripts/setup.mjs';
 
-const HERE = import.meta.dirname;
+const HERE = join(ROOT, 'src/tools/bench');
 
 /** Builds the page from the current sources, because dist/ may be older. */
 export async function buildProduct(outDir: string): Promise<void> {

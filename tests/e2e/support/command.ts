@@ -24,7 +24,7 @@ export const commandLine = (name: string, args: readonly string[]): string[] => 
 ];
 
 /** Commands that one file can hold. Tests start them often. */
-const BUNDLED = ['check', 'client', 'monitor', 'replay', 'sim'];
+const BUNDLED = ['bench', 'check', 'client', 'monitor', 'replay', 'sim'];
 /** As deep in the project as the sources of the commands, which find other files from there. */
 const BUNDLES = join(ROOT, 'node_modules/.cache/tabraft');
 

@@ -14,6 +14,9 @@ declare global {
   }
 }
 
+/** Marks the tests of `npm test`: a cluster forms, survives faults and reloads, is consistent, and works offline. */
+export const MAIN = { tag: '@main' };
+
 export const ROOT = join(import.meta.dirname, '../../..');
 
 /** The server that `npm start` runs, over the built page; it can go away and come back on its port. */

@@ -1,12 +1,6 @@
-import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { raftImage, raftOf, type RaftImage } from '../../../../src/core/raft/image.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
-import { step } from '../../../../src/core/raft/raft.ts';
 import { uneventfulTicks } from '../../../../src/core/raft/idle.ts';
-import type { Raft } from '../../../../src/core/raft/state.ts';
-import { drawFaults, drawMix, SAFETY_MS } from '../../../../src/sim/schedule.ts';
-import { World } from '../../../../src/sim/world.ts';
 import { command, configuration, CoreCluster, logOf } from '../../../support/core-cluster.ts';
 
 const SLOW: Partial<RaftOptions> = { electionTimeoutTicks: [20, 40], targetVoters: 3 };
@@ -108,42 +102,5 @@ describe('ticks that change nothing', () => {
     cluster.request('B', command(1));
     expect(uneventfulTicks(cluster.raft('B'))).toBe(0);
     expect(uneventfulTicks(cluster.raft('C'))).toBeGreaterThan(0);
-  });
-
-  /** All that `uneventfulTicks` says may be told late, but for how many there were; and the log by itself. */
-  const rest = (raft: Raft): Omit<RaftImage, 'log'> & RaftImage['log'] => {
-    const { log, ...image } = raftImage(raft);
-    const counts = { ticks: 0, electionElapsedTicks: 0, heartbeatElapsedTicks: 0, logTimeMs: 0 };
-    return { ...image, ...counts, ...log };
-  };
-
-  it('change nothing in any state that a cluster can reach', { timeout: 600_000 }, async () => {
-    const seen = { leader: 0, follower: 0 };
-    for (const seed of [11, 12, 13, 14, 15, 16]) {
-      const options = { seed, mutant: null, narrate: null, traces: null };
-      const [mix, faults] = [drawMix(seed, null, 'raft'), drawFaults(seed, 'raft')];
-      const world = new World({ ...options, mix, faults });
-      for (let until = 0; until < SAFETY_MS; until += 35) {
-        await world.runUntil(until);
-        for (const { raft } of world.members()) {
-          const count = uneventfulTicks(raft);
-          if (count === 0) continue;
-          const copy = raftOf(raftImage(raft), raft.rules);
-          const effects = step(
-            copy,
-            Array.from({ length: count }, () => ({ type: 'tick' as const })),
-          );
-          const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
-          const hasSameLog = isDeepStrictEqual(after, entries);
-          const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
-          const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };
-          // Tens of thousands of states: `expect` takes long, and is only needed to show a difference.
-          if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected);
-          seen[raft.leadership === null ? 'follower' : 'leader'] += 1;
-        }
-      }
-    }
-    expect(seen.leader).toBeGreaterThan(500);
-    expect(seen.follower).toBeGreaterThan(5000);
   });
 });

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import type { OperationResult } from '../../../../src/core/raft/message.ts';
+import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+
+const idOf = ({ tab }: OpenTab) => tab.worker?.replica?.raft.id;
+const kindsIn = ({ cluster }: OpenTab) =>
+  cluster.status.members.map(({ name, kind }) => `${name} ${kind}`).sort();
+
+function remove({ tab }: OpenTab, id: ReturnType<typeof idOf>): Promise<OperationResult> {
+  const driver = tab.worker?.replica?.driver;
+  if (driver === undefined || id === undefined) throw new Error('both nodes run');
+  return new Promise((done) =>
+    driver.request({ kind: 'change', changes: [{ kind: 'remove', id }] }, 5000, done),
+  );
+}
+
+describe('a learner', () => {
+  it.each([
+    ['the leader', 0],
+    ['a follower', 1],
+  ] as const)('takes the place of %s that is lost, which comes back as a learner', (_, at) =>
+    inTabs(async (tabs) => {
+      const lost = (await tabs.openThree())[at];
+      const fourth = await tabs.open();
+      await tabs.until(() => fourth.cluster.status.role === 'learner');
+      const [id, { name }] = [idOf(lost), lost.cluster.status];
+      await lost.cluster.put('before', '1');
+      lost.tab.reload();
+      const expected = ['A', 'B', 'C', 'D'].map((each) => `${each} ${each === name ? 'learner' : 'voter'}`);
+      await tabs.until(() => kindsIn(fourth).join() === expected.join());
+      await fourth.cluster.put('after', '2');
+
+      const back = await tabs.open(lost.tab);
+      await tabs.until(() => back.cluster.status.role === 'learner');
+      expect(idOf(back)).toBe(id);
+      await back.cluster.put('back', '3');
+      for (const { cluster } of [back, fourth])
+        expect((await cluster.entries()).map(({ value }) => value)).toEqual(['2', '3', '1']);
+      expect(kindsIn(fourth)).toEqual(expected);
+    })(),
+  );
+
+  it(
+    'hears that it was removed while it was cut off, and joins as a new member after a reload or a closed tab',
+    inTabs(async (tabs) => {
+      const [leader] = await tabs.openThree();
+      let fourth = await tabs.open();
+      const { tab } = fourth;
+      const joinAgain = async (): Promise<void> => {
+        const former = idOf(fourth);
+        fourth = await tabs.open(tab);
+        await tabs.until(() => fourth.cluster.status.role === 'learner' && idOf(fourth) !== former);
+        expect(leader.cluster.status.members.map(({ id }) => id)).not.toContain(former);
+      };
+      await tabs.until(() => fourth.cluster.status.role === 'learner');
+      tab.browser.isOffline = true;
+      await tabs.until(() => fourth.cluster.status.leader === null);
+      expect(await remove(leader, idOf(fourth))).toMatchObject({ outcome: 'ok' });
+      tab.browser.isOffline = false;
+      await tabs.until(() => fourth.cluster.status.phase === 'removed');
+      tab.reload();
+      await joinAgain();
+
+      tab.reload();
+      expect(await remove(leader, idOf(fourth))).toMatchObject({ outcome: 'ok' });
+      await joinAgain();
+      await tabs.until(() => leader.cluster.status.members.length === 4);
+    }),
+  );
+});
+
+it(
+  'a node that stops again and again is given up, says so, and has its data after a reload',
+  inTabs(async (tabs) => {
+    const { tab, cluster } = await tabs.open();
+    await cluster.put('before', 'closing');
+    for (let restarts = 1; restarts <= 5; restarts += 1) {
+      tab.browser.storage.close();
+      await tabs.until(() => tab.notices.filter((text) => text.includes('runs again')).length === restarts);
+    }
+    tab.browser.storage.close();
+    await tabs.until(() => cluster.status.phase === 'stopped');
+    expect(cluster.status.message).toBe(
+      'The browser has closed this tab’s storage. This tab’s node was started again 5 times, and stopped each time. Reload the page.',
+    );
+    tab.reload();
+    expect(await (await tabs.open(tab)).cluster.get('before')).toMatchObject({ value: 'closing' });
+  }),
+);
