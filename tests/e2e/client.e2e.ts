@@ -36,14 +36,15 @@ for (const voters of [3, 5]) {
         const tabs = await openTabs(realBrowser, server.url, voters);
         const runner = tabs[voters - 1];
         if (runner === undefined) throw new Error('no tab');
-        for (const algorithm of ['raft', 'abd'] as const) {
+        // Registers of five nodes are left to the simulator.
+        for (const algorithm of voters === 3 ? (['raft', 'abd'] as const) : (['raft'] as const)) {
           for (const name of ['read-after-write', 'fault-tolerant-linearizability', 'eventual-consistency']) {
             const report = await run(runner, name, { algorithm, seed: voters });
             expect(report.error ?? 'it passed', `${name}, ${algorithm}`).toBe('it passed');
             expect(report).toMatchObject({ name, algorithm, passed: true, verdict: 'linearizable' });
           }
-          // With three tabs, the tests of the nemesis do the same and more. Registers of five nodes are left to the simulator.
-          if (voters === 3 || algorithm === 'abd') continue;
+          // With three tabs, the tests of the nemesis do the same and more.
+          if (voters === 3) continue;
           // One history for all presets: the nemesis goes on until each has struck and has had its effect.
           const faults = PRESETS.map(({ name }) => name);
           const report = await run(runner, 'nemesis', { algorithm, durationMs: 10_000, faults });

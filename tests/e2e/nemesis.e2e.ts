@@ -15,20 +15,15 @@ const EVERY_FAULT = [
   ...['reload', 'freeze', 'kill-tab', 'kill-browser'],
 ];
 
-/** Duplicated messages reveal the bug of Raft, and a replica that is cut off reveals that of the registers. */
-const REVEALING = ['--fault', 'flaky', '--fault', 'isolate', '--duration', `${SECONDS / 2}s`];
+/** A short run catches `applies-twice` about every second time, and so many runs practically always. */
+const MAX_RUNS = 16;
 
 test.describe.configure({ mode: 'parallel', timeout: 180_000 + 12_000 * SECONDS });
 
 /** In a browser as a person runs it, from outside: tabs are killed, reloaded and frozen, and the browser is killed. */
-async function nemesis(
-  url: string,
-  seed: number,
-  logDir: string,
-  faults = ['--duration', `${SECONDS}s`],
-): Promise<ClientResult> {
-  const what = ['--algorithm', 'both', '--test', 'nemesis', '--seed', `${seed}`, '--log-dir', logDir];
-  const result = await runClient(['--url', url, ...what, ...faults]);
+async function nemesis(url: string, seed: number, logDir: string, options: string[]): Promise<ClientResult> {
+  const what = ['--test', 'nemesis', '--seed', `${seed}`, '--log-dir', logDir];
+  const result = await runClient(['--url', url, ...what, ...options]);
   if (result.reports.length === 0) throw new Error(`There is no report: ${result.err}`);
   return result;
 }
@@ -65,7 +60,7 @@ test('both algorithms are linearizable while every fault strikes, and the trace 
   profile,
 }) => {
   const seed = Math.floor(Math.random() * 1e6);
-  const { reports, status, err } = await nemesis(server.url, seed, profile);
+  const { reports, status, err } = await nemesis(server.url, seed, profile, ['--duration', `${SECONDS}s`]);
   expect(reports.map(({ algorithm }) => algorithm)).toEqual(['raft', 'abd']);
   for (const report of reports) {
     expect(report.error ?? 'it passed', err).toBe('it passed');
@@ -83,20 +78,33 @@ test('both algorithms are linearizable while every fault strikes, and the trace 
 });
 
 test('the same nemesis catches a known bug of each algorithm', async ({ profile }) => {
+  test.setTimeout(180_000 + MAX_RUNS * 60_000);
   await buildMutants({ raft: 'applies-twice', abd: 'abd-one-reply' }, profile);
   const server = new TestServer(undefined, profile);
   await server.start();
   try {
-    const { reports, status, err } = await nemesis(server.url, 1, join(profile, 'logs'), REVEALING);
-    const verdict = { passed: false, verdict: 'not linearizable' };
-    expect(reports).toMatchObject([
-      { algorithm: 'raft', ...verdict },
-      { algorithm: 'abd', ...verdict },
-    ]);
-    for (const { error } of reports) expect(error).toBe('The history is judged not linearizable.');
-    expect(status).toBe(1);
-    for (const algorithm of ['raft', 'abd']) {
-      expect(err).toContain(`again: npm run client -- --url ${server.url} --tabs 3 --algorithm ${algorithm}`);
+    // As a sweep of the simulator does, this tries one seed after the other.
+    for (const [algorithm, faults] of Object.entries({ raft: ['flaky', 'hold'], abd: ['isolate'] })) {
+      const options = [
+        '--algorithm',
+        algorithm,
+        '--duration',
+        '10s',
+        ...faults.flatMap((kind) => ['--fault', kind]),
+      ];
+      const run = (seed: number): Promise<ClientResult> =>
+        nemesis(server.url, seed, join(profile, 'logs'), options);
+      let result = await run(1);
+      for (let seed = 2; seed <= MAX_RUNS && result.reports[0]?.verdict === 'linearizable'; seed += 1)
+        result = await run(seed);
+      const error = 'The history is judged not linearizable.';
+      expect(result).toMatchObject({
+        status: 1,
+        reports: [{ algorithm, passed: false, verdict: 'not linearizable', error }],
+      });
+      expect(result.err).toContain(
+        `again: npm run client -- --url ${server.url} --tabs 3 --algorithm ${algorithm}`,
+      );
     }
   } finally {
     await server.stop();

@@ -2,7 +2,7 @@ import { Recorder } from '../../../check/recorder.ts';
 import type { Lock } from '../../../cluster/index.ts';
 import type { Caller } from './caller.ts';
 
-const PROBE_MS = 100;
+const PROBE_MS = 250;
 
 export interface Holding {
   readonly member: string;

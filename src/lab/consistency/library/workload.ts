@@ -9,8 +9,8 @@ import { Mirror } from './mirror.ts';
 const TELLERS = 2;
 const LOCKS = 2;
 const HOLDERS = 3;
-const THINK_MS = 150;
-const WATCH_POLL_MS = 250;
+const THINK_MS = 250;
+const WATCH_POLL_MS = 600;
 /** Most holders keep a lock briefly. The others keep it through a fault or two. */
 const HOLD_MS = { short: [0, 400], long: [3000, 12_000] } as const;
 /** The lease of a killed tab and an election fit into this several times. */
