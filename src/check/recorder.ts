@@ -14,15 +14,16 @@ export class Recorder {
     private readonly now: () => number,
   ) {}
 
-  /** Returns the event's position in the history. */
+  /** Returns the event's position in the history. With an earlier `atMs`, the caller must sort the history afterwards. */
   record(
     type: HistoryEvent['type'],
     asked: Asked,
     more: Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>> = {},
+    atMs = this.now(),
   ): number {
     const { history, name } = this;
     const process = this.#generation === 0 ? name : `${name}.${this.#generation}`;
-    const time = Math.round(this.now() * 1e6);
+    const time = Math.round(atMs * 1e6);
     const index = history.length;
     // The value of an answer belongs to what was asked.
     history.push({ index, time, process, type, ...asked, ...more } as HistoryEvent);

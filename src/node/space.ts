@@ -66,7 +66,10 @@ export class Space {
     this.#lookIn(FIRST_LOOK_MS);
     void deps.reserve.isSpent().then(
       (isSpent) => {
-        if (isSpent) this.onShort();
+        if (!isSpent) return;
+        this.onShort();
+        // The device may have had space again for days, and all tabs reject writes until the next look.
+        this.#lookIn(QUICK_PERIOD_MS);
       },
       () => undefined, // the first look tells
     );

@@ -88,7 +88,7 @@ it('begins without room if a tab before it has given the reserve up', async () =
   const { rooms, pass } = browser(20 * MEBIBYTE, true);
   await pass(0);
   expect(rooms).toEqual(['short']);
-  await pass(10_000);
+  await pass(1500);
   expect(rooms.at(-1)).toBe('ample');
 });
 

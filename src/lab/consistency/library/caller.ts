@@ -16,14 +16,17 @@ const EVENT_TYPES = { failed: 'fail', unknown: 'info' } as const;
 /** One client of the library. It calls the agents of tabs, and never retries: the library does that. */
 export class Caller {
   readonly recorder: Recorder;
+  /** A lock may be lost before its grant arrives, so its end belongs to a second process. */
+  readonly releases: Recorder;
   #names = 0;
 
   constructor(
     readonly run: TestRun,
     readonly name: string,
-    readonly history: HistoryEvent[],
+    history: HistoryEvent[],
   ) {
     this.recorder = new Recorder(name, history, () => performance.now());
+    this.releases = new Recorder(`${name} releases`, history, () => performance.now());
   }
 
   /** No other call of this run gets the same string. */

@@ -1,4 +1,3 @@
-import { Recorder } from '../../../check/recorder.ts';
 import type { Lock } from '../../../cluster/index.ts';
 import type { Caller } from './caller.ts';
 
@@ -18,7 +17,7 @@ export interface Holding {
  */
 export async function holdLock(caller: Caller, holding: Holding): Promise<boolean> {
   const { member, name, mode } = holding;
-  const { recorder, run } = caller;
+  const { recorder, releases, run } = caller;
   const turn = caller.uniqueName();
   const id = name + turn;
   const request = { f: 'acquire', key: name, value: { mode, ifAvailable: false, steal: false } } as const;
@@ -44,10 +43,7 @@ export async function holdLock(caller: Caller, holding: Holding): Promise<boolea
   // An unknown write may still find the lock in the cluster, so the release gets no end then.
   const isReleased = (await isHeld('end')) && written.outcome !== 'unknown';
   const ending = { f: isReleased ? 'release' : 'lose', key: name, value: token } as const;
-  let time = heldAt;
-  const endings = new Recorder(`${turn} ends`, caller.history, () => time);
-  endings.record('invoke', ending);
-  time = performance.now();
-  endings.record(isReleased ? 'ok' : 'info', ending);
+  releases.record('invoke', ending, {}, heldAt);
+  releases.record(isReleased ? 'ok' : 'info', ending);
   return true;
 }
