@@ -1,5 +1,6 @@
 import { whyNotStartAnew, type SharedData } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
+import { messageOf } from '../../core/error-text.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Agent } from '../consistency/library/agent.ts';
 import type { Tests } from '../consistency/page-tests.ts';
@@ -33,7 +34,6 @@ export function createApi(deps: ApiDeps): Tabraft {
   const { config } = deps;
   const member = (): LabHandle | null => deps.member();
   const status = (): Promise<Status> => freshStatus(deps);
-  let agent: Promise<Agent> | null = null;
   return {
     ...createOperations({
       config,
@@ -77,11 +77,19 @@ export function createApi(deps: ApiDeps): Tabraft {
       run: (name, options) => deps.tests().api.run(name, options),
       cancel: () => deps.tests().api.cancel(),
       history: () => deps.tests().api.history(),
-      agent: async (...call) => {
-        agent ??= import('../consistency/library/agent.ts').then(({ createAgent }) => createAgent(deps.data));
-        return (await agent)(...call);
-      },
+      agent: agentOnDemand(deps.data),
     },
+  };
+}
+
+/** Few pages take part in a test, so the agent is loaded on demand. A reload may interrupt that. */
+function agentOnDemand(data: SharedData<string>): Agent {
+  let agent: Agent | undefined;
+  return async (...call) => {
+    const loaded = await import('../consistency/library/agent.ts').catch(messageOf);
+    if (typeof loaded === 'string') return { outcome: 'failed', code: 'unreachable', reason: loaded };
+    agent ??= loaded.createAgent(data);
+    return agent(...call);
   };
 }
 
