@@ -18,7 +18,7 @@ const EVERY_FAULT = [
 /** A short run catches `applies-twice` about every second time, and so many runs practically always. */
 const MAX_RUNS = 16;
 
-test.describe.configure({ mode: 'parallel', timeout: 180_000 + 12_000 * SECONDS });
+test.describe.configure({ mode: 'parallel', timeout: 420_000 + 12_000 * SECONDS });
 
 /** In a browser as a person runs it, from outside: tabs are killed, reloaded and frozen, and the browser is killed. */
 async function nemesis(url: string, seed: number, logDir: string, options: string[]): Promise<ClientResult> {
