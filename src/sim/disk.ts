@@ -117,7 +117,7 @@ export class SimDisk {
     return this.#pieces.bytes + whole + totalBytes(entries);
   }
 
-  /** As `SpaceSources.discard`, for a disk without a log in private files. */
+  /** Deletes the chunks of the chosen unfinished snapshots. Chunks in an OPFS log stay. */
   discard(isChosen: (index: number) => boolean): void {
     this.#pieces.discard(isChosen);
   }

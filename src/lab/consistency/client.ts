@@ -225,7 +225,8 @@ export class Client {
   }
 }
 
-const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
+/** The type of the history event that records each outcome. */
+export const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
 
 function isOk<R extends { outcome: string }>(result: R | Failure): result is Exclude<R, Failure> {
   return result.outcome === 'ok';

@@ -2,6 +2,7 @@ import type { HistoryEvent } from '../../../check/history.ts';
 import { Recorder, type Asked } from '../../../check/recorder.ts';
 import type { Transaction } from '../../../check/store/request.ts';
 import type { TransactionResult } from '../../../cluster/index.ts';
+import { EVENT_TYPES } from '../client.ts';
 import type { TestRun } from '../test-run.ts';
 import type { AgentCalls } from './agent.ts';
 
@@ -11,7 +12,6 @@ export type Answer<V> =
   { readonly outcome: 'ok'; readonly value: V } | { readonly outcome: 'failed' | 'unknown' };
 
 const TIMEOUT_MS = 2000;
-const EVENT_TYPES = { failed: 'fail', unknown: 'info' } as const;
 
 /** One client of the library. It calls the agents of tabs, and never retries: the library does that. */
 export class Caller {
