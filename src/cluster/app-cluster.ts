@@ -1,8 +1,13 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { messageOf } from '../core/error-text.ts';
 import type { NodeNotice } from '../node/contract.ts';
+import type { LeaveResult } from '../runtime/departures/hand-over.ts';
 import { ClusterError } from './cluster-error.ts';
-import { NodeHandle, type NetworkOptions } from './supervisor/node-handle.ts';
+import type { PageEvent } from './platform.ts';
+import { AppHandle } from './supervisor/app-handle.ts';
+import type { NetworkOptions } from './supervisor/node-handle.ts';
+import { Signpost } from './supervisor/signpost.ts';
+import { StandIns } from './supervisor/stand-ins.ts';
 import type {
   LockManager,
   CallOptions,
@@ -20,7 +25,7 @@ import type {
   WatchBatch,
 } from './types.ts';
 import { fragmentOf } from './mesh/fragment.ts';
-import { whyNotStartAnew } from './supervisor/phase.ts';
+import { startAnew } from './start-anew.ts';
 import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
 import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
@@ -32,20 +37,29 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
 /** A tab that has just started may take so long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
 
+const NOT_HANDED_OVER =
+  'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
+
 /** `Cluster` on top of this tab's member. */
 export class AppCluster<V> extends EventTarget implements Cluster<V> {
   #status: ClusterStatus;
-  /** Defined below, where the browser has the symbol. */
+  /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   /** Looks at the status again once the tab has had time to settle. */
   #settling: (() => void) | null = null;
-  readonly #tab: ClusterTab<NodeHandle, NodeConfig, V>;
+  readonly #tab: ClusterTab<AppHandle, NodeConfig, V>;
+  readonly #setup: AppSetup<V>;
+  #standIns: StandIns;
+  readonly #signpost: Signpost;
+  /** The node restarts after the page was frozen or cached. One return brings several events. */
+  #isComingBack = false;
+  #startingAnew: Promise<void> | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(setup: AppSetup<V>): Promise<Cluster<V>> {
     try {
-      return await ClusterTab.open(setup, (tab: ClusterTab<NodeHandle, NodeConfig, V>) =>
-        new AppCluster(tab).#start(setup),
+      return await ClusterTab.open(setup, (tab: ClusterTab<AppHandle, NodeConfig, V>) =>
+        new AppCluster(tab, setup).#start(),
       );
     } catch (error) {
       if (error instanceof ClusterError) throw error;
@@ -54,22 +68,24 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     }
   }
 
-  private constructor(tab: ClusterTab<NodeHandle, NodeConfig, V>) {
+  private constructor(tab: ClusterTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
     super();
     this.#tab = tab;
+    this.#setup = setup;
+    this.#standIns = this.#createStandIns();
+    this.#signpost = new Signpost(setup);
+    // `await using` looks for this method. Older browsers do not have the symbol.
+    if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus(false);
   }
 
-  async #start({ network, onNotice }: AppSetup<V>): Promise<this> {
+  async #start(): Promise<this> {
+    const { network, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
     try {
       await this.#tab.start({
-        createHandle: (options) => new NodeHandle({ ...options, network }),
-        onRestored: () => {
-          supervisor
-            .restart(false)
-            .catch((error: unknown) => onNotice({ level: 'error', text: messageOf(error) }));
-        },
+        createHandle: (options) => new AppHandle({ ...options, network }),
+        onPageEvent: (event) => this.#onPageEvent(event),
         trouble: () => this.#buildStatus(true).message,
         onChange: () => this.#onChange(),
         onNotice,
@@ -127,26 +143,93 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     return this.#tab.data.watch(scope, options);
   }
 
+  /** A second call waits for the first one. */
   async startAnew(): Promise<void> {
-    const { status } = this.#run();
-    const refusal = whyNotStartAnew(status);
-    if (refusal !== null) throw new ClusterError('invalid', 'failed', refusal);
+    this.#startingAnew ??= this.#startAnew().finally(() => (this.#startingAnew = null));
+    await this.#startingAnew;
+  }
+
+  async #startAnew(): Promise<void> {
+    const { supervisor } = this.#tab;
+    const [run, former] = [this.#run(), supervisor.keys];
     try {
-      await this.#tab.supervisor.startAnew();
+      await startAnew(this.#tab, run, this.#standIns);
+      this.#run(); // throws if the cluster was closed meanwhile
+      this.#signpost.remember(former, supervisor.keys);
     } catch (error) {
+      if (supervisor.isClosed) throw closed();
+      if (error instanceof ClusterError) throw error;
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
+    } finally {
+      if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
+      this.#onChange();
     }
   }
 
   async close(): Promise<void> {
-    await this.#tab.close();
+    await this.#close();
+  }
+
+  async leave(): Promise<void> {
+    const { supervisor, catalog } = this.#tab;
+    if (supervisor.isClosed) throw closed();
+    const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
+    const ended = { result: 'failed' as LeaveResult };
+    await this.#close(async (run) => (ended.result = await run.leave()));
+    const { result } = ended;
+    if (result === 'removed' && !hasSiblings) await catalog.forget(supervisor.keys.secret);
+    if (result === 'failed' || result === 'unknown')
+      throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
+  }
+
+  /** The stand-ins end last, because the hand-over may need their votes. */
+  async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
+    this.#signpost.pointTo(null);
+    await this.#tab.close(end);
+    await this.#standIns.close();
     this.#settling?.();
     this.#setStatus(CLOSED);
+  }
+
+  #createStandIns(): StandIns {
+    const { platform, config, network } = this.#setup;
+    const { supervisor } = this.#tab;
+    return new StandIns({
+      clock: platform.clock,
+      createRun: (options, onChange) =>
+        new AppHandle({
+          ...options,
+          platform,
+          config,
+          network,
+          keys: supervisor.keys,
+          onChange,
+          onNotice: () => undefined,
+        }),
+    });
+  }
+
+  #onPageEvent(event: PageEvent): void {
+    const { supervisor } = this.#tab;
+    if (event === 'departing') {
+      supervisor.run?.depart();
+      this.#standIns.depart();
+    } else if ((event === 'restored' || supervisor.run?.hasDeparted === true) && !this.#isComingBack) {
+      this.#isComingBack = true;
+      supervisor
+        .restart(false)
+        .catch((error: unknown) => this.#setup.onNotice({ level: 'error', text: messageOf(error) }))
+        .finally(() => (this.#isComingBack = false));
+    }
   }
 
   /** Something of the member has changed. */
   #onChange(): void {
     if (this.#status === CLOSED) return;
+    const { run, keys, isClosed } = this.#tab.supervisor;
+    const status = run?.isRunning === true && !isClosed ? run.status : null;
+    this.#standIns.setHost(status);
+    this.#signpost.pointTo(status?.role === 'leader' ? keys : null);
     this.#setStatus(this.#buildStatus(this.#isSettled()));
   }
 
@@ -170,6 +253,9 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
       stoppedReason: run?.stoppedReason ?? null,
       isRestarting: run?.isRestarting ?? false,
       signaling: run?.signaling ?? { state: 'connecting', detail: null },
+      listed: run?.mesh?.listedMembers() ?? [],
+      standIns: this.#standIns.members,
+      knowsSuccessor: typeof run?.survivors?.successor === 'string',
       isLinked: run?.peers().some(({ state }) => state === 'connected') ?? false,
     });
   }
@@ -181,24 +267,17 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   /** Throws where no node runs. */
-  #run(): NodeHandle {
+  #run(): AppHandle {
     const { run } = this.#tab.supervisor;
-    if (this.#tab.supervisor.isClosed) throw new ClusterError('closed', 'failed', 'This cluster was closed.');
+    if (this.#tab.supervisor.isClosed) throw closed();
     if (run === null) throw notRunning('This tab’s node is starting.');
     if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
     return run;
   }
 }
 
-// `await using` looks for this method. Older browsers do not have the symbol.
-if (typeof Symbol.asyncDispose === 'symbol') {
-  Object.defineProperty(AppCluster.prototype, Symbol.asyncDispose, {
-    configurable: true,
-    writable: true,
-    value(this: AppCluster<unknown>): Promise<void> {
-      return this.close();
-    },
-  });
+function closed(): ClusterError {
+  return new ClusterError('closed', 'failed', 'This cluster was closed.');
 }
 
 function notRunning(reason: string): ClusterError {

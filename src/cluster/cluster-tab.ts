@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { ClusterKeys } from './mesh/secret.ts';
-import type { Catalog, Platform } from './platform.ts';
+import type { Catalog, PageEvent, Platform } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 import type { Failure } from '../runtime/results.ts';
@@ -34,8 +34,8 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
   createHandle(options: Omit<HandleOptions<C>, 'network'>): H;
   /** The cluster exists, so its secret may be shared. */
   onNamed?(secret: string): void;
-  /** The page is back from the back/forward cache. Its connections are closed, and another tab may run its member. */
-  onRestored?(): void;
+  /** After `restored`, the page's connections are closed, and another tab may run its member. */
+  onPageEvent?(event: PageEvent): void;
   /** What keeps the cluster from working, for the message of a timeout. */
   trouble?(): string | null;
   onChange(): void;
@@ -48,7 +48,8 @@ const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This clust
 export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
-  readonly #memoryKey: string;
+  /** This opening's key of `tabStorage` for each cluster that it has been in. */
+  readonly #memoryKeys = new Map<string, string>();
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
@@ -64,19 +65,19 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     if (secret === null)
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
     // An unknown invitation may be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
-    await catalog.rememberKnown(secret);
-    return open(secret, setup.bootstrap ?? false);
+    const current = await catalog.follow(secret);
+    await catalog.rememberKnown(current);
+    return open(current, setup.bootstrap ?? false);
   }
 
   private constructor(
     readonly setup: TabSetup<C, V>,
-    catalog: Catalog,
+    readonly catalog: Catalog,
     keys: ClusterKeys,
     bootstrap: boolean,
   ) {
     const { platform, config, app } = setup;
-    this.#memoryKey = setup.memoryKey ?? freeKey(platform.usedKeys, keys);
-    platform.usedKeys.add(this.#memoryKey);
+    const memoryKey = (): string => this.#memoryKey();
     this.data = new SharedData({ ...setup, errorOf: (failure) => this.#errorOf(failure) });
     const onChange = (): void => this.#onChange();
     const onNotice = (notice: NodeNotice): void => this.#owner?.onNotice(notice);
@@ -85,7 +86,9 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
         platform,
         app,
         catalog,
-        memoryKey: this.#memoryKey,
+        get memoryKey() {
+          return memoryKey();
+        },
         createRun: (run) => {
           if (this.#owner === null) throw new Error('The tab was not started.');
           return this.#owner.createHandle({ ...run, platform, config, onChange, onNotice });
@@ -105,17 +108,28 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     await this.supervisor.start();
     this.#stopListening = this.setup.platform.onPageEvent((event) => {
       if (event === 'visible') this.supervisor.onSeen();
-      else owner.onRestored?.();
+      owner.onPageEvent?.(event);
     });
   }
 
-  async close(): Promise<void> {
-    this.#stopListening?.();
-    if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(this.#memoryKey);
-    const closing = this.supervisor.close();
+  /** `end` replaces the usual end of the run. */
+  async close(end?: (run: H) => Promise<unknown>): Promise<void> {
+    for (const key of this.#memoryKeys.values())
+      if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
+    const closing = this.supervisor.close(end);
     this.data.end(null);
     this.#onChange();
-    await closing;
+    // A page that is unloaded meanwhile still says goodbye.
+    await closing.finally(() => this.#stopListening?.());
+  }
+
+  #memoryKey(): string {
+    const { platform, memoryKey } = this.setup;
+    const { keys } = this.supervisor;
+    const key = memoryKey ?? this.#memoryKeys.get(keys.clusterId) ?? freeKey(platform.usedKeys, keys);
+    this.#memoryKeys.set(keys.clusterId, key);
+    if (!this.supervisor.isClosed) platform.usedKeys.add(key);
+    return key;
   }
 
   #onChange(): void {

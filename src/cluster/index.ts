@@ -42,4 +42,6 @@ export type {
 } from './types.ts';
 export type { Codec, Json } from './data/codec.ts';
 export type { ClusterOptions } from './options.ts';
+export type { Quorum } from '../core/session/voting.ts';
+export type { Outage } from './outage.ts';
 export type { ClusterStatus } from './status.ts';

@@ -16,10 +16,10 @@ export async function open<V>(options: ClusterOptions<V>): Promise<Cluster<V>> {
   const parsed = parseOptions<V>(options, document.baseURI);
   const iceServers = openIceServers(parsed.iceServers);
   await iceServers.renew();
-  const { app, secret, codec, signalingUrl, worker } = parsed;
+  const { app, secret, codec, signalingUrl, worker, voting } = parsed;
   return AppCluster.open({
     platform: browserPlatform(() => startWorker(worker)),
-    config: NODE_DEFAULTS,
+    config: { ...NODE_DEFAULTS, voting },
     app,
     secret,
     codec,

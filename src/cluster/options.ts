@@ -1,4 +1,5 @@
 import { checkNames } from '../config/option-names.ts';
+import { QUORUMS, type Quorum, type VotingPolicy } from '../core/session/voting.ts';
 import { ClusterError } from './cluster-error.ts';
 import { JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
 import type { WorkerSource } from './browser/find-worker.ts';
@@ -24,6 +25,14 @@ export interface ClusterOptions<V = string> {
   readonly worker?: WorkerSource | undefined;
   /** What turns values into texts and back. Absent: values are texts. */
   readonly codec?: 'json' | Codec<V> | undefined;
+  /**
+   * `fixed`, the default: once three browsers have voted, any two of them can write, also tomorrow. `dynamic`: the voters
+   * follow who is present, down to one; after all have left, the last one must come back first. The tab that founds a
+   * cluster chooses this, and other tabs follow it.
+   */
+  readonly quorum?: Quorum | undefined;
+  /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
+  readonly voters?: 3 | 5 | undefined;
 }
 
 export interface ParsedOptions<V> {
@@ -34,9 +43,10 @@ export interface ParsedOptions<V> {
   readonly iceServers: RTCIceServer[] | AskForIceServers;
   readonly worker: WorkerSource | null;
   readonly codec: Codec<V>;
+  readonly voting: VotingPolicy;
 }
 
-const NAMES = ['app', 'signaling', 'invitation', 'iceServers', 'worker', 'codec'];
+const NAMES = ['app', 'signaling', 'invitation', 'iceServers', 'worker', 'codec', 'quorum', 'voters'];
 const MAX_APP_LENGTH = 100;
 
 /** Throws a `TypeError` that names the option, or a `ClusterError` for an invitation that is none. `base`: relative addresses start from there. */
@@ -45,7 +55,7 @@ export function parseOptions<V>(options: unknown, base: string): ParsedOptions<V
     throw new TypeError('openCluster: expected an object of options');
   const problem = checkNames(options, NAMES, 'option');
   if (problem !== null) throw new TypeError(`openCluster: ${problem}`);
-  const { app, signaling, invitation, iceServers, worker, codec } = options as Partial<
+  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters } = options as Partial<
     Record<string, unknown>
   >;
   return {
@@ -55,6 +65,7 @@ export function parseOptions<V>(options: unknown, base: string): ParsedOptions<V
     iceServers: parseIceServers(iceServers),
     worker: parseWorker(worker),
     codec: parseCodec(codec) as Codec<V>,
+    voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
   };
 }
 
@@ -117,6 +128,14 @@ function parseCodec(codec: unknown): Codec<unknown> {
   const { encode, decode } = codec as Partial<Codec<unknown>>;
   if (typeof encode === 'function' && typeof decode === 'function') return codec as Codec<unknown>;
   throw new TypeError('codec: expected "json", or an object with the functions encode and decode');
+}
+
+function parseVoting(given: unknown, voters: unknown): VotingPolicy {
+  const quorum = QUORUMS.find((known) => known === given);
+  if (quorum === undefined)
+    throw new TypeError(`quorum: expected "fixed" or "dynamic", received ${shown(given)}`);
+  if (voters !== 3 && voters !== 5) throw new TypeError(`voters: expected 3 or 5, received ${shown(voters)}`);
+  return { quorum, voters };
 }
 
 function shown(value: unknown): string {

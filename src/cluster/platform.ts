@@ -23,8 +23,11 @@ export interface Platform {
   onPageEvent(listener: (event: PageEvent) => void): () => void;
 }
 
-/** `restored`: the page has returned from the back/forward cache. */
-export type PageEvent = 'visible' | 'restored';
+/**
+ * `departing`: the page is about to be unloaded or frozen, and this is its last task. `resumed`: it is no longer frozen.
+ * `restored`: it has returned from the back/forward cache.
+ */
+export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored';
 
 /** Storage for hints. It never throws, and may forget. */
 export type HintStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
@@ -35,6 +38,10 @@ export type PageMesh = Pick<
   | 'self'
   | 'peers'
   | 'send'
+  | 'reads'
+  | 'dismiss'
+  | 'whenGone'
+  | 'listedMembers'
   | 'connectedPages'
   | 'acquaintances'
   | 'setMembers'
@@ -63,6 +70,11 @@ export interface Catalog {
   remember(secret: string): Promise<void>;
   /** Makes the cluster the most recent one, if the browser knows it already. */
   rememberKnown(secret: string): Promise<void>;
+  /** Makes `successor` the most recent cluster, and the one to which `secret` leads. Both are durable when this resolves. */
+  redirect(secret: string, successor: string): Promise<void>;
+  /** The secret of the cluster's last successor, or else its own. */
+  follow(secret: string): Promise<string>;
+  forget(secret: string): Promise<void>;
   /**
    * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so tabs
    * that start together end up in one cluster.

@@ -1,6 +1,8 @@
+import type { Quorum } from '../core/session/voting.ts';
 import type { MemberView, NodeStatus, Role } from '../node/contract.ts';
 import type { QuotaState } from '../node/space.ts';
 import type { SignalingState } from './mesh/signaling-client.ts';
+import { describeOutage, isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
 import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
 export interface ClusterStatus {
@@ -14,6 +16,14 @@ export interface ClusterStatus {
   readonly message: string | null;
   /** A leader can commit writes now. */
   readonly hasQuorum: boolean;
+  /** Why writes cannot be done, and who must come back. Null unless the phase is `no-quorum`. */
+  readonly outage: Outage | null;
+  /** Closing this tab would stop the other browsers, so the app may warn its user. */
+  readonly isEssential: boolean;
+  /** There is no quorum, and another tab has started anew. `startAnew` joins it. */
+  readonly hasSuccessor: boolean;
+  /** What the cluster's founder chose. Null: this tab has not joined yet. */
+  readonly quorum: Quorum | null;
   readonly role: Role;
   /** This tab's name in the cluster, such as `A`. Null: it has none yet. */
   readonly name: string | null;
@@ -24,14 +34,15 @@ export interface ClusterStatus {
   readonly signaling: SignalingState['state'];
 }
 
-export interface StatusSources {
+export interface StatusSources extends Surroundings {
   /** The tab has had time to find the others. */
   readonly isSettled: boolean;
   readonly status: NodeStatus | null;
   readonly stoppedReason: string | null;
   /** The node has stopped, and starts again by itself. */
   readonly isRestarting: boolean;
-  readonly signaling: SignalingState;
+  /** A tab has said that it has started anew from this cluster. */
+  readonly knowsSuccessor: boolean;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
 }
@@ -40,6 +51,10 @@ export const CLOSED: ClusterStatus = {
   phase: 'closed',
   message: 'This cluster was closed.',
   hasQuorum: false,
+  outage: null,
+  isEssential: false,
+  hasSuccessor: false,
+  quorum: null,
   role: 'stopped',
   name: null,
   leader: null,
@@ -50,10 +65,17 @@ export const CLOSED: ClusterStatus = {
 export function clusterStatus(sources: StatusSources): ClusterStatus {
   const { status, stoppedReason, isRestarting, signaling, isLinked } = sources;
   const { phase } = phaseOf(status, stoppedReason, isLinked, isRestarting);
+  const outage = phase === 'no-quorum' && status !== null ? outageOf(status, sources) : null;
+  const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
+  const hasSuccessor = sources.knowsSuccessor && isStuck;
   return {
     phase: phase === 'alone' ? 'ready' : phase,
-    message: messageFor(phase, sources),
+    message: hasSuccessor ? SUCCESSOR : messageFor(phase, outage, sources),
     hasQuorum: phase === 'alone' || phase === 'ready',
+    outage,
+    isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
+    hasSuccessor,
+    quorum: status?.role === 'joining' ? null : (status?.voting?.policy.quorum ?? null),
     role: stoppedReason === null ? (status?.role ?? 'joining') : 'stopped',
     name: status?.name ?? null,
     leader: status?.leader ?? null,
@@ -62,8 +84,11 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   };
 }
 
+const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
+
 function messageFor(
   phase: MemberPhase,
+  outage: Outage | null,
   { isSettled, status, stoppedReason, signaling, isLinked }: StatusSources,
 ): string | null {
   if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
@@ -78,7 +103,7 @@ function messageFor(
       if (isLinked) return 'This tab waits until the others add it. Most of them must be open for that.';
       return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
     case 'no-quorum':
-      return withReason(quorumMessage(status?.members ?? []), lost);
+      return outage && withReason(describeOutage(outage), lost);
     case 'removed':
       return 'The cluster has removed this tab. Reload the page to join again as a new member.';
     case 'stopped':
@@ -107,17 +132,6 @@ const ROOM_MESSAGES = {
 function lossOf({ refusal, detail }: Extract<SignalingState, { state: 'lost' }>): string {
   const loss = refusal === 'full' ? 'This cluster is full' : 'The signaling server cannot be used';
   return `${loss}: ${detail}.`;
-}
-
-function quorumMessage(members: readonly MemberView[]): string {
-  const voters = members.filter(({ kind }) => kind === 'voter');
-  const needed = Math.floor(voters.length / 2) + 1;
-  const { length: reached } = voters.filter(({ reachable }) => reachable);
-  if (reached >= needed) return 'The tabs choose a leader. Until there is one, nothing can be changed.';
-  return (
-    `Only ${reached} of the ${voters.length} tabs that vote can be reached, and changes need ${needed}. ` +
-    'Open this page again where it was closed. If those tabs are gone for good, this one can start anew from its data.'
-  );
 }
 
 function withReason(text: string, reason: string | null): string {

@@ -186,16 +186,22 @@ export interface Cluster<V = string> extends Shared<V>, EventTarget {
   readonly invitation: string;
   readonly status: ClusterStatus;
   /**
-   * Leaves a cluster whose majority is gone for good, and founds a new one with the data that this tab holds. That is one
-   * tab's view: the newest writes may be missing. What other tabs hold or write later stays in the old cluster.
-   * `invitation` names the new cluster from then on. Throws while a majority can be reached.
+   * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
+   * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
+   * `invitation` names the new cluster from then on. Throws while a majority can be reached, and waits some seconds to be
+   * sure.
    */
   startAnew(): Promise<void>;
   /**
-   * Leaves the cluster. The tab's data stays in the browser, for the next time that the cluster is opened. Calls under way
-   * end as `unknown`.
+   * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
+   * the next time that the cluster is opened. Calls in flight end as `unknown`.
    */
   close(): Promise<void>;
+  /**
+   * Gives up this tab's vote and membership, deletes its copy, and closes. If the others cannot take over within five
+   * seconds, it closes all the same, keeps the copy, and throws `not-handed-over`.
+   */
+  leave(): Promise<void>;
   /** As `close`: for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -1,3 +1,5 @@
+import type { VotingPolicy } from '../core/session/voting.ts';
+
 /**
  * What a node goes by, with its defaults: plain values, so that an app's bundle has no schema in it.
  * docs/configuration.md explains each.
@@ -5,6 +7,11 @@
 export interface NodeConfig {
   /** As many voters as there are servers. Their names are given out in this order. */
   readonly servers: readonly { readonly name: string }[];
+  /**
+   * The votes follow the tabs as they come and go. A cluster that this node founds gets this policy. Absent: members are
+   * treated as servers, and only `timing.replaceVoterMs` moves a vote.
+   */
+  readonly voting?: VotingPolicy;
   readonly timing: {
     readonly tickMs: number;
     readonly heartbeatMs: number;

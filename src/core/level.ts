@@ -12,7 +12,7 @@ export const FIRST_LEVEL = 1;
  * The highest level that this release reads. A new command, kind of entry or section of a snapshot needs the next one,
  * and is used only once the cluster has that level.
  */
-export const LEVEL = 4;
+export const LEVEL = 5;
 
 /** From this level on there are revisions, keys that go with a session, and locks. */
 export const COORDINATION_LEVEL = 2;
@@ -31,6 +31,9 @@ export const SHORT_REPLY_LEVEL = 4;
 
 /** A server that reads this level also reads pings that report a full disk. */
 export const FULL_DISK_LEVEL = 4;
+
+/** From this level on, a cluster stores its voting policy. A server that reads this level also places votes. */
+export const VOTING_LEVEL = 5;
 
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;

@@ -224,6 +224,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   #createMessages(): PageMessages {
     return {
+      gatesLinks: true,
       onOpen: (mesh) => this.#open(mesh),
       onPeers: () => {
         this.#remotes?.onPages();

@@ -11,6 +11,7 @@ export const BROWSER_WORKER: WorkerPlatform = {
   randomSeed: () => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
   createId,
   acquireLock,
+  queryLocks,
   listMembers,
   openMember,
   deleteMember,
@@ -36,4 +37,10 @@ async function acquireLock(name: string, timeoutMs: number): Promise<(() => void
         else reject(error instanceof Error ? error : new Error(String(error)));
       });
   });
+}
+
+async function queryLocks(): ReturnType<WorkerPlatform['queryLocks']> {
+  const { held = [], pending = [] } = await navigator.locks.query();
+  const namesOf = (locks: readonly LockInfo[]): string[] => locks.map(({ name = '' }) => name);
+  return { held: namesOf(held), pending: namesOf(pending) };
 }

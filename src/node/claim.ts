@@ -12,10 +12,14 @@ export interface Claim {
 
 /**
  * How long to wait for the lock of the preferred member. After a reload, the tab's previous worker may still hold it
- * for a moment. A duplicated tab waits just as long. It becomes another member, unless the original tab closes
+ * for a moment, or a stand-in, which gives it up when it sees this request. A duplicated tab waits just as long. It becomes another member, unless the original tab closes
  * meanwhile.
  */
 const PREDECESSOR_TIMEOUT_MS = 3000;
+
+export function memberLock(clusterId: string, memberId: string): string {
+  return `tabraft/${clusterId}/${memberId}`;
+}
 
 /**
  * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else a new
@@ -28,22 +32,25 @@ const PREDECESSOR_TIMEOUT_MS = 3000;
 export async function claimMember(
   platform: Pick<WorkerPlatform, 'acquireLock' | 'createId'>,
   clusterId: string,
-  {
-    preferredMember: preferred,
-    lastLeader,
-    isSameMember,
-  }: Pick<ClaimOptions, 'preferredMember' | 'lastLeader' | 'isSameMember'>,
+  wanted: Omit<ClaimOptions, 'clusterId' | 'storage'>,
   list: () => Promise<readonly string[]>,
 ): Promise<Claim> {
+  const { preferredMember: preferred, lastLeader, isStandIn = false, mayBeRemoved = false } = wanted;
   const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
-    platform.acquireLock(`tabraft/${clusterId}/${memberId}`, timeoutMs);
+    platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
   const stored = await list();
+  // Whoever clears the site's data deletes all members. A tab that deletes a removed one keeps its own.
+  const wasRemoved = mayBeRemoved && stored.length > 0 && !stored.some((memberId) => memberId === preferred);
+  const isSameMember = isStandIn || (wanted.isSameMember && !wasRemoved);
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
   const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
   for (const memberId of candidates) {
-    const release = await acquire(memberId, memberId === preferred ? PREDECESSOR_TIMEOUT_MS : 0);
+    const release = await acquire(
+      memberId,
+      memberId === preferred && !isStandIn ? PREDECESSOR_TIMEOUT_MS : 0,
+    );
     if (release === null) continue;
     if ((await list()).includes(memberId)) return { memberId: memberId as MemberId, isNew: false, release };
     release();

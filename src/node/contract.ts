@@ -3,6 +3,9 @@ import type { StoredChange } from '../core/kv/history.ts';
 import type { LockRequest } from '../core/kv/locks.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
+import type { VotingPolicy } from '../core/session/voting.ts';
+import type { LeaveResult } from '../runtime/departures/hand-over.ts';
+import type { Presence } from '../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
@@ -25,6 +28,10 @@ export interface ClaimOptions {
   readonly lastLeader: string | null;
   /** The worker claims no member but the preferred one. */
   readonly isSameMember: boolean;
+  /** The worker claims the preferred member only if it is free now, and no other. */
+  readonly isStandIn?: boolean;
+  /** The cluster removes closed tabs. If it has removed the preferred member, the worker claims another one. */
+  readonly mayBeRemoved?: boolean;
   readonly storage: StorageKind;
 }
 
@@ -97,11 +104,34 @@ export interface NodeStatus {
   readonly room?: QuotaState;
   /** The names of other members whose browsers have no space left. Absent: there are none. */
   readonly fullMembers?: readonly string[];
+  /** Absent: this node treats its members as servers, as the lab does. */
+  readonly voting?: VotingStatus;
   /** The cluster's level: its log may contain all that this level has. */
   readonly level: number;
   /** How many inputs were refused or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
 }
+
+/** What a page needs to know of the votes, in order to stand in for closed tabs and to explain an outage. */
+export interface VotingStatus {
+  readonly policy: VotingPolicy;
+  /** The sets of voters that each need a majority. There are two while the configuration is joint. */
+  readonly electorates: readonly (readonly string[])[];
+  /** The configuration is committed, and not joint. */
+  readonly isSettled: boolean;
+  /** The term of the last log entry. */
+  readonly lastTerm: number;
+  /** The members that this browser stores. Null: not known yet. */
+  readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
+  /** The members whose tabs are known to be closed. */
+  readonly left: readonly string[];
+}
+
+/** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
+export type DepartureHint = { readonly member: string; readonly page: string } & (
+  | { readonly type: 'presence'; readonly presence: Presence }
+  | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
+);
 
 /** An event, described for people. */
 export interface NodeNotice {
@@ -139,7 +169,9 @@ export type LinkCommand =
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
   /** Asks the member for an answer, because ICE gets none. */
   | { readonly type: 'probe'; readonly link: string }
-  | { readonly type: 'remove'; readonly link: string };
+  | { readonly type: 'remove'; readonly link: string }
+  /** A goodbye follows the removal of its tab's link. */
+  | DepartureHint;
 
 /** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */
 export interface LinkEvent {
@@ -246,7 +278,7 @@ export type PageRequest =
 /** The other messages of the worker on the operation port. */
 export type NodeEvent =
   | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
-  | { readonly type: 'lease'; readonly term: LeaseTerm };
+  | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
 
 /** The page's answer: it is ready for the next message, or it ends the watch. */
 export type WatchAnswer = 'more' | 'end';
@@ -274,6 +306,10 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
+  /** Stays for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a result. */
+  handOver(wish: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
+  /** Resolves once another worker waits for this member's lock. */
+  untilWanted(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
   /** Stops the node and deletes the member's storage. */

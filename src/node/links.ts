@@ -5,7 +5,7 @@ import type { Carrier } from '../transport/link.ts';
 import { PortCarrier } from '../transport/port.ts';
 import { MemberLink } from '../transport/member-link.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
-import type { LinkCommand, LinkEvent, LinkView, Capabilities } from './contract.ts';
+import type { DepartureHint, LinkCommand, LinkEvent, LinkView, Capabilities } from './contract.ts';
 import type { LocalLinks, WorkerPlatform } from './platform.ts';
 
 export interface LinkTableHandlers<S> {
@@ -17,6 +17,7 @@ export interface LinkTableHandlers<S> {
   onReads(member: MemberId, reads: Capabilities): void;
   /** The member must be asked for an answer now. */
   onProbe(member: MemberId): void;
+  onHint?(hint: DepartureHint): void;
   onRefused(reason: string): void;
 }
 
@@ -107,6 +108,9 @@ export class LinkTable<S = never> {
         this.#reads.delete(command.link);
         this.#sessions.get(command.link)?.close();
         return;
+      case 'presence':
+      case 'goodbye':
+        this.handlers.onHint?.(command);
     }
   }
 

@@ -14,7 +14,8 @@ import { FullDisks } from '../runtime/full-disks.ts';
 import { Pinger } from '../runtime/pinger.ts';
 import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
-import type { NodeStatus, Role } from './contract.ts';
+import type { NodeApi, NodeStatus, Role } from './contract.ts';
+import { Departures } from './departures.ts';
 import {
   createReplica,
   type Replica,
@@ -76,6 +77,8 @@ export class NetworkedReplica<S = never> {
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
   readonly #fullDisks: FullDisks;
+  /** Null: this node treats its members as servers. */
+  readonly #departures: Departures | null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -110,8 +113,10 @@ export class NetworkedReplica<S = never> {
       onLinks: (linked) => {
         this.pinger.setLinks(linked);
         this.core.driver.setLinks(linked);
+        this.#departures?.onLinks(linked);
         extension?.onLinks(linked);
       },
+      onHint: (hint) => this.#departures?.onHint(hint),
       onReads: (member, { level, observers = false }) => this.core.driver.setLevel(member, level, observers),
       onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
       onRefused: (reason) => this.#refused('frames', reason),
@@ -144,6 +149,11 @@ export class NetworkedReplica<S = never> {
       clock,
       (ping) => send(this.#fullDisks.marked(ping)),
     );
+    const { core, pinger } = this;
+    this.#departures =
+      config.voting === undefined
+        ? null
+        : new Departures({ ...parts, core, pinger, storageKind: config.storage.kind });
     this.operations = new NodeOperations({ ...this.core, clock, follow: extension?.follow ?? null });
     this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining');
   }
@@ -157,7 +167,7 @@ export class NetworkedReplica<S = never> {
     const { role, leader, parent, removed } = raft;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
-    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null}`;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}`;
   }
 
   status(): NodeStatus {
@@ -183,7 +193,8 @@ export class NetworkedReplica<S = never> {
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
       removed: raft.removed,
-      removedWhileAway: raft.removed && this.#wasAway,
+      // Where the cluster places its votes, no person removes a member.
+      removedWhileAway: raft.removed && (this.#wasAway || this.#departures !== null),
       joinRefusal: joinRefusal(raft),
       ...this.#arrival(),
       isFull: isFull(raft),
@@ -192,6 +203,7 @@ export class NetworkedReplica<S = never> {
       canRestart: driver.canRestart && !raft.removed,
       ...(this.#room !== null && { room: this.#room }),
       ...(fullMembers.length > 0 && { fullMembers }),
+      ...(this.#departures !== null && { voting: this.#departures.status() }),
       level: levelInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
@@ -200,6 +212,8 @@ export class NetworkedReplica<S = never> {
   bootstrapState(): BootstrapState | null {
     return takeBootstrapState(this.core);
   }
+
+  readonly handOver: NodeApi['handOver'] = async (...given) => this.#departures?.handOver(...given) ?? null;
 
   nameOf(id: MemberId): string | null {
     return findMember(configurationInForce(this.core.raft).configuration, id)?.name ?? null;
@@ -239,6 +253,7 @@ export class NetworkedReplica<S = never> {
 
   /** Resolves once links and storage are released. */
   async close(): Promise<void> {
+    this.#departures?.close();
     this.pinger.close();
     this.#fullDisks.close();
     this.#links.close();
@@ -283,7 +298,10 @@ export class NetworkedReplica<S = never> {
         observer.onEvent?.(event);
         this.#onEvent(event);
       },
-      onTurn: () => this.parts.onChange(),
+      onTurn: () => {
+        this.#departures?.onTurn();
+        this.parts.onChange();
+      },
       onStop: (reason) => {
         observer.onStop?.(reason);
         this.parts.onChange();

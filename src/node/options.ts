@@ -1,11 +1,12 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { ticksOf } from '../config/ticks.ts';
 import type { MemberId } from '../core/ids.ts';
-import { LEVEL } from '../core/level.ts';
+import { LEVEL, VOTING_LEVEL } from '../core/level.ts';
 import { firstConfiguration } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
-import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
+import { MAX_STATE_BYTES, type Payload } from '../core/raft/log-entry.ts';
 import { mixSeed } from '../core/random.ts';
+import { encodeEnvelope } from '../core/session/envelope.ts';
 import { PIECE_BYTES } from '../storage/pieces.ts';
 import type { Storage } from '../storage/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
@@ -15,7 +16,7 @@ const JOIN_PERIOD_MS = 500;
 
 export function raftOptions(
   memberId: MemberId,
-  { timing, limits, servers }: NodeConfig,
+  { timing, limits, servers, voting }: NodeConfig,
   seed: number,
 ): RaftOptions {
   const ticks = (ms: number): number => ticksOf(ms, timing.tickMs);
@@ -40,6 +41,7 @@ export function raftOptions(
     maxStateBytes: MAX_STATE_BYTES,
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
+    ...(voting !== undefined && { isPlacedByDriver: true }),
     level: LEVEL,
     memberNames: servers.map(({ name }) => name),
   };
@@ -52,7 +54,7 @@ export function raftOptions(
 export async function foundCluster(
   storage: Storage,
   memberId: MemberId,
-  { servers }: Pick<NodeConfig, 'servers'>,
+  { servers, voting }: Pick<NodeConfig, 'servers' | 'voting'>,
   initialState: BootstrapState | null = null,
 ): Promise<void> {
   const names = servers.map(({ name }) => name);
@@ -62,12 +64,16 @@ export async function foundCluster(
     await storage.write(firstWrite(initialState, memberId, names));
     return;
   }
-  const configuration = firstConfiguration(memberId, names);
+  const payloads: Payload[] = [{ kind: 'configuration', configuration: firstConfiguration(memberId, names) }];
+  if (voting !== undefined && (voting.quorum !== 'fixed' || voting.voters !== servers.length)) {
+    const command = encodeEnvelope({ kind: 'voting', policy: voting });
+    payloads.push({ kind: 'level', level: VOTING_LEVEL }, { kind: 'command', command, timeMs: 0 });
+  }
   await storage.write({
     hardState: { term: 1, votedFor: null, commitIndex: 0 },
     snapshot: null,
     compactTo: null,
     truncateFrom: null,
-    entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration } }],
+    entries: payloads.map((payload, at) => ({ index: at + 1, term: 1, payload })),
   });
 }

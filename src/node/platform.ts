@@ -19,6 +19,8 @@ export interface WorkerPlatform {
    * lock is not free within `timeoutMs`.
    */
   acquireLock(name: string, timeoutMs: number): Promise<(() => void) | null>;
+  /** The names of the Web Locks that are held in this browser, and of those that are requested. */
+  queryLocks(): Promise<{ readonly held: readonly string[]; readonly pending: readonly string[] }>;
   readonly listMembers: typeof listMembers;
   readonly openMember: typeof openMember;
   readonly deleteMember: typeof deleteMember;

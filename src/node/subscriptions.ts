@@ -22,7 +22,7 @@ export class Subscriptions {
   ) {
     this.#watches = new Watches(replica.values, (callback) => clock.soon(callback));
     replica.values.listener = this.#watches;
-    replica.lease.onTerm = (term) => this.post({ type: 'lease', term });
+    replica.lease.onTerm = (term, session) => this.post({ type: 'lease', session, term });
   }
 
   handle(request: PageRequest): void {

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
-import { claimMember, type Claim } from './claim.ts';
+import { claimMember, memberLock, type Claim } from './claim.ts';
 import type {
   ClaimOptions,
   NodeApi,
@@ -23,6 +23,8 @@ import type { Subscriptions } from './subscriptions.ts';
 const REPORT_PERIOD_MS = 100;
 /** How often the worker of a hidden page checks for changes that the page must know. */
 const UNSEEN_PERIOD_MS = 200;
+/** How often a stand-in checks whether a tab wants its member back. */
+const WANTED_PERIOD_MS = 50;
 
 /** The interface of the node that a host runs. */
 export interface HostedReplica<S extends NodeStatus> {
@@ -33,6 +35,8 @@ export interface HostedReplica<S extends NodeStatus> {
   readonly stateBytes: number;
   status(): S;
   bootstrapState(): BootstrapState | null;
+  /** Absent: this kind of node keeps its vote when its tab closes. */
+  readonly handOver?: NodeApi['handOver'];
   setRoom(room: QuotaState): void;
   fail(error: StorageError): void;
   close(): Promise<void>;
@@ -85,13 +89,15 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       connect: (links, operations, reports) => {
         this.#ports = { links, operations, reports };
       },
-      claim: (options) => this.#claimFor(options),
+      claim: (options) => this.claim(options),
       start: (options) => {
         this.#starting = this.#tryToStart(options);
         return this.#starting;
       },
       status: () => this.status(),
       bootstrapState: () => this.node.bootstrapState(),
+      handOver: async (...given) => this.node.handOver?.(...given) ?? null,
+      untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),
       wipe: () => this.#wipe(),
     };
@@ -111,7 +117,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#scheduleReport();
   }
 
-  async #claimFor(options: ClaimOptions): Promise<string | null> {
+  async claim(options: ClaimOptions): Promise<string | null> {
     this.#claiming = this.#claimMember(options);
     try {
       return (await this.#claiming).memberId;
@@ -127,6 +133,16 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#claim = claim;
     this.#identity = { clusterId, memberId: claim.memberId };
     return claim;
+  }
+
+  async #untilWanted(): Promise<void> {
+    const isWanted = async (): Promise<boolean> => {
+      const { pending } = await this.platform.queryLocks();
+      const identity = this.#identity;
+      return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
+    };
+    while (!(await isWanted()))
+      await new Promise<void>((resolve) => this.platform.clock.after(WANTED_PERIOD_MS, resolve));
   }
 
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
@@ -245,8 +261,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 /** The parts of a status that every page acts on. */
 export function gistOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, voting } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const standing = [name, role, term, leader, hasQuorum, members, links, paused, removed, stoppedReason];
-  return [...standing, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
+  return [...standing, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, voting];
 }

@@ -132,6 +132,11 @@ export class Driver {
     this.#feed({ type: 'campaign' });
   }
 
+  /** `member` has left. Null: a voter has come back. */
+  hurry(member: MemberId | null): void {
+    this.#feed({ type: 'hurry', member });
+  }
+
   /** Takes a snapshot now, if the state machine has changed since the last one. */
   compact(): void {
     this.#feed({ type: 'compact' });

@@ -40,7 +40,7 @@ type Done = (result: SessionResult) => void;
  */
 export class Lease {
   /** Called when the lease opens, and after each renewal. */
-  onTerm: (term: LeaseTerm) => void = () => undefined;
+  onTerm: (term: LeaseTerm, session: number) => void = () => undefined;
   readonly #replies = new ReplyDecoder();
   #held: Held | null = null;
   /** Until then, somebody may come to own something, also if nobody does yet. */
@@ -139,8 +139,9 @@ export class Lease {
   }
 
   #announce(askedOn: number): void {
-    if (this.#held !== null)
-      this.onTerm({ leftMs: this.#leftMs(this.#held), endsAt: askedOn + LEASE_TTL_MS - MARGIN_MS });
+    const held = this.#held;
+    if (held === null) return;
+    this.onTerm({ leftMs: this.#leftMs(held), endsAt: askedOn + LEASE_TTL_MS - MARGIN_MS }, held.session.id);
   }
 
   #leftMs({ renewedAt }: Held): number {

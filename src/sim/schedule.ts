@@ -49,6 +49,14 @@ export const TAB_FAULT_KINDS = [
   'reload',
   'reopen',
   'restored',
+  'close-tab',
+  'close-for-good',
+  'close-while-joint',
+  'close-all',
+  'freeze',
+  'arrive',
+  'leave',
+  'bad-goodbyes',
 ] as const;
 export type FaultKind =
   | (typeof TAB_FAULT_KINDS)[number]
@@ -141,7 +149,6 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
 /** A lease runs out only under a long fault that no other one cuts short. */
 function drawLastingFaults(random: Random): Fault[] {
   return [0, 1].map((turn) => ({
@@ -153,9 +160,12 @@ function drawLastingFaults(random: Random): Fault[] {
   }));
 }
 
+/** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
 function drawTabFaults(seed: number, random: Random): Fault[] {
   if (seed % 8 === 4) return drawLastingFaults(random);
-  const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.3);
+  const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.25);
+  // In these runs, a browser has several tabs.
+  if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
   const faults = Array.from({ length: seed % 7 === 3 ? 0 : nextInteger(random, 2, 12) }, () => ({
     kind: drawOne(random, kinds) ?? 'reload',
     atMs: nextInteger(random, 1000, TABS_BUSY_MS),

@@ -56,6 +56,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'woke':
     case 'compact':
     case 'campaign':
+    case 'hurry':
       return input.type;
   }
 }

@@ -1,13 +1,13 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, openCluster, ROOT, Tab, test, TestServer, type ScriptedTab } from './support/fixtures.ts';
-import { buildFirstRelease, hasFirstRelease } from './support/first-release-build.ts';
+import { buildFirstRelease, hasReleases } from './support/release-builds.ts';
 
 test('two tabs of the first release and one of this one write together, and lose nothing as each is reloaded', async ({
   context,
   profile,
 }) => {
-  test.skip(!hasFirstRelease(), 'This copy of the repository has no history of the first release.');
+  test.skip(!hasReleases(), 'This copy of the repository has no history of the first release.');
   const distDir = join(profile, 'dist');
   await buildFirstRelease(distDir);
   const server = new TestServer(undefined, distDir);

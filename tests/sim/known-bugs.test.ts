@@ -46,11 +46,10 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'given-up-lock-stays': 168,
   'lease-only-in-worker': 12,
   'lease-ignores-sleep': 12,
-  'lock-outlives-node': 16,
-  'denied-callback-again': 13,
-  'lock-needs-leader': 4,
-  'lock-not-requeued': 4,
-  'lost-worker-is-failed': 22,
+  'denied-callback-again': 2,
+  'lock-needs-leader': 2,
+  'lock-not-requeued': 2,
+  'demotes-first': 3,
 };
 
 it.each(MUTANTS)('the simulator catches $name: $bug', { timeout: 600_000 }, async (mutant) => {

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../src/cluster/index.ts';
+import type { Cluster, ClusterOptions } from '../../src/cluster/index.ts';
 import { TabNetwork, type NetworkOptions } from '../../src/sim/tabs/platform/network.ts';
 import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
 
@@ -7,9 +7,18 @@ export interface OpenTab {
   readonly cluster: Cluster;
 }
 
+type TabsOf<L> = L extends `${string}${infer Rest}` ? [OpenTab, ...TabsOf<Rest>] : [];
+
+/** The names of the voters, as this tab sees them. */
+export function votersIn({ cluster }: OpenTab): string {
+  return cluster.status.members.flatMap(({ name, kind }) => (kind === 'voter' ? name : [])).join('');
+}
+
 /** Whole tabs on the simulated platform. */
 export class SimTabs extends TabNetwork {
   invitation = '';
+  /** Further options of `openCluster`. */
+  policy: Pick<ClusterOptions, 'quorum' | 'voters'> = {};
 
   sleep(ms: number): Promise<void> {
     return this.time.sleep(ms);
@@ -25,9 +34,22 @@ export class SimTabs extends TabNetwork {
       app: 'test',
       signaling: '/signaling',
       invitation: this.invitation,
+      ...this.policy,
     });
     this.invitation = cluster.invitation;
     return { tab, cluster };
+  }
+
+  /** Opens one tab for each letter, and lets the votes settle. Equal letters are tabs of one browser. */
+  async gather<L extends string>(letters: L): Promise<TabsOf<L>> {
+    const all: OpenTab[] = [];
+    for (const letter of letters) {
+      const opened = await this.open(this.openTab(all[letters.indexOf(letter)]?.tab.browser));
+      await this.until(() => opened.cluster.status.phase === 'ready');
+      await this.sleep(1000);
+      all.push(opened);
+    }
+    return all as TabsOf<L>;
   }
 
   /** Three voters on three devices. The first one leads. */

@@ -1,8 +1,15 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
 import type { Catalog } from '../platform.ts';
 
+interface Known {
+  readonly secret: string;
+  readonly openedAt: number;
+  /** The secret of the cluster that was started anew from this one. */
+  readonly successor?: string;
+}
+
 interface CatalogSchema extends DBSchema {
-  clusters: { key: string; value: { readonly secret: string; readonly openedAt: number } };
+  clusters: { key: string; value: Known };
 }
 
 const VERSION = 1;
@@ -34,12 +41,35 @@ export class ClusterCatalog implements Catalog {
     });
   }
 
+  async redirect(secret: string, successor: string): Promise<void> {
+    await this.#with(async (db) => {
+      await put(db, secret, { successor });
+      await put(db, successor);
+    });
+  }
+
+  async follow(secret: string): Promise<string> {
+    const clusters = await this.#with((db) => db.getAll('clusters'));
+    const successors = new Map(clusters.map((known) => [known.secret, known.successor]));
+    let last = secret;
+    for (let next = successors.get(last); next !== undefined; next = successors.get(last)) {
+      successors.delete(last);
+      last = next;
+    }
+    return last;
+  }
+
+  async forget(secret: string): Promise<void> {
+    await this.#with((db) => db.delete('clusters', secret));
+  }
+
   async withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T> {
     return navigator.locks.request(this.#lock, async () => open(await this.#mostRecent()));
   }
 
   async #mostRecent(): Promise<string | null> {
-    const clusters = await this.#with((db) => db.getAll('clusters'));
+    const all = await this.#with((db) => db.getAll('clusters'));
+    const clusters = all.filter(({ successor }) => successor === undefined);
     clusters.sort((a, b) => b.openedAt - a.openedAt);
     return clusters[0]?.secret ?? null;
   }
@@ -56,8 +86,13 @@ export class ClusterCatalog implements Catalog {
   }
 }
 
-async function put(db: IDBPDatabase<CatalogSchema>, secret: string): Promise<void> {
+async function put(
+  db: IDBPDatabase<CatalogSchema>,
+  secret: string,
+  more: Partial<Known> = {},
+): Promise<void> {
   const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
-  await transaction.store.put({ secret, openedAt: Date.now() });
+  const known = await transaction.store.get(secret);
+  await transaction.store.put({ ...known, secret, openedAt: Date.now(), ...more });
   await transaction.done;
 }

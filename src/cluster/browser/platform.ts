@@ -23,18 +23,17 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
 }
 
 function onPageEvent(listener: (event: PageEvent) => void): () => void {
-  const onPageShow = ({ persisted }: PageTransitionEvent): void => {
-    if (persisted) listener('restored');
-  };
+  const listening = new AbortController();
+  const { signal } = listening;
+  addEventListener('pagehide', () => listener('departing'), { signal });
+  addEventListener('pageshow', ({ persisted }) => persisted && listener('restored'), { signal });
+  document.addEventListener('freeze', () => listener('departing'), { signal });
+  document.addEventListener('resume', () => listener('resumed'), { signal });
   const onVisibility = (): void => {
     if (document.visibilityState === 'visible') listener('visible');
   };
-  addEventListener('pageshow', onPageShow);
-  document.addEventListener('visibilitychange', onVisibility);
-  return () => {
-    removeEventListener('pageshow', onPageShow);
-    document.removeEventListener('visibilitychange', onVisibility);
-  };
+  document.addEventListener('visibilitychange', onVisibility, { signal });
+  return () => listening.abort();
 }
 
 /** Web Storage may be blocked or full, and the app may clear it. So the page keeps a copy of its own hints. */

@@ -160,6 +160,11 @@ export class SharedData<V> implements Shared<V> {
     this.calls.setNode(node, stop);
   }
 
+  /** The next node is of another cluster, whose log may differ from what the watches have seen. */
+  forgetRevisions(): void {
+    for (const watch of this.#watches) watch.forgetRevision();
+  }
+
   /** Ends all watches and lock requests. Null: the tab leaves the cluster, so watches end without an error. */
   end(error: ClusterError | null): void {
     for (const watch of this.#watches) watch.end(error);

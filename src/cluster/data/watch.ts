@@ -36,6 +36,12 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     node(this.scope, port2, this.#isResumed);
   }
 
+  /** The next node starts with the state. The current one is no longer heard. */
+  forgetRevision(): void {
+    this.#disconnect();
+    this.scope = 'key' in this.scope ? { key: this.scope.key } : { prefix: this.scope.prefix };
+  }
+
   next(): Promise<Result<T>> {
     return new Promise((resolve, reject) => {
       if (this.#readers.push({ resolve, reject }) === 1) this.#serve();

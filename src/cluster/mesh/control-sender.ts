@@ -1,5 +1,5 @@
 import type { Connection } from './connection.ts';
-import { PART_CHARS, type ControlMessage } from './messages.ts';
+import { PART_CHARS, type Readable } from './messages.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
 
 /** What it needs of a connection. */
@@ -21,7 +21,7 @@ export class ControlSender {
   constructor(private readonly onRefused: (reason: string) => void) {}
 
   /** Whether the page understands a message type that old releases do not know. */
-  reads(type: ControlMessage['type']): boolean {
+  reads(type: Readable): boolean {
     return this.#reads?.includes(type) ?? false;
   }
 

@@ -9,6 +9,7 @@ import {
   MAX_PAGES,
   parseSignal,
   type ControlMessage,
+  type Readable,
   type SignalMessage,
 } from './messages.ts';
 import { Neighbourhood } from './neighbourhood.ts';
@@ -75,6 +76,8 @@ export class Mesh {
   readonly #remotes = new Map<string, Remote>();
   /** The pages in the room. The server relays signals only to these. */
   readonly #listed = new Set<string>();
+  /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
+  readonly #dismissed = new Set<string>();
   readonly #switchboard: Switchboard;
   readonly #neighbourhood: Neighbourhood;
   /** Connections whose signals people carry. The page at the other end is not connected yet. */
@@ -175,6 +178,31 @@ export class Mesh {
   send(page: string, message: object): boolean {
     const remote = this.#remotes.get(page);
     return remote?.isConnected === true ? remote.send(message) : this.#switchboard.forward(page, message);
+  }
+
+  /** Whether a connected page understands messages that old releases do not know. */
+  reads(page: string, what: Readable): boolean {
+    return this.#remotes.get(page)?.reads(what) === true;
+  }
+
+  /** Closes the connection to a page that has left, and opens no other. */
+  dismiss(page: string): void {
+    if (this.#dismissed.size >= MAX_KNOWN_PAGES) this.#dismissed.clear();
+    this.#dismissed.add(page);
+    const remote = this.#remotes.get(page);
+    if (remote !== undefined) this.#forget(remote);
+  }
+
+  /** Calls back once a page of this browser has closed its mesh, or has crashed. */
+  whenGone(page: string, callback: () => void): void {
+    if (!this.#isClosed) this.#local.onGone(page, callback);
+  }
+
+  /** The members of the pages that the signaling server lists. Null: a page that has not said which one it runs. */
+  listedMembers(): (string | null)[] {
+    return [...this.#listed]
+      .filter((page) => this.#remotes.has(page))
+      .map((page) => this.#switchboard.memberOf(page));
   }
 
   /** The pages that have an open control channel. */
@@ -279,7 +307,8 @@ export class Mesh {
   #remote(page: string): Remote | null {
     const known = this.#remotes.get(page);
     if (known !== undefined) return known;
-    if (page === this.self || this.#isClosed || this.options.isWanted?.(page) === false) return null;
+    if (page === this.self || this.#isClosed || this.#dismissed.has(page)) return null;
+    if (this.options.isWanted?.(page) === false) return null;
     // A page that connects to all others takes fewer.
     const limit = this.options.isWanted === undefined ? MAX_KNOWN_PAGES : MAX_PAGES;
     if (this.#remotes.size >= limit) {

@@ -67,8 +67,10 @@ const ControlSchema = v.variant('type', [
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** The types that the first release does not understand. */
-export const READS: readonly ControlMessage['type'][] = ['part', 'pages', 'unknown', 'forward', 'spare'];
+/** A type of message, or `departures` for all those of `supervisor/departure-messages.ts`. */
+export type Readable = ControlMessage['type'] | 'departures';
+/** What the first release does not understand. */
+export const READS: readonly Readable[] = ['part', 'pages', 'unknown', 'forward', 'spare', 'departures'];
 
 /** What the node of a page reads that does not say so. It is of the first release, or only a little later. */
 export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };

@@ -10,6 +10,7 @@ import {
   parseControl,
   READS,
   type ControlMessage,
+  type Readable,
   type SignalMessage,
 } from './messages.ts';
 import { PartJoiner } from './parts.ts';
@@ -180,7 +181,7 @@ export class Remote {
   }
 
   /** Whether the page understands a message type that old releases do not know. */
-  reads(type: ControlMessage['type']): boolean {
+  reads(type: Readable): boolean {
     return this.#sender.reads(type);
   }
 

@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly preferredMember: string | null;
   /** Run no other member than the preferred one. */
   readonly isSameMember: boolean;
+  /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
+  readonly isStandIn?: true;
   /** Found the cluster: this member is its first voter. */
   readonly bootstrap: boolean;
   /** What a new cluster starts with. Null: nothing. */
@@ -78,6 +80,8 @@ export interface StopView {
 
 /** Handles the messages that an extension sends between pages. */
 export interface PageMessages {
+  /** The nodes use a connection only after `use` was called for it. */
+  readonly gatesLinks: boolean;
   onOpen(mesh: PageMesh): void;
   onPeers(): void;
   /** A connection to the page has opened: say what it should know. */
@@ -199,6 +203,8 @@ export class NodeHandle<
         clusterId: keys.clusterId,
         preferredMember,
         isSameMember,
+        isStandIn: this.options.isStandIn ?? false,
+        mayBeRemoved: config.voting !== undefined,
         storage: config.storage.kind,
         lastLeader: this.options.platform.browserStorage.getItem(leaderKey(keys)),
       })
@@ -250,13 +256,7 @@ export class NodeHandle<
    * do it. A worker that hangs releases lock and database all the same, but wipes nothing.
    */
   async end(wipe: boolean): Promise<string | null> {
-    const { isRunning } = this;
-    // The page aborts the signals of its locks now, before the node gives them up.
-    this.#isEnding = true;
-    this.onChange();
-    // If this fails, the other tabs only wait longer.
-    if (isRunning)
-      await this.within(2 * LEAVE_TIMEOUT_MS, this.operations.call({ method: 'leave' }, LEAVE_TIMEOUT_MS));
+    await this.giveUpLease();
     this.closeMesh();
     if (!this.hasNode && !wipe) return null;
     const ending = (wipe ? this.#calls.node.wipe() : this.#calls.node.stop()).then(() => true);
@@ -268,6 +268,21 @@ export class NodeHandle<
     } finally {
       this.terminate();
     }
+  }
+
+  /** The node takes no more calls, and releases this tab's locks and ephemeral keys. */
+  protected async giveUpLease(): Promise<void> {
+    const { isRunning } = this;
+    this.abortLocks();
+    // If this fails, the other tabs only wait longer.
+    if (isRunning)
+      await this.within(2 * LEAVE_TIMEOUT_MS, this.operations.call({ method: 'leave' }, LEAVE_TIMEOUT_MS));
+  }
+
+  /** The page aborts the signals of its locks now, before any other tab can get them. */
+  protected abortLocks(): void {
+    this.#isEnding = true;
+    this.onChange();
   }
 
   /** The node's process dies in the middle of what it does. Its lock and its database become free. */
@@ -388,12 +403,12 @@ export class NodeHandle<
     return {
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addLocal: (link, self, page) => {
-        this.#command({ type: 'add-local', link, self, page });
-        if (this.messages === null) this.#use(link);
+        this.command({ type: 'add-local', link, self, page });
+        if (this.messages?.gatesLinks !== true) this.#use(link);
       },
-      removeLink: (link) => this.#command({ type: 'remove', link }),
-      setReads: (link, reads) => this.#command({ type: 'reads', link, reads }),
-      probeLink: (link) => this.#command({ type: 'probe', link }),
+      removeLink: (link) => this.command({ type: 'remove', link }),
+      setReads: (link, reads) => this.command({ type: 'reads', link, reads }),
+      probeLink: (link) => this.command({ type: 'probe', link }),
     };
   }
 
@@ -405,14 +420,14 @@ export class NodeHandle<
       return null;
     }
     const way = this.#hand(link, channel);
-    if (this.messages === null) this.#use(link);
+    if (this.messages?.gatesLinks !== true) this.#use(link);
     return way;
   }
 
   #hand(link: string, channel: RTCDataChannel): 'worker' | 'relay' {
     if (this.options.network.channel === 'auto') {
       try {
-        this.#command({ type: 'add', link, carrier: channel }, [channel]);
+        this.command({ type: 'add', link, carrier: channel }, [channel]);
         return 'worker';
       } catch (error) {
         if (!(error instanceof DOMException && error.name === 'DataCloneError')) throw error;
@@ -420,16 +435,15 @@ export class NodeHandle<
     }
     const { port1, port2 } = this.options.platform.createChannel();
     relay(channel, port1);
-    this.#command({ type: 'add', link, carrier: port2 }, [port2]);
+    this.command({ type: 'add', link, carrier: port2 }, [port2]);
     return 'relay';
   }
 
-  /** Without page messages there is nothing to wait for: a link is used as soon as it is there. */
   #use(link: string): void {
-    this.#command({ type: 'use', link });
+    this.command({ type: 'use', link });
   }
 
-  #command(command: LinkCommand, transferred: Transferable[] = []): void {
+  protected command(command: LinkCommand, transferred: Transferable[] = []): void {
     this.#links.postMessage(command, transferred);
   }
 

@@ -35,6 +35,8 @@ interface Pending {
  */
 export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
+  /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
+  onLease: (session: number) => void = () => undefined;
   readonly #pending = new IntegerMap<Pending>();
   readonly #write = writtenTogether((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
@@ -45,8 +47,12 @@ export class OperationCalls {
     private readonly clock: Clock,
   ) {
     port.onmessage = ({ data }: MessageEvent<Uint8Array | NodeEvent>) => {
-      if ('type' in data) this.onEvent(data);
-      else this.#onAnswers(data);
+      if (!('type' in data)) {
+        this.#onAnswers(data);
+        return;
+      }
+      if (data.type === 'lease') this.onLease(data.session);
+      this.onEvent(data);
     };
   }
 

@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../node/contract.ts';
+import { missingVotes, reachableOf } from './votes.ts';
 
 /**
  * How a tab's membership stands, worst first. `removed`: the cluster goes on without this member. `stopped`: the node
@@ -53,12 +54,10 @@ export function describeArrival({ arriving }: NodeStatus): string | null {
  * the voters. `status` null: the node has not reported yet.
  */
 export function whyNotStartAnew(
-  status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed'> | null,
+  status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed' | 'voting'> | null,
 ): string | null {
   if (status === null) return 'This tab’s node is still starting.';
   if (status.removed) return 'The cluster has removed this tab, and goes on without it.';
-  const voters = status.members.filter(({ kind }) => kind === 'voter');
-  const { length: reached } = voters.filter(({ reachable }) => reachable);
-  if (!status.hasQuorum && 2 * reached <= voters.length) return null;
+  if (!status.hasQuorum && missingVotes(status, reachableOf(status)) > 0) return null;
   return 'This tab reaches a majority of the voters, so its cluster goes on.';
 }

@@ -126,16 +126,16 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and founds another one with what this tab's member holds. The member stays stored. If the new
+   * Leaves this cluster, and founds another one with `state`, or else with what this tab's member holds. The member stays stored. If the new
    * one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
    */
-  async startAnew(): Promise<void> {
+  async startAnew(state: BootstrapState | null = null): Promise<void> {
     this.#recovery.cancel();
     const { keys } = this;
     await this.#change(async () => {
       if (keys !== this.keys) return;
       const former = this.run;
-      const initialState = (await former?.bootstrapState()) ?? null;
+      const initialState = state ?? (await former?.bootstrapState()) ?? null;
       if (former === null || initialState === null)
         throw new Error('This tab holds no data to start from, or its node does not answer.');
       await former.end(false);
@@ -152,6 +152,18 @@ export class Supervisor<R extends Supervised> {
     });
   }
 
+  /** Leaves this cluster, and joins another one. The member stays stored. */
+  async moveTo(keys: ClusterKeys): Promise<void> {
+    this.#recovery.cancel();
+    await this.#change(async () => {
+      await this.run?.end(false);
+      this.keys = keys;
+      this.#remembering = null;
+      this.#forgetMember();
+      await this.#start(false);
+    });
+  }
+
   /** False: the new cluster's first member cannot run. */
   async #found(initialState: BootstrapState | null): Promise<boolean> {
     const { platform, app } = this.deps;
@@ -163,11 +175,11 @@ export class Supervisor<R extends Supervised> {
     return this.#start(false);
   }
 
-  /** Ends for good. The member stays stored, for the next tab that opens the cluster. */
-  async close(): Promise<void> {
+  /** Ends for good. Unless `end` does otherwise, the member stays stored for the next tab that opens the cluster. */
+  async close(end = (run: R): Promise<unknown> => run.end(false)): Promise<void> {
     this.#recovery.cancel();
     const ending = this.#change(async () => {
-      await this.run?.end(false);
+      if (this.run !== null) await end(this.run);
     });
     this.isClosed = true;
     await ending;

@@ -1,5 +1,5 @@
 import type { MemberId } from '../ids.ts';
-import { electorates, isQuorum } from './configuration.ts';
+import { electorates, isQuorum, voters } from './configuration.ts';
 import { dismissStranger, repeatJoinRequest } from './membership.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './message.ts';
 import { becomeLeader, broadcastHeartbeat, hearsQuorum, tellCommitIndexToAll } from './replication.ts';
@@ -30,6 +30,7 @@ export function tick(raft: Raft): void {
   raft.electionElapsedTicks += 1;
   if (raft.leader === null && mayCampaign(raft) && isAlone(raft)) campaignAlone(raft);
   else if (raft.electionElapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
+  else askInHurry(raft);
 }
 
 /**
@@ -134,6 +135,48 @@ function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
   if (!isQuorum(electorates(configuration), isOpen)) becomeFollower(raft, raft.term, null);
 }
 
+// ── Elections without a timeout ─────────────────────────────────────────────────────────────────
+
+/** The voters take turns, this many heartbeat periods apart, so that they do not split the vote. */
+const TURN_HEARTBEATS = 2;
+
+const turnTicks = ({ options }: Raft): number => TURN_HEARTBEATS * options.heartbeatTicks;
+
+/** Stops being loyal to a leader that has left. The election itself is the usual one, with its pre-vote. */
+export function handleHurry(raft: Raft, gone: MemberId | null): void {
+  if (raft.leadership !== null || raft.parent !== null) return;
+  if (raft.leader !== null && raft.leader !== gone) return;
+  setLeader(raft, null);
+  const order = voters(configurationInForce(raft).configuration).filter((id) => id !== gone);
+  const turn = order.includes(raft.id) ? order.indexOf(raft.id) : order.length;
+  raft.hurry = {
+    term: raft.term,
+    untilTick: raft.ticks + raft.options.electionTimeoutTicks[0],
+    askAtTick: raft.ticks + turn * turnTicks(raft),
+  };
+  askInHurry(raft);
+}
+
+/** Asks once a tick, because a voter stays loyal until the hint has reached it, too. */
+function askInHurry(raft: Raft): void {
+  const { hurry, ticks } = raft;
+  if (hurry === null) return;
+  if (raft.leader !== null || raft.term !== hurry.term || ticks > hurry.untilTick) raft.hurry = null;
+  else if (ticks >= hurry.askAtTick && raft.role !== 'candidate' && mayCampaign(raft) && !isAlone(raft)) {
+    hurry.askAtTick = ticks + 1;
+    preCampaign(raft);
+  }
+}
+
+/** A candidate that can win gets time for it. One that cannot has used its turn. */
+function passTurn(raft: Raft, canWin: boolean): void {
+  if (raft.hurry === null) return;
+  if (canWin) raft.hurry.askAtTick = raft.ticks + turnTicks(raft);
+  else if (raft.role === 'follower') {
+    raft.hurry.askAtTick = Math.min(raft.hurry.askAtTick, raft.ticks + 1);
+  }
+}
+
 // ── Voters ──────────────────────────────────────────────────────────────────────────────────────
 
 function isLoyalToLeader(raft: Raft): boolean {
@@ -153,6 +196,7 @@ export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void 
   if (granted) trace(raft, { kind: 'vote', candidate: message.from, term: message.term, preVote: true });
   const term = granted ? message.term : raft.term;
   send(raft, { type: 'preVoteResponse', from: raft.id, to: message.from, term, granted });
+  passTurn(raft, granted);
 }
 
 export function handlePreVoteResponse(raft: Raft, message: PreVoteResponse): void {

@@ -29,6 +29,7 @@ const missing = (): Partial<RaftImage> => ({
   children: new Map<never, never>(),
   failedSnapshotIndex: 0,
   snapshotSequence: 0,
+  hurry: null,
 });
 
 /** Creates a `Raft` that continues from the image. */

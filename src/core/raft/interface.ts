@@ -53,6 +53,11 @@ export type Input =
   /** Start an election, even if there is a leader. */
   | { readonly type: 'campaign' }
   /**
+   * A hint that waiting for an election timeout is in vain: `member` has left, or (null) a voter has just come back. It has
+   * no effect on a server that follows another leader. A wrong hint costs at most an election.
+   */
+  | { readonly type: 'hurry'; readonly member: MemberId | null }
+  /**
    * The servers to which a link is open. They matter only for joining, and for how soon a member hears from its
    * leader.
    */
@@ -191,6 +196,8 @@ export interface RaftOptions {
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/0029). */
   readonly targetVoters: number;
+  /** The leader moves votes only on request, because its driver places them (`placement.ts`). */
+  readonly isPlacedByDriver?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

@@ -105,6 +105,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'campaign':
       election.forceCampaign(raft);
       return;
+    case 'hurry':
+      election.handleHurry(raft, input.member);
+      return;
     case 'links':
       membership.handleLinks(raft, input.linked);
       return;

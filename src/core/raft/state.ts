@@ -111,6 +111,14 @@ export interface Transfer {
   isSent: boolean;
 }
 
+/** An election that does not wait for the timeout. It lasts until `untilTick`, a new term or a leader. */
+export interface Hurry {
+  readonly term: number;
+  readonly untilTick: number;
+  /** When this server next asks for pre-votes. */
+  askAtTick: number;
+}
+
 /** A batch that was handed to the driver and is not durable yet. */
 interface WriteUnderWay {
   readonly sequence: number;
@@ -203,6 +211,7 @@ export interface Raft {
   votes: readonly Vote[];
   leadership: Leadership | null;
   transfer: Transfer | null;
+  hurry: Hurry | null;
   /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
   readonly forwarded: Set<string>;
   /** The leader or the committed log said that this server is no longer a member. */
@@ -298,6 +307,7 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     votes: [],
     leadership: null,
     transfer: null,
+    hurry: null,
     forwarded: new Set(),
     removed: false,
     joinRefusal: null,
@@ -407,15 +417,15 @@ export function isTransferring(raft: Raft): boolean {
 }
 
 /**
- * Whether this server is a voter or a learner. Null: it is not a member. If an uncommitted configuration leaves it
- * out, it keeps its previous kind: its log may be the one that has to win the election (dissertation §4.2.2).
+ * Whether this server is a voter or a learner. Null: it is not a member. If an uncommitted configuration leaves it out or
+ * takes its vote, it keeps its previous kind: its log may be the one that has to win the election (dissertation §4.2.2).
  */
 export function ownKind(raft: Raft): Member['kind'] | null {
   const { index, configuration } = configurationInForce(raft);
   const kind = kindIn(configuration, raft.id);
-  if (kind !== null || index <= raft.commitIndex) return kind;
+  if (kind === 'voter' || index <= raft.commitIndex) return kind;
   const previous = raft.configurations.at(-2)?.configuration;
-  return previous === undefined ? null : kindIn(previous, raft.id);
+  return (previous && kindIn(previous, raft.id)) ?? kind;
 }
 
 function kindIn(configuration: Configuration, id: MemberId): Member['kind'] | null {

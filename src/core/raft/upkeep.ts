@@ -18,6 +18,21 @@ export function dueChanges(
 ): ConfigurationChange[] {
   const { configuration } = configurationInForce(raft);
   const learners = configuration.members.filter(({ kind }) => kind === 'learner');
+  const moves = raft.options.isPlacedByDriver ? [] : dueMoves(raft, leadership, learners, at);
+  if (moves.length > 0) return moves;
+  return learners
+    .filter(({ id }) => isLongAway(raft, leadership, id, at))
+    .map(({ id }) => ({ kind: 'remove', id }));
+}
+
+/** The promotions and demotions that are due in a cluster which treats its members as servers. */
+function dueMoves(
+  raft: Raft,
+  leadership: Leadership,
+  learners: readonly Member[],
+  at: number,
+): ConfigurationChange[] {
+  const { configuration } = configurationInForce(raft);
   const ready = learners.filter(({ id }) => isCaughtUp(raft, leadership, id, at)).map(({ id }) => id);
   const { length: count } = voters(configuration);
   const wanted = promotedTogether(count, raft.options.targetVoters);
@@ -28,14 +43,11 @@ export function dueChanges(
   }
   const [successor] = ready;
   const lost = successor === undefined ? null : lostVoter(raft, leadership, configuration, at);
-  if (successor !== undefined && lost !== null)
-    return [
-      { kind: 'demote', id: lost },
-      { kind: 'promote', id: successor },
-    ];
-  return learners
-    .filter(({ id }) => isLongAway(raft, leadership, id, at))
-    .map(({ id }) => ({ kind: 'remove', id }));
+  if (successor === undefined || lost === null) return [];
+  return [
+    { kind: 'demote', id: lost },
+    { kind: 'promote', id: successor },
+  ];
 }
 
 /**

@@ -1,7 +1,15 @@
 import { DecodeError, encoded, encodedTogether, Reader } from '../bytes.ts';
 import { compress, readCompressed, readCompressedLength } from '../compression.ts';
-import { COMPRESSION_LEVEL, LEVEL, NotYetError, ORDER_LEVEL, UnknownKindError } from '../level.ts';
+import {
+  COMPRESSION_LEVEL,
+  LEVEL,
+  NotYetError,
+  ORDER_LEVEL,
+  UnknownKindError,
+  VOTING_LEVEL,
+} from '../level.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
+import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 
 /**
  * Wraps a command in the log, so that the state machine recognises a repeated one (dissertation §6.3). A session's id
@@ -12,6 +20,8 @@ export type Envelope =
   | { readonly kind: 'plain'; readonly command: Uint8Array }
   /** The command concerns the replica set of the registers, not the state machine. Repeating it does no harm. */
   | { readonly kind: 'epochs'; readonly command: Uint8Array }
+  /** Sets the cluster's voting policy. Null: the default. */
+  | { readonly kind: 'voting'; readonly policy: VotingPolicy | null }
   /** Opens a session. The session expires when it was not used for `ttlMs` of log time. */
   | { readonly kind: 'open'; readonly ttlMs: number }
   /**
@@ -53,7 +63,7 @@ export type Reply =
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /** The position is the tag. An envelope of one of the other kinds follows the tag `compressed`. */
-const ENVELOPE_KINDS = ['plain', 'open', 'session', 'epochs', 'compressed', 'ordered'] as const;
+const ENVELOPE_KINDS = ['plain', 'open', 'session', 'epochs', 'compressed', 'ordered', 'voting'] as const;
 const COMPRESSED = ENVELOPE_KINDS.indexOf('compressed');
 const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated', 'early'] as const;
 const MAX_REASON_BYTES = 4096;
@@ -63,6 +73,10 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
     writer.byte(ENVELOPE_KINDS.indexOf(envelope.kind));
     if (envelope.kind === 'open') {
       writer.integer(envelope.ttlMs);
+      return;
+    }
+    if (envelope.kind === 'voting') {
+      writeVoting(writer, envelope.policy);
       return;
     }
     if (envelope.kind === 'session' || envelope.kind === 'ordered') {
@@ -120,6 +134,7 @@ function decodeUncompressed(bytes: Uint8Array, level: number): Envelope {
   const reader = new Reader(bytes);
   const kind = ENVELOPE_KINDS[reader.byte()];
   if (kind === 'ordered' && level < ORDER_LEVEL) throw new NotYetError();
+  if (kind === 'voting' && level < VOTING_LEVEL) throw new NotYetError();
   const envelope = readEnvelope(reader, kind);
   reader.end();
   return envelope;
@@ -130,6 +145,8 @@ function readEnvelope(reader: Reader, kind: (typeof ENVELOPE_KINDS)[number] | un
     case 'plain':
     case 'epochs':
       return { kind, command: reader.bytes(MAX_COMMAND_BYTES) };
+    case 'voting':
+      return { kind, policy: readVoting(reader) };
     case 'open':
       return { kind, ttlMs: reader.integer() };
     case 'session':

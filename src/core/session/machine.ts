@@ -7,6 +7,7 @@ import {
   judgeUndecodable,
   readLevel,
   SHORT_REPLY_LEVEL,
+  VOTING_LEVEL,
   writeLevel,
 } from '../level.ts';
 import type { EntryContext } from '../kv/draft.ts';
@@ -15,6 +16,7 @@ import { followedBy } from '../kv/pieces.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { decodeEnvelope, encodeReply, type Envelope, type Reply } from './envelope.ts';
 import { PiecewiseRestoring, type Restoring } from './restoring.ts';
+import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 
 /** A deterministic state machine that knows nothing of sessions. */
 export interface InnerMachine {
@@ -91,6 +93,8 @@ export class SessionMachine {
   beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
 
   readonly epochs = new EpochMachine();
+  /** Null: the founder has kept the default. */
+  voting: VotingPolicy | null = null;
 
   constructor(private readonly inner: InnerMachine) {}
 
@@ -171,7 +175,7 @@ export class SessionMachine {
   growthBy(bytes: Uint8Array): number {
     try {
       const envelope = decodeEnvelope(bytes);
-      const isForInner = envelope.kind !== 'open' && envelope.kind !== 'epochs';
+      const isForInner = 'command' in envelope && envelope.kind !== 'epochs';
       return isForInner ? this.inner.growthBy(envelope.command) : 0;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -192,6 +196,7 @@ export class SessionMachine {
     const head = new Writer();
     writeLevel(head, this.at.level);
     head.integer(this.#timeMs);
+    if (this.at.level >= VOTING_LEVEL) writeVoting(head, this.voting);
     this.writeSessions(head);
     const body = this.inner.capture(head, this.at.level, pieceBytes);
     return followedBy(
@@ -212,6 +217,7 @@ export class SessionMachine {
     return new PiecewiseRestoring((start) => {
       const level = readLevel(start);
       const timeMs = start.integer();
+      const voting = level >= VOTING_LEVEL ? readVoting(start) : null;
       const replaceSessions = this.readSessions(start, level);
       const inner = this.inner.restoring(level);
       return {
@@ -220,6 +226,7 @@ export class SessionMachine {
           inner.finish(reader);
           this.at.level = level;
           this.#timeMs = timeMs;
+          this.voting = voting;
           this.newest = null;
           replaceSessions();
           // Snapshots from before the registers existed end here.
@@ -236,6 +243,9 @@ export class SessionMachine {
         return { kind: 'done', value: this.inner.apply(envelope.command, this.at) };
       case 'epochs':
         return { kind: 'done', value: this.epochs.apply(envelope.command) };
+      case 'voting':
+        this.voting = envelope.policy;
+        return { kind: 'done', value: new Uint8Array() };
       case 'open':
         return this.#open(envelope.ttlMs, index);
       case 'session':

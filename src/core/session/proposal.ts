@@ -22,7 +22,7 @@ export function whyUnreadable(command: Uint8Array, level: number): string | null
   try {
     const envelope = decodeEnvelope(command, level);
     if (envelope.kind === 'epochs') decodeEpochCommand(envelope.command);
-    else if (envelope.kind !== 'open') checkTransaction(envelope.command, level);
+    else if ('command' in envelope) checkTransaction(envelope.command, level);
     return null;
   } catch (error) {
     if (error instanceof DecodeError) return error.message;

@@ -23,6 +23,7 @@ function describeCommand(command: Uint8Array): Pick<LogEntryView, 'kind' | 'data
   try {
     const envelope = decodeEnvelope(command);
     if (envelope.kind === 'open') return { kind: 'session', data: { ttlMs: envelope.ttlMs } };
+    if (envelope.kind === 'voting') return { kind: 'configuration', data: envelope.policy };
     if (envelope.kind === 'epochs') return { kind: 'epoch', data: decodeEpochCommand(envelope.command) };
     return { kind: 'transaction', data: decodeTransaction(envelope.command) };
   } catch (error) {

@@ -16,6 +16,7 @@ const CODES = [
   'not-a-member',
   'not-running',
   'closed',
+  'not-handed-over',
 ];
 /** The page gives up on a silent worker within this time after a call's deadline. */
 const GRACE_MS = 3000;

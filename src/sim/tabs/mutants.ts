@@ -4,6 +4,11 @@ import { LockRequest } from '../../cluster/data/lock-request.ts';
 import { ClusterLocks } from '../../cluster/data/locks.ts';
 import { Watch } from '../../cluster/data/watch.ts';
 import { OperationCalls } from '../../cluster/supervisor/operation-calls.ts';
+import { StandIns } from '../../cluster/supervisor/stand-ins.ts';
+import { RULES } from '../../core/raft/rules.ts';
+import type { WorkerPlatform } from '../../node/platform.ts';
+import { WorkerMain } from '../../node/worker-main.ts';
+import { VotePlacer, type PlacerDeps } from '../../runtime/departures/vote-placer.ts';
 import { Watches } from '../../node/watches.ts';
 import { OrderedCalls } from '../../runtime/ordered-calls.ts';
 import { OrderedReads } from '../../runtime/ordered-reads.ts';
@@ -26,6 +31,13 @@ function patch<K extends string, T extends Record<K, Method>>(
     return () => {
       prototype[name] = real;
     };
+  };
+}
+
+function both(...patches: Patch[]): Patch {
+  return () => {
+    const undoes = patches.map((apply) => apply());
+    return () => undoes.forEach((undo) => undo());
   };
 }
 
@@ -149,5 +161,47 @@ export const TAB_MUTANTS: readonly {
           node(isResumed ? { ...scope, from: 1 } : scope, port, isResumed),
         ),
     ),
+  },
+  {
+    name: 'stand-in-beside-original',
+    bug: 'a tab stands in for a member that is only silent, without taking its lock',
+    patchTabs: both(
+      patch(StandIns.prototype, 'setHost', (setHost) => (host) => {
+        const stored = host?.voting?.siblings?.stored ?? [];
+        const closed = stored.filter((id) => id !== host?.memberId);
+        setHost(host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed } } } : host);
+      }),
+      patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
+        const platform = Reflect.get(worker, 'platform') as WorkerPlatform;
+        if (options.isStandIn === true) platform.acquireLock = () => Promise.resolve(NOTHING);
+        return claim(options);
+      }),
+    ),
+  },
+  {
+    name: 'no-stand-in',
+    bug: 'no tab runs the members of closed tabs, so one browser can lose its quorum',
+    patchTabs: patch(StandIns.prototype, 'setHost', () => NOTHING),
+  },
+  {
+    name: 'goodbye-is-a-vote',
+    bug: 'a leader counts a voter that has said goodbye as storing every entry',
+    patchTabs: patch(VotePlacer.prototype, 'review', (review, placer) => () => {
+      const { raft, roster } = Reflect.get(placer, 'deps') as PlacerDeps;
+      raft.rules.quorumIndex = (configuration, matchIndexOf) =>
+        RULES.quorumIndex(configuration, (id) =>
+          roster.closedForMs(id) === null ? matchIndexOf(id) : raft.log.lastIndex,
+        );
+      review();
+    }),
+  },
+  {
+    name: 'demotes-first',
+    bug: 'a hand-over demotes the old voter before it promotes the new one',
+    patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
+      const step = plan(leadership);
+      const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'demote') : [];
+      return changes.length > 0 ? { kind: 'change', changes } : step;
+    }),
   },
 ];

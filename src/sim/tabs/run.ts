@@ -2,12 +2,14 @@ import { NODE_DEFAULTS } from '../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/random.ts';
 import type { RunOptions, RunResult } from '../result.ts';
 import { drawFaults, TAB_FAULT_KINDS, TABS_BUSY_MS, type Fault } from '../schedule.ts';
-import { INJECT } from './nemesis.ts';
+import { INJECT, type Stage } from './nemesis.ts';
+import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
 import { AFTERMATH_MS, Referee } from './referee.ts';
 import { User, type Gathering } from './user.ts';
+import { VoteChecks } from './vote-checks.ts';
 
-const NAMES = 'ABCDEF';
+const NAMES = 'ABCDEFGH';
 /** The longest pause before a node restarts, and then an election. */
 const RECOVERY_MS = 45_000;
 
@@ -57,56 +59,97 @@ function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOpt
   };
 }
 
-class TabRun {
+class TabRun implements Stage {
   readonly referee: Referee;
-  readonly users: User[] = [];
   readonly faults = new Map<string, number>();
-  readonly #network: TabNetwork;
+  readonly network: TabNetwork;
+  readonly #everybody: User[] = [];
+  readonly #gathering: Gathering;
+  readonly #votes: VoteChecks;
   readonly #voters: number;
+  readonly #schedule: readonly Fault[];
+  /** Three browsers have voted in a fixed quorum, and none of them leaves it. */
+  readonly #keepsVoters: boolean;
 
-  constructor(private readonly options: RunOptions) {
+  constructor(options: RunOptions) {
     const { seed, nodes, narrate } = options;
     const hasBulk = seed % 5 === 0;
+    const isOneBrowser = seed % 6 === 1;
+    const quorum = seed % 4 === 2 ? 'dynamic' : 'fixed';
     this.#voters = nodes ?? 3;
-    const network = new TabNetwork({
+    this.#schedule = options.faults ?? drawFaults(seed, 'tabs');
+    const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
+    this.#keepsVoters = quorum === 'fixed' && !isOneBrowser && !mayLeave && this.#voters >= 3;
+    this.network = new TabNetwork({
       ...drawNetwork(seed, this.#voters, hasBulk),
-      onReplica: (replica) => this.referee.ledger.follow(replica),
+      onReplica: (replica, worker) => {
+        this.referee.ledger.follow(replica);
+        this.#votes.follow(replica, worker);
+      },
     });
-    this.#network = network;
-    this.referee = new Referee(network.time, narrate);
-    const gathering: Gathering = { referee: this.referee, grants: new Map(), hasBulk, invitation: '' };
-    // In some runs, the first browser has a second tab.
-    for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1) {
-      const browser = at < this.#voters ? undefined : this.users[0]?.tab.browser;
-      this.users.push(new User(NAMES.charAt(at), network.openTab(browser), gathering));
-    }
+    this.referee = new Referee(this.network.time, narrate);
+    this.#votes = new VoteChecks(this.referee);
+    this.#gathering = { referee: this.referee, grants: new Map(), hasBulk, quorum, invitation: '' };
+    // In some runs, the first browser has a second tab, or all tabs.
+    for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
+      this.#add(at < this.#voters && !isOneBrowser ? undefined : this.#everybody[0]?.tab.browser);
+  }
+
+  get users(): User[] {
+    return this.#everybody.filter(({ hasQuit }) => !hasQuit);
+  }
+
+  arrive(browser?: SimBrowser): void {
+    if (this.#everybody.length < NAMES.length) this.#add(browser).reload(0);
+  }
+
+  #add(browser: SimBrowser | undefined): User {
+    const user = new User(
+      NAMES.charAt(this.#everybody.length),
+      this.network.openTab(browser),
+      this.#gathering,
+    );
+    this.#everybody.push(user);
+    return user;
   }
 
   async play(): Promise<void> {
-    const { referee, users, options } = this;
+    const { referee } = this;
     const { time, ledger } = referee;
-    for (const user of users) await time.run(user.open());
+    for (const user of this.users) await time.run(user.open());
     const voters = ({ app }: User): number =>
       app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
     await this.#expect('the cluster does not form', () =>
-      users.every((user) => voters(user) === this.#voters),
+      this.users.every((user) => voters(user) === this.#voters),
     );
-    const faults = options.faults ?? drawFaults(options.seed, 'tabs');
+    const faults = this.#schedule;
+    const formedAt = Math.max(...this.users.map(({ tab }) => tab.worker?.replica?.raft.log.lastIndex ?? 0));
+    if (this.#keepsVoters) this.#votes.floor = { index: formedAt, voters: this.#voters };
     for (const fault of faults) time.after(fault.atMs, () => this.#inject(fault));
     await this.#advance(Math.max(TABS_BUSY_MS, ...faults.map(({ atMs, forMs }) => atMs + forMs + 2000)));
     referee.isBusy = false;
-    for (const user of users) {
+    for (const user of this.users) {
       if (user.app !== null && user.app.cluster.status.phase !== 'stopped') continue;
       referee.onFault(0);
       user.reload(0);
     }
     await this.#expect('a tab does not recover', () =>
-      users.every(({ app }) => app?.cluster.status.phase === 'ready'),
+      this.users.every(({ app }) => app?.cluster.status.phase === 'ready'),
     );
     await this.#advance(AFTERMATH_MS + 2000);
     for (const check of referee.finalChecks) check();
+    this.#checkCopies();
     const { requests } = ledger.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
+  }
+
+  /** Each browser has had an open tab for long enough to delete the copies that it does not need. */
+  #checkCopies(): void {
+    for (const { name, tab, app } of this.users) {
+      const members = app?.cluster.status.members.map(({ id }) => id) ?? [];
+      const left = tab.browser.storage.members.filter((id) => !members.includes(id));
+      this.referee.check(left.length === 0, 'copies', `the browser of ${name} has ${left.join(', ')}`);
+    }
   }
 
   #inject(fault: Fault): void {
@@ -118,13 +161,13 @@ class TabRun {
     const chosen =
       (fault.pick >= 500 ? holder : undefined) ?? users[fault.pick % (users.length + 1)] ?? leader;
     // Only one voter may lose its data, or the cluster would lose its quorum permanently.
-    const user = kind === 'storage-cleared' ? users[1] : chosen;
+    const user = kind !== 'storage-cleared' ? chosen : this.#keepsVoters ? this.#everybody[1] : undefined;
     if (kind === undefined || user === undefined) return;
     if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${user.name} for ${fault.forMs} ms`);
     referee.onFault(fault.forMs);
-    const end = INJECT[kind](user, fault, this.#network);
+    const end = INJECT[kind](user, fault, this);
     if (end !== null) referee.time.after(fault.forMs, end);
   }
 

@@ -4,13 +4,14 @@ import { LockClient, type Grants } from './lock-client.ts';
 import type { SimTab } from './platform/tab.ts';
 import type { Referee } from './referee.ts';
 import { WatchClient } from './watch-client.ts';
-import { ClusterError } from '../../cluster/index.ts';
+import { ClusterError, type Quorum } from '../../cluster/index.ts';
 
 /** What all users of a run share. */
 export interface Gathering {
   readonly referee: Referee;
   readonly grants: Grants;
   readonly hasBulk: boolean;
+  readonly quorum: Quorum;
   invitation: string;
 }
 
@@ -18,6 +19,7 @@ export interface Gathering {
 export class User {
   /** Null: the cluster is not open. */
   app: App | null = null;
+  hasQuit = false;
   #openings = 0;
 
   constructor(
@@ -28,11 +30,11 @@ export class User {
 
   async open(): Promise<void> {
     const { tab, gathering } = this;
-    const { referee, grants, hasBulk, invitation } = gathering;
+    const { referee, grants, hasBulk, quorum, invitation } = gathering;
     this.#openings += 1;
     const name = `${this.name}${this.#openings}`;
     const cluster = await tab
-      .openCluster({ app: 'sim', signaling: '/signaling', invitation })
+      .openCluster({ app: 'sim', signaling: '/signaling', invitation, quorum })
       .catch((error: unknown) => {
         referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
         return null;
@@ -54,20 +56,32 @@ export class User {
   }
 
   /** Closes the tab, and loads it again later. */
-  reload(afterMs: number): void {
-    this.app = null;
-    this.gathering.referee.setRestarting(this.name, false);
-    this.tab.reload();
+  reload(afterMs: number, saysGoodbye = false): void {
+    if (this.hasQuit) return;
+    this.#closeTab(saysGoodbye);
     this.tab.page.after(afterMs, () => void this.open());
   }
 
-  /** Closes the cluster, and opens it again later in the same page. */
-  async reopen(afterMs: number): Promise<void> {
+  /** Closes the tab for good. */
+  quit(saysGoodbye: boolean): void {
+    this.hasQuit = true;
+    this.#closeTab(saysGoodbye);
+  }
+
+  #closeTab(saysGoodbye: boolean): void {
+    if (saysGoodbye) this.tab.dispatch('departing');
+    this.app = null;
+    this.gathering.referee.setRestarting(this.name, false);
+    this.tab.reload();
+  }
+
+  /** Closes or leaves the cluster, and opens it again later in the same page. */
+  async reopen(afterMs: number, how: 'close' | 'leave' = 'close'): Promise<void> {
     const { app } = this;
     if (app === null) return;
     this.app = null;
     app.isClosed = true;
-    await app.call('close', app.cluster.close(), 20_000);
+    await app.call(how, app.cluster[how](), 20_000);
     await app.page.sleep(afterMs);
     await this.open();
   }

@@ -2,6 +2,7 @@ import { abd } from './abd.ts';
 import type { Benchmark } from './benchmark.ts';
 import { catchUp } from './catch-up.ts';
 import { check } from './check.ts';
+import { churn } from './churn.ts';
 import { classroom } from './classroom.ts';
 import { commit, commitFollower, serial } from './commit.ts';
 import { compression } from './compression.ts';
@@ -28,6 +29,6 @@ import { watch } from './watch.ts';
 /** All benchmarks, in the order in which they run and appear. */
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
-  ...[failover, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
+  ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
   ...[core, keys, sim, check, size, soak, state],
 ];

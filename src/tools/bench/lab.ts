@@ -53,9 +53,9 @@ export class Lab {
   }
 
   /** Opens a cluster of an app that has nothing but the library. All tabs vote. */
-  async openApp(): Promise<AppTabs> {
+  async openApp(of: 'one browser' | 'people' = 'one browser'): Promise<AppTabs> {
     const server = await this.serve('app');
-    return AppTabs.open(await this.browser(), server);
+    return AppTabs.open(await this.browser(), server, of === 'people');
   }
 
   async openFloor(tabs: number): Promise<FloorTabs> {

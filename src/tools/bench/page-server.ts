@@ -1,6 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import sirv from 'sirv';
+import { createSignalingServer } from '../../../signaling/index.ts';
 
 export interface PageServer {
   readonly url: string;
@@ -15,11 +16,13 @@ export async function servePage(directory: string): Promise<PageServer> {
     response.setHeader('Cross-Origin-Embedder-Policy', 'require-corp');
     files(request, response);
   });
+  const signaling = createSignalingServer({ server });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   return {
     url: `http://localhost:${port}/`,
     close: async () => {
+      await signaling.close();
       const closed = new Promise((resolve) => server.close(resolve));
       server.closeAllConnections();
       await closed;

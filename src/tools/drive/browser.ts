@@ -67,6 +67,11 @@ export class RealBrowser {
     return opened;
   }
 
+  /** Opens an empty tab in a context of its own, which shares nothing with the others. */
+  async newPerson(): Promise<Page> {
+    return (await this.browser.newContext()).newPage();
+  }
+
   /** Freezes the tab's page and worker, as browsers do with background tabs. */
   async setFrozen(page: Page, frozen: boolean): Promise<void> {
     const session = await page.context().newCDPSession(page);

@@ -26,6 +26,14 @@ function inputTo(cluster: RecordedCluster, given: Arguments, input: Input): read
   return [];
 }
 
+/** `hurry B A`: B hears that A has left. */
+function hurry(cluster: RecordedCluster, given: Arguments): readonly string[] {
+  const [name, gone] = [given.word('a node'), given.word('the node that has left')];
+  given.finish();
+  cluster.input(name, { type: 'hurry', member: id(gone) });
+  return [];
+}
+
 /** Makes `times` requests in the same turn. */
 function request(cluster: RecordedCluster, name: string, operation: Operation, times = 1): readonly string[] {
   const inputs = Array.from({ length: times }, () => ({
@@ -224,6 +232,7 @@ function network(cluster: RecordedCluster, given: Arguments): readonly string[] 
 const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   ['add-nodes', addNodes],
   ['campaign', (cluster, given) => inputTo(cluster, given, { type: 'campaign' })],
+  ['hurry', hurry],
   ['woke', (cluster, given) => inputTo(cluster, given, { type: 'woke' })],
   ['compact', (cluster, given) => inputTo(cluster, given, { type: 'compact' })],
   ['elect', elect],

@@ -77,6 +77,7 @@ describe('options', () => {
     const { codec, ...others } = parse({ app: 'seats' });
     expect(others).toEqual({
       ...{ app: 'seats', signalingUrl: null, secret: null, iceServers: [], worker: null },
+      voting: { quorum: 'fixed', voters: 3 },
     });
     expect([codec.encode('Ada'), codec.decode('Ada')]).toEqual(['Ada', 'Ada']);
   });
@@ -116,6 +117,12 @@ describe('options', () => {
     ],
     ['ICE servers as texts', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
     ['a worker that is none', { app: 'x', worker: {} }, 'worker: expected the address'],
+    [
+      'an unknown quorum',
+      { app: 'x', quorum: 'all' },
+      'quorum: expected "fixed" or "dynamic", received "all"',
+    ],
+    ['an even number of voters', { app: 'x', voters: 4 }, 'voters: expected 3 or 5, received 4'],
     ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
     ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
   ])('are refused by name: %s', (_what, options, problem) => {

@@ -40,12 +40,13 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     isRestarting: false,
     signaling: { state: 'none' },
     isLinked: false,
+    ...{ knowsSuccessor: false, listed: [], standIns: [] },
     ...others,
   };
 }
 
-const onlyOf = (reached: number, voters: number, needed: number): string =>
-  `Only ${reached} of the ${voters} tabs that vote can be reached, and changes need ${needed}. Open this page again where it was closed. If those tabs are gone for good, this one can start anew from its data.`;
+const left = (who: string, back: string): string =>
+  `${who} left. Nothing can be changed until ${back} back, or this tab starts anew.`;
 
 type Told = Pick<ClusterStatus, 'phase' | 'message' | 'hasQuorum'>;
 
@@ -90,14 +91,29 @@ describe('the status of a cluster', () => {
   });
 
   it.each([
-    ['A B! C!', onlyOf(1, 3, 2)],
-    ['A B! C! D', onlyOf(2, 4, 3)],
+    ['A B! C!', left('Tabs B and C have', '1 of them is')],
+    ['A B! C! D! E!', left('Tabs B, C, D and E have', '2 of them are')],
     // Learners have no vote.
-    ['A B! c d', onlyOf(1, 2, 2)],
+    ['A B! c d', left('Tab B has', 'it is')],
+    ['B! C! a', left('Tabs B and C have', 'they are')],
     ['A B C!', 'The tabs choose a leader. Until there is one, nothing can be changed.'],
   ])('is `no-quorum` without a leader, and says what it takes: %s', (text, message) => {
     expect(told(leaderless(text))).toEqual({ phase: 'no-quorum', message, hasQuorum: false });
-    expect(told(leaderless(text), { signaling: LOST }).message).toBe(`${message} ${UNREACHABLE}`);
+  });
+
+  it('blames the network only if this tab reaches no other browser, and a voter may be open', () => {
+    const causeOf = (text: string, others: Partial<StatusSources>) =>
+      clusterStatus(sources(leaderless(text), others)).outage?.cause;
+    const connected = { signaling: { state: 'connected' } } as const;
+    expect(causeOf('A B! C!', { signaling: LOST })).toBe('cut-off');
+    expect(causeOf('A B! C!', { ...connected, listed: ['member B'] })).toBe('cut-off');
+    expect(causeOf('A B! C!', { ...connected, listed: [null] })).toBe('cut-off');
+    expect(causeOf('A B! C!', connected)).toBe('others-left');
+    expect(causeOf('A B! C! d', { signaling: LOST })).toBe('others-left');
+    expect(causeOf('A B! C!', { signaling: LOST, standIns: ['member B'] })).toBe('election');
+    expect(told(leaderless('A B! C!'), { signaling: LOST }).message).toBe(
+      `This tab cannot reach the other tabs, so nothing can be changed. Check the network connection. ${UNREACHABLE}`,
+    );
   });
 
   it.each(['A', 'A B C!'])(

@@ -23,6 +23,7 @@ export class SimBrowser implements Device {
   epochMs: number;
   /** The secrets that each app knows. The most recent one is last. */
   readonly #catalogs = new Map<string | null, string[]>();
+  readonly #successors = new Map<string, string>();
   #sleptMs = 0;
   #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
 
@@ -66,6 +67,7 @@ export class SimBrowser implements Device {
     this.storage.clear();
     this.localStorage.clear();
     this.#catalogs.clear();
+    this.#successors.clear();
   }
 
   openCatalog(page: Thread, app: string | null): Catalog {
@@ -74,14 +76,30 @@ export class SimBrowser implements Device {
       await page.sleep(1);
       this.#catalogs.set(app, [...known().filter((other) => other !== secret), secret]);
     };
+    const follow = (secret: string): string => {
+      const successor = this.#successors.get(secret);
+      return successor === undefined ? secret : follow(successor);
+    };
     return {
       remember,
+      redirect: async (secret, successor) => {
+        await remember(successor);
+        this.#successors.set(secret, successor);
+      },
+      follow: (secret) => Promise.resolve(follow(secret)),
+      forget: async (secret) => {
+        await page.sleep(1);
+        this.#catalogs.set(
+          app,
+          known().filter((other) => other !== secret),
+        );
+      },
       rememberKnown: async (secret) => {
         if (known().includes(secret)) await remember(secret);
       },
       withMostRecent: async (open) => {
         const release = await this.locks.acquire(page, `catalog/${app}`, null);
-        return open(known().at(-1) ?? null).finally(release);
+        return open(known().findLast((secret) => !this.#successors.has(secret)) ?? null).finally(release);
       },
     };
   }

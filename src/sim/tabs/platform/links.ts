@@ -71,11 +71,17 @@ interface Link {
   upAt: number;
 }
 
+function isOnline({ browser, options }: SimMesh): boolean {
+  return !browser.isOffline && options.signalingUrl !== null;
+}
+
+function isInRoom(one: SimMesh, other: SimMesh): boolean {
+  return one.options.keys.clusterId === other.options.keys.clusterId;
+}
+
 function canReach(one: SimMesh, other: SimMesh): boolean {
   const isRunning = ({ page, browser, isClosed }: SimMesh): boolean =>
     page.isAlive && !isClosed && !browser.isAsleep;
-  const isOnline = ({ browser, options }: SimMesh): boolean =>
-    !browser.isOffline && options.signalingUrl !== null;
   return (
     isRunning(one) &&
     isRunning(other) &&
@@ -85,6 +91,8 @@ function canReach(one: SimMesh, other: SimMesh): boolean {
 
 /** The connections between all pages. They are reliable and ordered until they close, as data channels are. */
 export class SimLinks {
+  /** The extra delay of each copy of a goodbye. An empty list loses it. */
+  goodbyeDelays: () => readonly number[] = () => [0];
   #meshes: SimMesh[] = [];
   readonly #links = new Set<Link>();
   /** The carriers that no worker has taken yet, by link and page. */
@@ -132,9 +140,14 @@ export class SimLinks {
       for (const pipe of link.pipes) pipe.flush();
     }
     this.#meshes = this.#meshes.filter(({ page, isClosed }) => page.isAlive && !isClosed);
+    const online = this.#meshes.filter(isOnline);
     for (const [at, one] of this.#meshes.entries()) {
+      const listed = online.filter((other) => other !== one && isInRoom(one, other));
+      if (one.options.signalingUrl !== null)
+        one.setListed(isOnline(one) ? listed.map(({ options }) => options.memberId) : null);
       for (const other of this.#meshes.slice(0, at)) {
-        const isWanted = one.options.keys.clusterId === other.options.keys.clusterId && canReach(one, other);
+        const isDismissed = one.dismissed.has(other.self) || other.dismissed.has(one.self);
+        const isWanted = isInRoom(one, other) && !isDismissed && canReach(one, other);
         if (isWanted && ![...this.#links].some(({ ends }) => ends[0] === one && ends[1] === other))
           this.#open(one, other);
       }
@@ -159,7 +172,11 @@ export class SimLinks {
         from.onOpen({
           link: link.id,
           other: to,
-          send: (task) => control.send(task),
+          send: (task, message) => {
+            const isGoodbye = 'type' in message && message.type === 'goodbye';
+            for (const delayMs of isGoodbye ? this.goodbyeDelays() : [0])
+              control.send(delayMs === 0 ? task : () => to.page.after(delayMs, task));
+          },
           close: () => this.#close(link),
         }),
       );

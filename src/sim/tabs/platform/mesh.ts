@@ -16,7 +16,7 @@ export interface Connection {
   readonly link: string;
   readonly other: SimMesh;
   /** Runs a task in the other page, after the network's delay. */
-  send(task: () => void): void;
+  send(task: () => void, message: object): void;
   close(): void;
 }
 
@@ -24,7 +24,12 @@ export interface Connection {
 export class SimMesh implements PageMesh {
   readonly self: string;
   isClosed = false;
+  /** The pages to which this one no longer connects. */
+  readonly dismissed = new Set<string>();
   readonly #connections = new Map<string, Connection>();
+  readonly #lock: Promise<(() => void) | null>;
+  #listed: readonly string[] = [];
+  #isOnline: boolean | null = null;
 
   constructor(
     readonly page: Thread,
@@ -34,7 +39,21 @@ export class SimMesh implements PageMesh {
     private readonly handlers: MeshHandlers,
   ) {
     this.self = page.time.createId();
-    if (options.signalingUrl !== null) page.after(1, () => handlers.onSignaling({ state: 'connected' }));
+    this.#lock = browser.locks.acquire(page, `page/${this.self}`, null);
+  }
+
+  /** What the signaling server says. Null: this page cannot reach it. */
+  setListed(members: readonly string[] | null): void {
+    const [isOnline, before] = [members !== null, this.#listed.join()];
+    this.#listed = members ?? this.#listed;
+    if (isOnline === this.#isOnline && before === this.#listed.join()) return;
+    this.#isOnline = isOnline;
+    const lost = { state: 'lost', detail: 'this device is offline', refusal: null } as const;
+    this.page.after(0, () => this.handlers.onSignaling(isOnline ? { state: 'connected' } : lost));
+  }
+
+  listedMembers(): string[] {
+    return [...this.#listed];
   }
 
   onOpen(connection: Connection): void {
@@ -75,8 +94,30 @@ export class SimMesh implements PageMesh {
 
   send(page: string, message: object): boolean {
     const found = [...this.#connections.values()].find(({ other }) => other.self === page);
-    found?.send(() => found.other.handlers.onMessage?.(this.self, message, found.link));
+    found?.send(() => {
+      if (!found.other.isClosed) found.other.handlers.onMessage?.(this.self, message, found.link);
+    }, message);
     return found !== undefined;
+  }
+
+  reads(page: string): boolean {
+    return [...this.#connections.values()].some(({ other }) => other.self === page);
+  }
+
+  dismiss(page: string): void {
+    this.dismissed.add(page);
+    for (const connection of this.#connections.values()) {
+      if (connection.other.self !== page) continue;
+      connection.close();
+      this.onClosed(connection.link);
+    }
+  }
+
+  whenGone(page: string, callback: () => void): void {
+    void this.browser.locks.acquire(this.page, `page/${page}`, null).then((release) => {
+      release?.();
+      if (!this.isClosed) callback();
+    });
   }
 
   setMembers(): void {
@@ -93,6 +134,7 @@ export class SimMesh implements PageMesh {
 
   close(): void {
     this.isClosed = true;
+    void this.#lock.then((release) => release?.());
     for (const connection of this.#connections.values()) {
       this.host.removeLink(connection.link);
       connection.close();

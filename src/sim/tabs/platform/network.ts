@@ -22,16 +22,17 @@ const DEFAULTS: NetworkOptions = {
 export class TabNetwork {
   readonly time: VirtualTime;
   readonly links: SimLinks;
-  readonly #options: NetworkOptions;
+  /** A change applies to the clusters that are opened afterwards. */
+  readonly options: { -readonly [K in keyof NetworkOptions]: NetworkOptions[K] };
 
   constructor(options: Partial<NetworkOptions> = {}) {
-    this.#options = { ...DEFAULTS, ...options };
-    this.time = new VirtualTime(this.#options.seed);
-    this.links = new SimLinks(this.time, this.#options.networkMs);
+    this.options = { ...DEFAULTS, ...options };
+    this.time = new VirtualTime(this.options.seed);
+    this.links = new SimLinks(this.time, this.options.networkMs);
   }
 
   /** Without `browser`, the tab is on a new device. */
-  openTab(browser = new SimBrowser(this.time, this.#options.diskMs)): SimTab {
-    return new SimTab(this.time, this.links, browser, this.#options);
+  openTab(browser = new SimBrowser(this.time, this.options.diskMs)): SimTab {
+    return new SimTab(this.time, this.links, browser, this.options);
   }
 }

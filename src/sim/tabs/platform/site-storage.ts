@@ -31,6 +31,11 @@ export class SiteStorage {
     return [...this.#disks.values()].reduce((sum, { bytes }) => sum + bytes, this.#reserveBytes);
   }
 
+  /** The ids of the stored members, of whatever cluster. */
+  get members(): string[] {
+    return [...this.#disks.keys()].map((name) => name.slice(name.indexOf('/') + 1));
+  }
+
   /** The browser closes all connections, as Safari does in the background. */
   close(): void {
     for (const lose of this.#connections) lose(takenAway());

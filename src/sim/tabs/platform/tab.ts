@@ -28,7 +28,9 @@ export interface TabOptions {
   readonly portMs: Span;
   readonly limits?: RunningParts['limits'];
   /** Called for each node that starts. */
-  readonly onReplica?: (replica: Replica) => void;
+  readonly onReplica?: (replica: Replica, worker: Thread) => void;
+  /** The tabs treat each other as servers, as those of 630fe27 do: no goodbyes, stand-ins or placement. */
+  readonly ignoresDepartures?: boolean;
 }
 
 interface SimWorker {
@@ -64,17 +66,19 @@ export class SimTab {
     this.portMs = options.portMs;
   }
 
-  /** The worker that started last. */
+  /** The worker that last claimed a member for this tab itself, not as a stand-in. */
   get worker(): SimWorker | null {
     return this.#worker;
   }
 
   async openCluster<V = string>(options: ClusterOptions<V>): Promise<Cluster<V>> {
-    const { app, secret, codec, signalingUrl } = parseOptions<V>(options, 'https://app.test/');
+    const { app, secret, codec, signalingUrl, voting } = parseOptions<V>(options, 'https://app.test/');
+    const { config, ignoresDepartures = false } = this.options;
+    const voters = options.voters ?? config.servers.length;
     const iceServers = new IceServers([], null, () => undefined);
     return AppCluster.open({
       platform: this.#platform(this.page),
-      config: this.options.config,
+      config: ignoresDepartures ? config : { ...config, voting: { ...voting, voters } },
       app,
       secret,
       codec,
@@ -96,7 +100,24 @@ export class SimTab {
     this.#usedKeys.clear();
   }
 
-  /** The new page has no cluster open. */
+  /** The user closes the tab, so its page gets `pagehide` first. */
+  closeWithGoodbye(): void {
+    this.dispatch('departing');
+    this.reload();
+  }
+
+  /** The browser freezes the page after telling it. Returns the function that resumes it. */
+  freeze(): () => void {
+    const { page } = this;
+    this.dispatch('departing');
+    page.freeze();
+    return () => {
+      page.thaw();
+      if (page === this.page) this.dispatch('resumed');
+    };
+  }
+
+  /** The page ends without notice. The new page has no cluster open. */
   reload(): void {
     this.close();
     this.links.reset(this.page);
@@ -143,17 +164,21 @@ export class SimTab {
         page.after(this.#portDelay(), () => onFailure({ reason: 'it has crashed.', advice: '' }));
       },
     };
-    this.#worker = worker;
     const { limits, onReplica } = this.options;
     const start = async (parts: RunningParts): Promise<NetworkedReplica> => {
       const node = await NetworkedReplica.start({ ...parts, ...(limits && { limits }) });
       worker.replica = node.core;
-      onReplica?.(node.core);
+      onReplica?.(node.core, thread);
       return node;
     };
     const { port1, port2 } = createChannel(page, thread, this.#portDelay);
     thread.after(this.time.draw(WORKER_LOAD_MS), () => {
-      expose(new WorkerMain(this.#workerPlatform(thread), { start, gist: gistOf }, false).api, port2);
+      const { api } = new WorkerMain(this.#workerPlatform(thread), { start, gist: gistOf }, false);
+      const claim: typeof api.claim = (options) => {
+        if (options.isStandIn !== true) this.#worker = worker;
+        return api.claim(options);
+      };
+      expose({ ...api, claim }, port2);
     });
     return {
       worker: Object.assign(port1, { terminate }),
@@ -169,6 +194,7 @@ export class SimTab {
       randomSeed: () => time.draw([0, 2 ** 32 - 1]),
       createId: () => time.createId(),
       acquireLock: (name, timeoutMs) => browser.locks.acquire(thread, name, timeoutMs),
+      queryLocks: () => thread.sleep(1).then(() => browser.locks.query()),
       openLocalLinks: () => this.links.linksOf(thread),
       inShortTasks: async (items, work) => {
         for (const [at, item] of [...items].entries()) {

@@ -5,10 +5,17 @@ export class WebLocks {
   /** The first request of each queue holds the lock. */
   readonly #queues = new Map<string, (() => void)[]>();
 
+  query(): { held: string[]; pending: string[] } {
+    const namesWith = (requests: number): string[] =>
+      [...this.#queues].filter(([, { length }]) => length >= requests).map(([name]) => name);
+    return { held: namesWith(1), pending: namesWith(2) };
+  }
+
   /** Resolves with the function that releases the lock, or with null after `timeoutMs`. */
   acquire(thread: Thread, name: string, timeoutMs: number | null): Promise<(() => void) | null> {
     const queue = this.#queues.get(name) ?? [];
     this.#queues.set(name, queue);
+    if (timeoutMs === 0 && queue.length > 0) return thread.sleep(1).then(() => null);
     return new Promise((resolve) => {
       const grant = (): void => void thread.after(1, () => resolve(release));
       const release = (): void => {

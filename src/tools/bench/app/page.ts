@@ -28,8 +28,12 @@ export interface Turns {
 
 /** What the driver calls in a tab of an app that has nothing but the library. */
 export interface AppApi {
-  /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. */
-  open(app: string, invitation: string): Promise<string>;
+  /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
+  open(app: string, invitation: string, isApart: boolean): Promise<string>;
+  /** Writes one value after the other, until another tab leads. */
+  keepWriting(): void;
+  /** The longest time between two writes of `keepWriting`. */
+  longestPause(): Promise<number>;
   hasVoters(voters: number): boolean;
   isLeader(): boolean;
   /** Writes values, and then the one that ends a watch. */
@@ -55,16 +59,35 @@ const LOCK = 'bench';
 
 let cluster: Cluster | null = null;
 let now = (): number => performance.now();
+let longestPause = Promise.resolve(0);
 let told: Promise<Times> = Promise.resolve([]);
 
 window.app = {
-  async open(app, invitation) {
-    cluster = await openCluster({ app, invitation });
+  async open(app, invitation, isApart) {
+    cluster = await openCluster({ app, invitation, signaling: isApart ? '/signaling' : undefined });
+    if (isApart) return cluster.invitation;
     const bus = new BroadcastChannel(`clock ${cluster.invitation}`);
     if (invitation === '') tellTime(bus);
     else now = await clockOfOther(bus);
     return cluster.invitation;
   },
+
+  keepWriting() {
+    const { leader } = theCluster().status;
+    const write = async (): Promise<number> => {
+      let [longestMs, writtenAt, isLast] = [0, now(), false];
+      while (!isLast) {
+        isLast = ![leader, null].includes(theCluster().status.leader);
+        await theCluster().put(KEY, 'next', { timeoutMs: 60_000 });
+        longestMs = Math.max(longestMs, now() - writtenAt);
+        writtenAt = now();
+      }
+      return longestMs;
+    };
+    longestPause = write();
+  },
+
+  longestPause: () => longestPause,
 
   hasVoters(voters) {
     const { phase, members } = theCluster().status;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../../src/cluster/index.ts';
+import type { Cluster, ClusterError } from '../../../../src/cluster/index.ts';
 import { createRandom, nextInteger } from '../../../../src/core/random.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -22,7 +22,15 @@ async function fill(cluster: Cluster, atOnce = 1, from = 0): Promise<number> {
       Array.from({ length: atOnce }, (_, at) => put(cluster, count + at)),
     );
     const failed = results.filter((result) => result.status === 'rejected');
-    for (const { reason } of failed) expect(reason).toMatchObject(TOO_LARGE);
+    for (const { reason } of failed) {
+      // A follower may forward a write before it hears of the full disk. It never calls a forwarded write `failed`.
+      const wasForwarded =
+        cluster.status.role === 'follower' && (reason as ClusterError).outcome === 'unknown';
+      expect(reason).toMatchObject(wasForwarded ? { code: 'too-large' } : TOO_LARGE);
+      if (!wasForwarded) continue;
+      expect(await cluster.get(keyOf(count))).toBeNull();
+      await expect(put(cluster, count)).rejects.toMatchObject(TOO_LARGE);
+    }
     if (failed.length > 0) return count + atOnce - failed.length;
   }
   throw new Error('The disk did not get full.');

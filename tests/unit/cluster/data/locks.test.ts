@@ -44,7 +44,7 @@ class Rig {
   }
 
   renew(): void {
-    this.locks.onEvent({ type: 'lease', term: { leftMs: 1e6, endsAt: 1e6 } });
+    this.locks.onEvent({ type: 'lease', session: 1, term: { leftMs: 1e6, endsAt: 1e6 } });
   }
 
   grant(id: number): void {

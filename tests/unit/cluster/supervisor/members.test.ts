@@ -41,29 +41,28 @@ describe('a learner', () => {
   );
 
   it(
-    'hears that it was removed while it was cut off, and joins as a new member after a reload or a closed tab',
+    'that was removed while it was cut off or closed joins as a new member',
     inTabs(async (tabs) => {
       const [leader] = await tabs.openThree();
       let fourth = await tabs.open();
       const { tab } = fourth;
-      const joinAgain = async (): Promise<void> => {
-        const former = idOf(fourth);
-        fourth = await tabs.open(tab);
+      const hasJoinedAgain = async (former: ReturnType<typeof idOf>): Promise<void> => {
         await tabs.until(() => fourth.cluster.status.role === 'learner' && idOf(fourth) !== former);
         expect(leader.cluster.status.members.map(({ id }) => id)).not.toContain(former);
+        expect(tab.browser.storage.members).toEqual([idOf(fourth)]);
       };
       await tabs.until(() => fourth.cluster.status.role === 'learner');
       tab.browser.isOffline = true;
       await tabs.until(() => fourth.cluster.status.leader === null);
       expect(await remove(leader, idOf(fourth))).toMatchObject({ outcome: 'ok' });
       tab.browser.isOffline = false;
-      await tabs.until(() => fourth.cluster.status.phase === 'removed');
-      tab.reload();
-      await joinAgain();
+      await hasJoinedAgain(idOf(fourth));
 
+      const second = idOf(fourth);
       tab.reload();
       expect(await remove(leader, idOf(fourth))).toMatchObject({ outcome: 'ok' });
-      await joinAgain();
+      fourth = await tabs.open(tab);
+      await hasJoinedAgain(second);
       await tabs.until(() => leader.cluster.status.members.length === 4);
     }),
   );

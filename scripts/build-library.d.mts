@@ -1,0 +1,1 @@
+export function buildLibrary(outDir: string, options?: { minifyAll?: boolean }): Promise<void>;

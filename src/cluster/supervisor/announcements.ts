@@ -1,0 +1,144 @@
+import type { Wish } from '../../core/raft/placement.ts';
+import type { DepartureHint, VotingStatus } from '../../node/contract.ts';
+import { MAX_PAGES } from '../mesh/messages.ts';
+import type { PageMesh, Platform } from '../platform.ts';
+import { tell, tellAll, type MessageOf } from './departure-messages.ts';
+
+interface AnnouncementsDeps {
+  readonly platform: Pick<Platform, 'clock' | 'browserStorage'>;
+  readonly mesh: PageMesh;
+  readonly clusterId: string;
+  readonly member: string;
+  /** Passes a hint on to this tab's node. */
+  hint(hint: DepartureHint): void;
+}
+
+/** The lease that a member had last, and the page that had it. It outlasts a crash of that page. */
+interface StoredLease {
+  readonly page: string;
+  readonly lease: number;
+}
+
+/** Tells other tabs that this one is there or has left, and speaks for the tabs of this browser that cannot. */
+export class Announcements {
+  readonly #openedAt: number;
+  #siblings: VotingStatus['siblings'] = null;
+  #lease: number | null = null;
+  /** The pages of this browser whose end this one waits for. */
+  readonly #watched = new Set<string>();
+
+  constructor(
+    private readonly deps: AnnouncementsDeps,
+    private wish: Wish,
+  ) {
+    this.#openedAt = deps.platform.clock.now();
+    this.#watchStoredLease(deps.member);
+  }
+
+  setWish(wish: Wish): void {
+    this.wish = wish;
+    this.#announce();
+  }
+
+  setSiblings(siblings: VotingStatus['siblings']): void {
+    const before = this.#siblings?.stored ?? [];
+    if (siblings === null || JSON.stringify(siblings) === JSON.stringify(this.#siblings)) return;
+    this.#siblings = siblings;
+    for (const member of siblings.stored) if (!before.includes(member)) this.#watchStoredLease(member);
+    for (const member of before) if (!siblings.stored.includes(member)) this.forgetLease(member);
+    this.#announce();
+  }
+
+  setLease(lease: number): void {
+    if (lease === this.#lease) return;
+    this.#lease = lease;
+    const { platform, member, mesh } = this.deps;
+    platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
+  }
+
+  forgetLease(member: string): void {
+    this.deps.platform.browserStorage.removeItem(this.#leaseKey(member));
+  }
+
+  onGreeted(page: string): void {
+    const message = this.#presence();
+    if (message !== null) tell(this.deps.mesh, page, message);
+  }
+
+  onPeers(): void {
+    for (const { page, memberId, isLocal } of this.deps.mesh.acquaintances())
+      if (isLocal && memberId !== null) this.#watch(page, memberId);
+  }
+
+  onPresence(page: string, { member, presence }: MessageOf<'presence'>): void {
+    if (member !== this.deps.member) this.deps.hint({ type: 'presence', member, page, presence });
+  }
+
+  /** The node ignores a goodbye for a member to which it still has a link. So the link of that page goes first. */
+  onGoodbye({ page, member, lease }: MessageOf<'goodbye'>): void {
+    const { mesh } = this.deps;
+    if (page === mesh.self) return;
+    const isLocal = this.#watched.has(page);
+    mesh.dismiss(page);
+    this.deps.hint({ type: 'goodbye', member, page, lease, isLocal });
+  }
+
+  /** Sends within the current task. Returns the pages that were told. */
+  sayGoodbye(): string[] {
+    const { mesh, member } = this.deps;
+    return tellAll(mesh, { type: 'goodbye', page: mesh.self, member, lease: this.#lease });
+  }
+
+  #presence(): MessageOf<'presence'> | null {
+    if (this.#siblings === null) return null;
+    const { platform, member } = this.deps;
+    const ageMs = Math.round(platform.clock.now() - this.#openedAt);
+    const [stored, closed] = [
+      this.#siblings.stored.slice(0, MAX_PAGES),
+      this.#siblings.closed.slice(0, MAX_PAGES),
+    ];
+    return { type: 'presence', member, presence: { wish: this.wish, ageMs, stored, closed } };
+  }
+
+  #announce(): void {
+    const message = this.#presence();
+    if (message === null) return;
+    this.deps.hint({ ...message, page: this.deps.mesh.self });
+    tellAll(this.deps.mesh, message);
+  }
+
+  #watchStoredLease(member: string): void {
+    const stored = this.#storedLease(member);
+    if (stored !== null && stored.page !== this.deps.mesh.self)
+      this.#watch(stored.page, member, stored.lease);
+  }
+
+  /** The page's own lock counts, not its worker's: a page whose worker has died may still be using its locks. */
+  #watch(page: string, member: string, knownLease: number | null = null): void {
+    const { mesh } = this.deps;
+    if (this.#watched.has(page)) return;
+    this.#watched.add(page);
+    mesh.whenGone(page, () => {
+      const stored = this.#storedLease(member);
+      const goodbye = {
+        type: 'goodbye',
+        page,
+        member,
+        lease: stored?.page === page ? stored.lease : knownLease,
+      } as const;
+      this.onGoodbye(goodbye);
+      tellAll(mesh, goodbye);
+      this.#watched.delete(page);
+    });
+  }
+
+  #storedLease(member: string): StoredLease | null {
+    const text = this.deps.platform.browserStorage.getItem(this.#leaseKey(member)) ?? '';
+    const [, page, lease] = /^([\w-]{16,64}) (\d{1,15})$/.exec(text) ?? [];
+    return page === undefined ? null : { page, lease: Number(lease) };
+  }
+
+  #leaseKey(member: string): string {
+    return `tabraft/${this.deps.clusterId}/${member}/lease`;
+  }
+}

@@ -1,0 +1,66 @@
+import * as v from 'valibot';
+import { WISHES } from '../../core/raft/placement.ts';
+import { Id, MAX_PAGES } from '../mesh/messages.ts';
+import type { PageMesh } from '../platform.ts';
+
+/** The most bytes of a state that one message carries. */
+export const COPY_PART_BYTES = 192 * 1024;
+
+const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const Members = v.pipe(v.array(Id), v.maxLength(MAX_PAGES));
+
+/** The messages with which the pages of an app tell each other of tabs that come and go. */
+const DepartureSchema = v.variant('type', [
+  /** The sender runs `member`. It sends this to each new connection, and again after each change. */
+  v.object({
+    type: v.literal('presence'),
+    member: Id,
+    presence: v.object({ wish: v.picklist(WISHES), ageMs: Count, stored: Members, closed: Members }),
+  }),
+  /**
+   * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another page
+   * of its browser does.
+   */
+  v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
+  /** The sender wants to start anew, and asks what the receiver holds. */
+  v.object({ type: v.literal('survey') }),
+  /** The answer to a survey. `isAhead`: the sender starts anew itself, and the asker must wait for it. */
+  v.object({
+    type: v.literal('survivor'),
+    lastTerm: Count,
+    lastIndex: Count,
+    hasQuorum: v.boolean(),
+    isAhead: v.boolean(),
+  }),
+  /** Asks for a part of the receiver's state. Offset 0 takes a new copy. */
+  v.object({ type: v.literal('copy-request'), offset: Count }),
+  /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
+  v.object({
+    type: v.literal('copy-part'),
+    ...{ index: Count, term: Count, timeMs: Count, bytes: Count, offset: Count },
+    text: v.pipe(v.string(), v.maxLength(2 * COPY_PART_BYTES)),
+  }),
+  /** A tab has started anew, and this is the secret of the new cluster. */
+  v.object({ type: v.literal('successor'), secret: v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/)) }),
+]);
+export type DepartureMessage = v.InferOutput<typeof DepartureSchema>;
+export type MessageOf<T extends DepartureMessage['type']> = Extract<DepartureMessage, { type: T }>;
+
+const TYPES: readonly unknown[] = DepartureSchema.options.map(({ entries }) => entries.type.literal);
+
+/** `unknown`: only a later release knows the type. `damaged`: a field is invalid. */
+export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'damaged' {
+  if (!('type' in value) || !TYPES.includes(value.type)) return 'unknown';
+  const result = v.safeParse(DepartureSchema, value);
+  return result.success ? result.output : 'damaged';
+}
+
+/** False: the page is not connected, or runs a release that does not know these messages. */
+export function tell(mesh: PageMesh, page: string, message: DepartureMessage): boolean {
+  return mesh.reads(page, 'departures') && mesh.send(page, message);
+}
+
+/** Returns the pages that were told. */
+export function tellAll(mesh: PageMesh, message: DepartureMessage): string[] {
+  return mesh.connectedPages().filter((page) => tell(mesh, page, message));
+}

@@ -1,0 +1,133 @@
+import type { MemberId } from '../ids.ts';
+import type { VotingPolicy } from '../session/voting.ts';
+import type { ConfigurationChange, LeaderOperation } from './message.ts';
+
+/**
+ * Decides which tabs should vote, and the next step towards that (docs/decisions/0049). The inputs are hints. A step is an
+ * ordinary change of the configuration or a transfer of leadership, so wrong hints cost availability, never safety.
+ */
+
+/** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
+export const WISHES = ['stay', 'yield', 'leave'] as const;
+export type Wish = (typeof WISHES)[number];
+
+export interface Placed {
+  readonly id: MemberId;
+  readonly isVoter: boolean;
+  /** The same for all members of one browser. */
+  readonly browser: string;
+  /**
+   * `quiet`: it has not answered for a moment. `silent`: a learner may take its vote. `gone`: the number of voters may
+   * also fall.
+   */
+  readonly presence: 'here' | 'quiet' | 'silent' | 'gone';
+  readonly wish: Wish;
+  readonly isCaughtUp: boolean;
+  /** False: it runs an earlier release, which would not finish a hand-over as leader. */
+  readonly placesVotes: boolean;
+  /** False: it has come and gone several times lately. It gets a vote only in place of another voter. */
+  readonly isSteady: boolean;
+}
+
+/** The voters that the cluster should have. `members` are in the order of preference. */
+export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): readonly Placed[] {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const candidates = candidatesOf(members);
+  const spread = onePerBrowser(candidates);
+  // In a fixed quorum, a browser keeps its vote while it is away, unless another one takes it.
+  const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
+  const count = voterCount(Math.max(spread.length, kept.length), policy);
+  if (count === 1) return inOneBrowser(voters, candidates, policy);
+  const absent = [...kept.filter(answers), ...kept.filter((member) => !answers(member))];
+  return onePerBrowser([...spread, ...absent]).slice(0, count);
+}
+
+/** The members that can have a vote, best first. A voter goes before a learner, so that votes move only for a reason. */
+function candidatesOf(members: readonly Placed[]): Placed[] {
+  const needsSuccessor = members.some(
+    ({ isVoter, presence, wish }) =>
+      isVoter && (wish !== 'stay' || presence === 'silent' || presence === 'gone'),
+  );
+  const staying = members.filter(({ wish }) => wish === 'stay');
+  const voters = (wanted: Placed['presence']): Placed[] =>
+    staying.filter(({ isVoter, presence }) => isVoter && presence === wanted);
+  const learners = staying.filter(
+    (member) => !member.isVoter && isFit(member) && (member.isSteady || needsSuccessor),
+  );
+  return [...voters('here'), ...voters('quiet'), ...learners, ...voters('silent')];
+}
+
+/**
+ * Fewer than three browsers cannot outlast the loss of any one. So one of them has the majority, and the other may leave.
+ * Several tabs of that browser vote, so that one of them may hang.
+ */
+function inOneBrowser(
+  voters: readonly Placed[],
+  candidates: readonly Placed[],
+  policy: VotingPolicy,
+): readonly Placed[] {
+  const holder = voters.find(({ browser }) => 2 * inBrowser(voters, browser).length > voters.length)?.browser;
+  const isHolderHere = candidates.some(({ browser }) => browser === holder);
+  const staysWithHolder =
+    holder !== undefined && policy.quorum === 'fixed' && voters.every(({ wish }) => wish !== 'leave');
+  const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
+  const own = inBrowser(candidates, keeper);
+  if (own.length === 0) return voters;
+  const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
+  const count = voterCount(own.length + guest.length, policy);
+  return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
+}
+
+/** An even number of voters outlasts no more losses than the odd number below it (docs/decisions/0029). */
+function voterCount(available: number, { voters }: VotingPolicy): number {
+  return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
+}
+
+function onePerBrowser(members: readonly Placed[]): Placed[] {
+  const seen = new Set<string>();
+  return members.filter(({ browser }) => !seen.has(browser) && seen.add(browser));
+}
+
+function inBrowser(members: readonly Placed[], wanted: string | undefined): Placed[] {
+  return members.filter(({ browser }) => browser === wanted);
+}
+
+function answers({ presence }: Placed): boolean {
+  return presence === 'here';
+}
+
+function isFit(member: Placed): boolean {
+  return answers(member) && member.isCaughtUp && member.wish === 'stay';
+}
+
+/** Whether more than half of these voters answer. */
+export function canDecide(voters: readonly Placed[]): boolean {
+  return 2 * voters.filter(answers).length > voters.length;
+}
+
+/**
+ * The leader's next step towards the wanted voters. Null: there is none now. A hand-over promotes, transfers the
+ * leadership and demotes, in this order. Where the leader stays or only earlier releases are left, one joint change
+ * promotes and demotes.
+ */
+export function nextStep(
+  members: readonly Placed[],
+  wanted: readonly Placed[],
+  leaderId: MemberId,
+): LeaderOperation | null {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  // A change that cannot be committed would make the next election need both sets of voters.
+  if (!canDecide(voters) || !canDecide(wanted)) return null;
+  const leader = wanted.find(({ id }) => id === leaderId);
+  if (leader?.wish !== 'stay') {
+    const heirs = wanted.filter((member) => isFit(member) && member.placesVotes);
+    const heir = heirs.find(({ isVoter }) => isVoter) ?? heirs[0];
+    if (heir?.isVoter === true) return { kind: 'transfer', to: heir.id };
+    if (heir !== undefined) return { kind: 'change', changes: [{ kind: 'promote', id: heir.id }] };
+    if (leader === undefined && !wanted.some(isFit)) return null;
+  }
+  const changes = members
+    .filter((member) => member.isVoter !== wanted.includes(member))
+    .map(({ id, isVoter }): ConfigurationChange => ({ kind: isVoter ? 'demote' : 'promote', id }));
+  return changes.length === 0 ? null : { kind: 'change', changes };
+}

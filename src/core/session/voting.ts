@@ -1,0 +1,26 @@
+import { DecodeError, type Reader, type Writer } from '../bytes.ts';
+import { MAX_MEMBERS } from '../raft/log-entry.ts';
+
+export const QUORUMS = ['fixed', 'dynamic'] as const;
+export type Quorum = (typeof QUORUMS)[number];
+
+/** How a cluster's voters follow its tabs (docs/decisions/0049). The founder chooses it. */
+export interface VotingPolicy {
+  readonly quorum: Quorum;
+  /** The most voters that the cluster has. */
+  readonly voters: number;
+}
+
+/** Null stands for the default policy. */
+export function writeVoting(writer: Writer, policy: VotingPolicy | null): void {
+  writer.integer(policy?.voters ?? 0);
+  if (policy !== null) writer.byte(QUORUMS.indexOf(policy.quorum));
+}
+
+export function readVoting(reader: Reader): VotingPolicy | null {
+  const voters = reader.integer();
+  if (voters === 0) return null;
+  const quorum = QUORUMS[reader.byte()];
+  if (quorum === undefined || voters > MAX_MEMBERS) throw new DecodeError('the voting policy is invalid');
+  return { quorum, voters };
+}

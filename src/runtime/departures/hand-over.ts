@@ -1,0 +1,80 @@
+import { allMembers, electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
+import { nextStep, wantedVoters } from '../../core/raft/placement.ts';
+import { configurationInForce } from '../../core/raft/state.ts';
+import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
+
+const POLL_MS = 10;
+const ROUND_TRIP_MS = 500;
+/** A leader rejects a removal while another change is in progress. */
+const RETRY_MS = 100;
+
+/**
+ * `removed`: the cluster has removed this member. `alone`: there is no other member. `failed`: it is still a member.
+ * `unknown`: its removal was requested, and may still be committed.
+ */
+export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
+
+/** The side of a tab that goes. The leader moves its vote once it knows the tab's wish, so the tab only has to stay for that. */
+export class HandOver {
+  constructor(
+    private readonly deps: PlacerDeps,
+    private readonly placer: Pick<VotePlacer, 'members'>,
+  ) {}
+
+  /** Resolves once staying longer would not move this member's vote or leadership. */
+  async yield(timeoutMs: number): Promise<void> {
+    const { raft, clock, request } = this.deps;
+    const deadline = clock.now() + timeoutMs;
+    // The leader may be promoting this member while its wish is in flight. A round trip later, the log shows that.
+    if (raft.leader !== null && raft.leadership === null)
+      await new Promise((resolve) => request({ kind: 'read' }, ROUND_TRIP_MS, resolve));
+    while (this.#hasSomethingToHandOver() && clock.now() < deadline) await this.#sleep(POLL_MS);
+  }
+
+  async leave(timeoutMs: number): Promise<LeaveResult> {
+    const { raft, clock, request } = this.deps;
+    const deadline = clock.now() + timeoutMs;
+    let result: LeaveResult = 'failed';
+    while (!raft.removed && clock.now() < deadline) {
+      const { configuration } = configurationInForce(raft);
+      if (allMembers(configuration).every(({ id }) => id === raft.id)) return 'alone';
+      if (raft.parent !== null) return 'removed'; // An observer is no member.
+      const hasVote = isVoter(configuration, raft.id);
+      // A leader of an earlier release moves a vote only if it is asked to remove the voter.
+      const isDue = raft.leader !== null && (!hasVote || !placesVotes(raft, raft.leader));
+      if (isDue) {
+        const { outcome } = await new Promise<{ outcome: string }>((resolve) =>
+          request(
+            { kind: 'change', changes: [{ kind: 'remove', id: raft.id }] },
+            deadline - clock.now(),
+            resolve,
+          ),
+        );
+        // A voter may be removed through a joint configuration, which still needs it.
+        if (outcome === 'ok' && !hasVote) return 'removed';
+        if (outcome !== 'failed') result = 'unknown';
+      }
+      await this.#sleep(isDue ? RETRY_MS : POLL_MS);
+    }
+    return raft.removed ? 'removed' : result;
+  }
+
+  #hasSomethingToHandOver(): boolean {
+    const { raft, pinger } = this.deps;
+    const { index, configuration } = configurationInForce(raft);
+    const reaches = (id: typeof raft.id): boolean => id === raft.id || pinger.isReachable(id);
+    if (!isQuorum(electorates(configuration), reaches)) return false;
+    if (raft.leader !== null && !placesVotes(raft, raft.leader)) return false;
+    if (raft.transfer !== null || configuration.outgoing !== null || index > raft.commitIndex) return true;
+    if (!isVoter(configuration, raft.id)) return false;
+    // A leader that was just elected does not know yet who has caught up.
+    const members = this.placer.members(null);
+    const wanted = wantedVoters(members, this.deps.policy());
+    if (!wanted.some(({ id }) => id === raft.id)) return true;
+    return raft.leadership !== null && nextStep(members, wanted, raft.id) !== null;
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.deps.clock.after(ms, resolve));
+  }
+}

@@ -1,0 +1,166 @@
+import type { MemberId } from '../../core/ids.ts';
+import type { Wish } from '../../core/raft/placement.ts';
+import type { Clock } from '../clock.ts';
+
+/** What a tab tells the others about itself and its browser. */
+export interface Presence {
+  readonly wish: Wish;
+  /** For how long the tab has been open. */
+  readonly ageMs: number;
+  /** The members that its browser stores. */
+  readonly stored: readonly string[];
+  /** The stored members that no tab runs. */
+  readonly closed: readonly string[];
+}
+
+interface Known {
+  /** Null: its current tab has not told any. */
+  presence: Presence | null;
+  /** The page that told it, and when. A presence may arrive before the link of its page opens. */
+  page: string | null;
+  toldAt: number;
+  /** Outlasts the tab, because a member stays in its browser. */
+  stored: readonly string[];
+  openedAt: number;
+  /** When this node learned that its tab is closed. Null: it has a link, or has only fallen silent. */
+  closedAt: number | null;
+  isAway: boolean;
+  /** When it last came back, and how often it did so in a row. */
+  backAt: number;
+  returns: number;
+}
+
+/** After its first, second and later returns, a member waits this long for a vote that nobody else needs to give up. */
+const PROBATION_MS = [0, 0, 10_000, 30_000];
+/** A member that has stayed this long starts with a clean record. */
+const FORGIVEN_MS = 120_000;
+/** What a tab has told is kept for this long, even if it has no link and is no member. */
+const KEPT_MS = 60_000;
+
+/** What this node has heard of the tabs that run the members. All of it is a hint, and none of it is stored. */
+export class Roster {
+  readonly #known = new Map<string, Known>();
+  #linked: ReadonlySet<string>;
+  #browsers: Map<string, string> | null = null;
+
+  constructor(
+    private readonly self: MemberId,
+    private readonly clock: Clock,
+  ) {
+    this.#linked = new Set([self]);
+  }
+
+  /** Returns whether it is the first one of this page. */
+  onPresence(member: string, page: string, presence: Presence): boolean {
+    const known = this.#of(member);
+    const [isFirst, toldAt] = [known.page !== page, this.clock.now()];
+    Object.assign(known, {
+      presence,
+      page,
+      toldAt,
+      stored: presence.stored,
+      openedAt: toldAt - presence.ageMs,
+    });
+    this.#browsers = null;
+    for (const closed of presence.closed) this.onGoodbye(closed, null);
+    return isFirst;
+  }
+
+  /** False: the member has a link, so the goodbye is that of an earlier page. */
+  onGoodbye(member: string, page: string | null): boolean {
+    if (this.#linked.has(member)) return false;
+    const known = this.#of(member);
+    known.closedAt ??= this.clock.now();
+    known.isAway = true;
+    if (page === known.page) known.presence = null;
+    return true;
+  }
+
+  onLinks(linked: readonly MemberId[], isMember: (id: MemberId) => boolean): void {
+    this.#linked = new Set([this.self, ...linked]);
+    for (const id of linked) {
+      const known = this.#of(id);
+      if (known.closedAt === null) continue;
+      known.closedAt = null;
+      if (known.presence === null) known.openedAt = this.clock.now();
+      this.setAway(id, false);
+    }
+    for (const [id, { toldAt }] of this.#known) {
+      const isOld = this.clock.now() - toldAt > KEPT_MS;
+      if (isOld && !this.#linked.has(id) && !isMember(id as MemberId)) this.#known.delete(id);
+    }
+  }
+
+  /** Returns whether the member has just come back. */
+  setAway(member: string, isAway: boolean): boolean {
+    const known = this.#of(member);
+    const isBack = known.isAway && !isAway;
+    known.isAway = isAway;
+    if (!isBack) return false;
+    const now = this.clock.now();
+    known.returns = now - known.backAt < FORGIVEN_MS ? known.returns + 1 : 1;
+    known.backAt = now;
+    return true;
+  }
+
+  /** Null: the member's tab has not told any, or runs an earlier release. */
+  wishOf(member: string): Wish | null {
+    return this.#known.get(member)?.presence?.wish ?? null;
+  }
+
+  openedAt(member: string): number {
+    return this.#of(member).openedAt;
+  }
+
+  /** For how long the member's tab has been closed. Null: it is not known to be closed. */
+  closedForMs(member: string): number | null {
+    const closedAt = this.#known.get(member)?.closedAt ?? null;
+    return closedAt === null ? null : this.clock.now() - closedAt;
+  }
+
+  /** An open tab of the member's browser says that no tab runs it. */
+  isSpareCopy(member: string): boolean {
+    return [...this.#linked].some((id) => {
+      const presence = this.#known.get(id)?.presence;
+      return presence?.wish === 'stay' && presence.closed.includes(member);
+    });
+  }
+
+  isSteady(member: string): boolean {
+    const { returns, backAt } = this.#of(member);
+    return this.clock.now() - backAt >= (PROBATION_MS[Math.min(returns, PROBATION_MS.length - 1)] ?? 0);
+  }
+
+  /** Members are in one browser if a tab lists them together. A member that nobody lists counts as a browser of its own. */
+  browserOf(member: string): string {
+    this.#browsers ??= this.#findBrowsers();
+    return rootOf(this.#browsers, member);
+  }
+
+  #findBrowsers(): Map<string, string> {
+    const parents = new Map<string, string>();
+    for (const [id, { stored }] of this.#known) {
+      const root = rootOf(parents, id);
+      for (const other of stored) {
+        const otherRoot = rootOf(parents, other);
+        if (otherRoot !== root) parents.set(otherRoot, root);
+      }
+    }
+    return parents;
+  }
+
+  #of(member: string): Known {
+    const now = this.clock.now();
+    const known = this.#known.get(member) ?? {
+      ...{ presence: null, page: null, toldAt: now, stored: [], openedAt: now, closedAt: null },
+      ...{ isAway: false, backAt: Number.NEGATIVE_INFINITY, returns: 0 },
+    };
+    this.#known.set(member, known);
+    return known;
+  }
+}
+
+function rootOf(parents: ReadonlyMap<string, string>, member: string): string {
+  const parent = parents.get(member);
+  return parent === undefined ? member : rootOf(parents, parent);
+}

@@ -1,0 +1,145 @@
+import type { MemberId } from '../../core/ids.ts';
+import { FIRST_LEVEL, VOTING_LEVEL } from '../../core/level.ts';
+import type { Member } from '../../core/raft/log-entry.ts';
+import { settledVoters } from '../../core/raft/membership.ts';
+import type { LeaderOperation } from '../../core/raft/message.ts';
+import { nextStep, wantedVoters, type Placed } from '../../core/raft/placement.ts';
+import { configurationInForce, type Leadership, type Raft } from '../../core/raft/state.ts';
+import { isCaughtUp, silentTicks } from '../../core/raft/upkeep.ts';
+import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { Clock } from '../clock.ts';
+import type { Pinger } from '../pinger.ts';
+import type { Request } from '../session.ts';
+import type { Roster } from './roster.ts';
+
+/** A voter that has been silent for this long gives its vote to a learner. */
+const SILENT_MS = 3000;
+/** After this long it counts as gone. This is also the limit for a while after a silent member has come back. */
+const GONE_MS = 8000;
+const FLAKY_MS = 60_000;
+/** A member with a longer round trip gets a vote only after the others. */
+const SLOW_MS = 300;
+/** The number of voters does not fall while a learner has had less time than this to catch up. */
+const ARRIVAL_MS = 1500;
+/** A closed tab keeps its member for this long, so that a reload finds it. */
+const RELOAD_MS = 15_000;
+/** Without news, the leader checks the placement at most this often. */
+const REVIEW_MS = 100;
+const STEP_TIMEOUT_MS = 2000;
+const RETRY_MS = 300;
+
+export interface PlacerDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly roster: Roster;
+  readonly pinger: Pick<Pinger, 'isReachable' | 'roundTripMs'>;
+  readonly request: Request;
+  policy(): VotingPolicy;
+}
+
+/** Moves the votes to the tabs that should have them, while this node leads. It requests one step at a time. */
+export class VotePlacer {
+  #reviewAt = 0;
+  #isBusy = false;
+  #flakyUntil = 0;
+
+  constructor(private readonly deps: PlacerDeps) {}
+
+  /** A hint has arrived. */
+  review(): void {
+    this.#reviewAt = 0;
+    this.onTurn();
+  }
+
+  onTurn(): void {
+    const { raft, clock, request } = this.deps;
+    const { leadership, log, commitIndex } = raft;
+    if (leadership === null || this.#isBusy || clock.now() < this.#reviewAt) return;
+    // Before its first commit, a leader may not have applied the policy.
+    const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
+    if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
+    const step = this.plan(leadership);
+    this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
+    if (step === null) return;
+    this.#isBusy = true;
+    request(step, STEP_TIMEOUT_MS, ({ outcome }) => {
+      this.#isBusy = false;
+      this.#reviewAt = clock.now() + (outcome === 'ok' ? 0 : RETRY_MS);
+    });
+  }
+
+  plan(leadership: Leadership): LeaderOperation | null {
+    const { raft, roster } = this.deps;
+    if (roster.wishOf(raft.id) === null) return null; // This node does not know its own browser yet.
+    const members = this.members(leadership);
+    const wanted = wantedVoters(members, this.deps.policy());
+    const isFewer = wanted.length < members.filter(({ isVoter }) => isVoter).length;
+    if (isFewer && members.some((member) => this.#isArriving(leadership, member))) return null;
+    const step = nextStep(members, wanted, raft.id);
+    if (step !== null) return step;
+    const spare = members.filter(
+      ({ id, isVoter }) => !isVoter && (roster.closedForMs(id) ?? 0) >= RELOAD_MS && roster.isSpareCopy(id),
+    );
+    return spare.length === 0
+      ? null
+      : { kind: 'change', changes: spare.map(({ id }) => ({ kind: 'remove', id })) };
+  }
+
+  /** The members in the order of preference. Without `leadership`, each reachable member counts as caught up. */
+  members(leadership: Leadership | null): Placed[] {
+    const { raft, roster, pinger } = this.deps;
+    const isSlow = ({ id }: Placed): number => Number((pinger.roundTripMs(id) ?? 0) > SLOW_MS);
+    return configurationInForce(raft)
+      .configuration.members.map((member) => this.#placed(member, leadership))
+      .sort(
+        (a, b) =>
+          Number(b.isSteady) - Number(a.isSteady) ||
+          isSlow(a) - isSlow(b) ||
+          roster.openedAt(a.id) - roster.openedAt(b.id),
+      );
+  }
+
+  #placed({ id, kind }: Member, leadership: Leadership | null): Placed {
+    const { raft, roster } = this.deps;
+    const presence = this.#presenceOf(id, leadership);
+    const isCurrent = placesVotes(raft, id);
+    const wish = isCurrent ? roster.wishOf(id) : null;
+    // Without its presence, a second tab of some browser would pass for another browser.
+    const isKnown = wish !== null || !isCurrent;
+    const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
+    return {
+      ...{ id, isVoter: kind === 'voter', browser: roster.browserOf(id), presence, placesVotes: isCurrent },
+      ...{ wish: wish ?? 'stay', isCaughtUp: isKnown && hasLog, isSteady: roster.isSteady(id) },
+    };
+  }
+
+  #presenceOf(id: MemberId, leadership: Leadership | null): Placed['presence'] {
+    const { raft, roster, pinger, clock } = this.deps;
+    if (id === raft.id) return 'here';
+    if (roster.closedForMs(id) !== null) return 'gone';
+    if (leadership === null) return pinger.isReachable(id) ? 'here' : 'gone';
+    const silent = silentTicks(leadership, id, raft.ticks);
+    const silentMs = silent * raft.options.tickMs;
+    if (silentMs >= SILENT_MS) {
+      roster.setAway(id, true);
+      return silentMs >= GONE_MS ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
+    }
+    // A new leader counts the silence from its election.
+    const hasAnswered = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
+    if (!hasAnswered || silent > raft.options.electionTimeoutTicks[0] || !pinger.isReachable(id))
+      return 'quiet';
+    if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
+    return 'here';
+  }
+
+  #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: Placed): boolean {
+    const { raft, pinger } = this.deps;
+    const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
+    return !isVoter && !isReady && knownForMs < ARRIVAL_MS && pinger.isReachable(id);
+  }
+}
+
+/** Whether a member runs a release that tells its presence, and places votes when it leads. */
+export function placesVotes(raft: Raft, id: MemberId): boolean {
+  return id === raft.id || (raft.memberLevels.get(id) ?? FIRST_LEVEL) >= VOTING_LEVEL;
+}

@@ -1,0 +1,175 @@
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from './support/app-site.ts';
+import { firefoxPath } from './support/firefox.ts';
+import { expect, MAIN } from './support/fixtures.ts';
+import { buildSecondLibrary, hasReleases } from './support/release-builds.ts';
+import { WebKit, webKitPath } from './support/webkit.ts';
+
+// Simulated tabs test the logic and its timing. These tests show that browsers give the notices and free the locks on which
+// it relies.
+
+const DYNAMIC = { quorum: 'dynamic' } as const;
+
+const databasesOf = (page: Page) =>
+  page.evaluate(
+    async () => (await indexedDB.databases()).filter(({ name }) => name?.startsWith('tabraft/')).length,
+  );
+
+for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
+  test(`one Chromium writes after ${departure}`, async ({ context, newPage }) => {
+    await play(() => newPage(context));
+  });
+
+  test(`one Firefox writes after ${departure}`, async ({ firefoxBrowser, site }) => {
+    test.skip(firefoxPath === undefined, 'no Firefox is installed');
+    const context = await firefoxBrowser.createBrowserContext();
+    await play(async () => {
+      const page = await context.newPage();
+      await page.goto(site.url);
+      return page as Driven;
+    });
+    await context.close();
+  });
+}
+
+test('one WebKit writes after each of these departures', async ({ site }) => {
+  test.skip(webKitPath === undefined, 'webkit2gtk-driver or xvfb is not installed');
+  for (const [departure, play] of Object.entries(IN_ONE_BROWSER))
+    await test.step(departure, async () => {
+      const webKit = await WebKit.launch();
+      await play(() => webKit.newPage(site.url)).finally(() => webKit.close());
+    });
+});
+
+test('six people write after two voters have closed their tabs', async ({ newPage }) => {
+  const three = () => Promise.all([newPage(), newPage(), newPage()]);
+  const [first, second, , , , last] = await gather([...(await three()), ...(await three())]);
+  await first.page.close();
+  await last.untilVoters(/^BC[DEF]$/);
+  await second.page.close();
+  await last.untilVoters(/^C[DEF]{2}$/);
+  await last.expectToWrite();
+});
+
+test('four people write after the host, who had two tabs, has left', async ({ context, newPage }) => {
+  const pages = await Promise.all([newPage(context), newPage(context), newPage(), newPage(), newPage()]);
+  const [, , guest] = await gather(pages);
+  await guest.untilVoters(/^[AB][CDE]{2}$/);
+  await context.close();
+  await guest.expectToWrite();
+});
+
+for (const [quorum, call] of [
+  ['dynamic', 'close'],
+  ['fixed', 'leave'],
+] as const) {
+  test(`the guest of a ${quorum} quorum writes after the host has called ${call}()`, async ({ newPage }) => {
+    const [host, guest] = await gather([await newPage(), await newPage()], { quorum });
+    await host.until({ isEssential: true });
+    await host.call(call);
+    expect(await databasesOf(host.page)).toBe(call === 'leave' ? 0 : 1);
+    await guest.expectToWrite();
+  });
+
+  test(`one of three people in a ${quorum} quorum writes after two have called ${call}()`, async ({
+    newPage,
+  }) => {
+    const [first, second, third] = await gather([await newPage(), await newPage(), await newPage()], {
+      quorum,
+    });
+    await Promise.all([first.call(call), second.call(call)]);
+    await third.expectToWrite();
+  });
+}
+
+test(
+  'the host of a dynamic quorum writes after the guests have closed their tabs',
+  MAIN,
+  async ({ newPage }) => {
+    const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
+    await first.page.close();
+    await host.untilVoters('A');
+    await second.page.close();
+    await host.expectToWrite();
+  },
+);
+
+test('the leader says goodbye as its tab closes, and a survivor of a lost majority is led to the successor', async ({
+  newPage,
+}) => {
+  const [leader, second, third] = await gather([await newPage(), await newPage(), await newPage()]);
+  const old = await third.page.evaluate(() => appCluster.invitation);
+  await leader.page.evaluate(() => appCluster.put('here', 'yes', { ephemeral: true }));
+  await leader.page.close();
+  // Without a goodbye, the key would outlive its tab by at least 7.5 seconds.
+  await expect.poll(() => second.page.evaluate(() => appCluster.get('here')), { timeout: 7000 }).toBeNull();
+  await second.expectToWrite();
+
+  const fourth = new AppTab(await newPage());
+  await second.page.close();
+  await third.until({ outage: { cause: 'others-left', missing: ['A', 'B'], needed: 1 } });
+  await fourth.open({ invitation: old });
+  await third.call('startAnew');
+  await fourth.until({ hasSuccessor: true });
+  await fourth.call('startAnew');
+  await fourth.expectToWrite();
+  await fourth.page.reload();
+  expect(await fourth.open({ invitation: old })).toBe(await third.page.evaluate(() => appCluster.invitation));
+  await fourth.until({ phase: 'ready', name: 'B' });
+});
+
+test('a sibling stands in for a crashed and for a frozen tab, and deletes the copy of the crashed one', async ({
+  realBrowser,
+  site,
+}) => {
+  const newPage = async () => {
+    const page = await realBrowser.newPage('about:blank');
+    await page.goto(site.url);
+    return page as Page & Driven;
+  };
+  const [crashed, frozen] = await gather([await newPage(), await newPage()]);
+  await realBrowser.crash(crashed.page);
+  await frozen.untilVoters('B');
+  await expect.poll(() => databasesOf(frozen.page), { timeout: 60_000 }).toBe(1);
+
+  const front = new AppTab(await newPage());
+  await front.open();
+  await front.until({ role: 'learner' });
+  await realBrowser.setFrozen(frozen.page, true);
+  await front.expectToWrite();
+  await realBrowser.setFrozen(frozen.page, false);
+  await frozen.expectToWrite();
+});
+
+test('tabs of 630fe27 share a cluster with this release, and one tab takes over what three of them left', async ({
+  context,
+  newPage,
+  site,
+}) => {
+  test.skip(!hasReleases(), 'this copy of the repository has no history');
+  await buildSecondLibrary(join(site.folder, 'old'));
+  const OLD = { library: '/old/index.js' };
+  const yesterday = await gather(
+    [await newPage(context), await newPage(context), await newPage(context)],
+    OLD,
+  );
+  const invitation = await yesterday[0].page.evaluate(() => appCluster.invitation);
+  const guest = new AppTab(await newPage());
+  await guest.open({ ...OLD, invitation });
+  await guest.until({ role: 'learner' });
+  await Promise.all(yesterday.map(({ page }) => page.close()));
+
+  const today = new AppTab(await newPage(context));
+  await today.open();
+  await today.expectToWrite();
+  await guest.expectToWrite();
+  // The old tab leads next, and removes a new one that leaves.
+  await today.call('leave');
+  await guest.until({ role: 'leader' });
+  const visitor = new AppTab(await newPage());
+  await visitor.open({ invitation });
+  await visitor.expectToWrite();
+  await visitor.call('leave');
+  await guest.expectToWrite();
+});

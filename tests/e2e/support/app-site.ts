@@ -1,0 +1,164 @@
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { BrowserContext, Page } from '@playwright/test';
+import sirv from 'sirv';
+import { buildLibrary } from '../../../scripts/build-library.mjs';
+import { createSignalingServer } from '../../../signaling/index.ts';
+import type * as Library from '../../../src/cluster/index.ts';
+import type { Cluster, ClusterOptions, ClusterStatus } from '../../../src/cluster/index.ts';
+import { test as base } from './firefox.ts';
+import { expect } from './fixtures.ts';
+
+declare global {
+  var appCluster: Cluster;
+}
+
+/** An empty page, the built library under `/lib/`, and a signaling server. */
+export interface AppSite {
+  readonly url: string;
+  readonly folder: string;
+}
+
+/** What the tests need of a tab, in any browser. */
+export interface Driven {
+  evaluate<A, R>(script: (given: A) => R, given: A): Promise<Awaited<R>>;
+  close(): Promise<void>;
+}
+
+type Options = Partial<ClusterOptions> & { readonly library?: string };
+
+/** Machines are slow and shared. Simulated tabs test how long things take. */
+const PATIENCE_MS = 60_000;
+
+/** A tab of an app that has nothing but the library. */
+export class AppTab<D extends Driven = Driven> {
+  constructor(readonly page: D) {}
+
+  /** Returns the cluster's invitation. */
+  open({ library = '/lib/index.js', ...options }: Options = {}): Promise<string> {
+    return this.page.evaluate(
+      async ({ path, more }) => {
+        const { openCluster } = (await import(path)) as typeof Library;
+        globalThis.appCluster = await openCluster({
+          app: 'test',
+          signaling: '/signaling',
+          ...more,
+          codec: undefined,
+        });
+        return appCluster.invitation;
+      },
+      { path: library, more: options },
+    );
+  }
+
+  status(): Promise<ClusterStatus> {
+    return this.page.evaluate(() => appCluster.status, null);
+  }
+
+  /** The names of the voters. */
+  async voters(): Promise<string> {
+    return (await this.status()).members.flatMap(({ name, kind }) => (kind === 'voter' ? name : [])).join('');
+  }
+
+  async until(expected: Partial<ClusterStatus>): Promise<void> {
+    await expect.poll(() => this.status(), { intervals: [50], timeout: PATIENCE_MS }).toMatchObject(expected);
+  }
+
+  async untilVoters(expected: string | RegExp): Promise<void> {
+    const pattern = typeof expected === 'string' ? new RegExp(`^${expected}$`) : expected;
+    await expect.poll(() => this.voters(), { intervals: [50], timeout: PATIENCE_MS }).toMatch(pattern);
+  }
+
+  async put(key: string): Promise<void> {
+    await this.page.evaluate(({ name, timeoutMs }) => appCluster.put(name, 'yes', { timeoutMs }), {
+      ...{ name: key, timeoutMs: PATIENCE_MS },
+    });
+  }
+
+  /** Writes, and finds what was written before the departures. */
+  async expectToWrite(): Promise<void> {
+    await this.put('after');
+    const keys = await this.page.evaluate(
+      async (timeoutMs) => (await appCluster.entries({}, { timeoutMs })).map(({ key }) => key),
+      PATIENCE_MS,
+    );
+    expect(keys).toEqual(['after', 'before']);
+  }
+
+  async call(method: 'close' | 'leave' | 'startAnew'): Promise<void> {
+    await this.page.evaluate((name) => appCluster[name](), method);
+  }
+}
+
+/** Opens the pages one after the other in one cluster, and writes the key `before`. */
+export async function gather<const P extends readonly Driven[]>(
+  pages: P,
+  options: Options | ((at: number) => Options) = {},
+): Promise<{ [K in keyof P]: AppTab<P[K]> }> {
+  const tabs = pages.map((page) => new AppTab(page));
+  let invitation = '';
+  for (const [at, tab] of tabs.entries()) {
+    invitation = await tab.open({ ...(typeof options === 'function' ? options(at) : options), invitation });
+    await tab.until({ phase: 'ready' });
+  }
+  if (tabs.length >= 3) for (const tab of tabs) await tab.untilVoters(/^...$/);
+  await tabs[0]?.put('before');
+  return tabs as { [K in keyof P]: AppTab<P[K]> };
+}
+
+/** The first three departures of a user with one browser. `newPage` opens a tab of that browser. */
+export const IN_ONE_BROWSER: Record<string, (newPage: () => Promise<Driven>) => Promise<void>> = {
+  'two of three tabs are closed': async (newPage) => {
+    const [first, second, third] = await gather([await newPage(), await newPage(), await newPage()]);
+    await first.page.close();
+    await second.page.close();
+    await third.expectToWrite();
+  },
+  'the first of two tabs is closed': async (newPage) => {
+    const [first, second] = await gather([await newPage(), await newPage()]);
+    await first.page.close();
+    await second.expectToWrite();
+    await second.untilVoters('B');
+  },
+  'three tabs were open yesterday, and one is today': async (newPage) => {
+    const today = new AppTab(await newPage());
+    const yesterday = await gather([await newPage(), await newPage(), await newPage()]);
+    await Promise.all(yesterday.map(({ page }) => page.close()));
+    await today.open();
+    await today.expectToWrite();
+  },
+};
+
+export const test = base.extend<
+  { newPage: (browser?: BrowserContext) => Promise<Page & Driven> },
+  { site: AppSite }
+>({
+  site: [
+    async ({}, use) => {
+      const folder = await mkdtemp(join(tmpdir(), 'tabraft-site-'));
+      await buildLibrary(join(folder, 'lib'));
+      await writeFile(join(folder, 'index.html'), '<!doctype html><title>An app</title>');
+      const server = createServer(sirv(folder, { dev: true }));
+      const signaling = createSignalingServer({ server });
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      await use({ url: `http://localhost:${(server.address() as AddressInfo).port}/`, folder });
+      await signaling.close();
+      server.closeAllConnections();
+      server.close();
+      await rm(folder, { recursive: true });
+    },
+    { scope: 'worker' },
+  ],
+  /** Opens the site. Without `browser`, the tab belongs to another person. */
+  newPage: async ({ site, otherBrowser }, use) => {
+    await use(async (browser) => {
+      const page = await (browser ?? (await otherBrowser())).newPage();
+      await page.goto(site.url);
+      return page;
+    });
+  },
+});

@@ -1,0 +1,54 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'vite';
+import type { buildLibrary } from '../../../scripts/build-library.mjs';
+import { ROOT } from './fixtures.ts';
+
+const FIRST_RELEASE = 'dc71417';
+const SECOND_RELEASE = '630fe27';
+
+/** A copy of the repository without its history cannot build earlier releases. */
+export function hasReleases(): boolean {
+  try {
+    execFileSync('git', ['cat-file', '-e', `${FIRST_RELEASE}^{commit}`], { cwd: ROOT, stdio: 'ignore' });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Takes a release from the repository's history, and gives it today's packages. */
+async function withSources(commit: string, use: (folder: string) => Promise<unknown>): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'tabraft-release-'));
+  try {
+    const archive = join(folder, 'source.tar');
+    execFileSync('git', ['archive', '--output', archive, commit], { cwd: ROOT });
+    execFileSync('tar', ['-xf', archive, '-C', folder]);
+    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+    await use(folder);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Builds the page of the first release. */
+export async function buildFirstRelease(outDir: string): Promise<void> {
+  await withSources(FIRST_RELEASE, (root) =>
+    build({
+      ...{ root, configFile: false, logLevel: 'warn' },
+      worker: { format: 'es' },
+      build: { target: 'es2022', outDir, emptyOutDir: true, sourcemap: false },
+    }),
+  );
+}
+
+/** Builds `index.js` and `worker.js` of the second release. */
+export async function buildSecondLibrary(outDir: string): Promise<void> {
+  await withSources(SECOND_RELEASE, async (root) => {
+    const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
+    await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(outDir);
+  });
+}

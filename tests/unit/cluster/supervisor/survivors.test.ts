@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+/** Three voters are gone for good. Of the two learners, only the second has the last writes. */
+async function survivorsOf(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
+  const [a, b, c, behind, newest] = await tabs.gather('abcde');
+  await a.cluster.put('early', '1');
+  await tabs.sleep(1000);
+  behind.tab.browser.isOffline = true;
+  // The state is larger than one message.
+  for (let at = 0; at < 8; at += 1) await a.cluster.put(`late/${at}`, `${at}`.repeat(60_000));
+  await tabs.until(async () => (await newest.cluster.get('late/7', { consistency: 'local' })) !== null);
+  for (const { tab } of [a, b, c]) tab.reload();
+  await tabs.sleep(7000);
+  behind.tab.browser.isOffline = false;
+  await tabs.sleep(1000);
+  return [behind, newest];
+}
+
+describe('startAnew()', () => {
+  it(
+    'takes the newest copy, and the other survivor is told and joins by its own call',
+    inTabs(async (tabs) => {
+      const [behind, newest] = await survivorsOf(tabs);
+      const old = tabs.invitation;
+      const changes = newest.cluster.watch({ key: 'after' });
+      await changes.next();
+      await behind.cluster.startAnew();
+      expect(await behind.cluster.entries()).toHaveLength(9);
+      await behind.cluster.put('after', '2');
+
+      await tabs.until(() => newest.cluster.status.hasSuccessor);
+      await tabs.sleep(60_000);
+      expect(newest.cluster.invitation).toBe(old);
+      expect(newest.cluster.status.message).toContain('another tab has started anew');
+      await newest.cluster.startAnew();
+      expect(newest.cluster.invitation).toBe(behind.cluster.invitation);
+      expect((await changes.next()).value).toMatchObject({ value: '2' });
+
+      for (const [{ tab }, name] of [
+        [behind, 'A'],
+        [newest, 'B'],
+      ] as const) {
+        tab.closeWithGoodbye();
+        tabs.invitation = old;
+        const { cluster } = await tabs.open(tab);
+        await cluster.put('again', name);
+        expect([cluster.invitation, cluster.status.name]).toEqual([behind.cluster.invitation, name]);
+      }
+    }),
+  );
+
+  it.each([0, 3, 10, 30, 100, 300, 600])('founds one successor if two tabs call it %i ms apart', (gapMs) =>
+    inTabs(async (tabs) => {
+      const both = await survivorsOf(tabs);
+      await Promise.all(
+        both.map(({ cluster }, at) => tabs.sleep(at * gapMs).then(() => cluster.startAnew())),
+      );
+      expect(both[0].cluster.invitation).toBe(both[1].cluster.invitation);
+      expect(await both[1].cluster.entries()).toHaveLength(9);
+    })(),
+  );
+
+  it(
+    'leads a survivor that comes back later to the successor',
+    inTabs(async (tabs) => {
+      const [late, founder] = await survivorsOf(tabs);
+      const old = tabs.invitation;
+      late.tab.reload();
+      await founder.cluster.startAnew();
+      founder.tab.closeWithGoodbye();
+      const { cluster: successor } = await tabs.open(founder.tab);
+      tabs.invitation = old;
+      const { cluster } = await tabs.open(late.tab);
+      await cluster.startAnew();
+      expect(cluster.invitation).toBe(successor.invitation);
+    }),
+  );
+
+  it(
+    'does not join a fork that the cluster has outlived',
+    inTabs(async (tabs) => {
+      const [a, b, c, forker] = await tabs.gather('abcd');
+      forker.tab.browser.isOffline = true;
+      await tabs.sleep(5000);
+      await forker.cluster.startAnew();
+      forker.tab.browser.isOffline = false;
+      await tabs.sleep(5000);
+      await a.cluster.put('after the fork', 'v');
+      expect(c.cluster.status.hasSuccessor).toBe(false);
+      await tabs.sleep(1000);
+      for (const { tab } of [a, b, c]) tab.reload();
+      const { cluster } = await tabs.open(c.tab);
+      await cluster.startAnew();
+      expect(cluster.invitation).not.toBe(forker.cluster.invitation);
+      expect(await cluster.get('after the fork')).not.toBeNull();
+    }),
+  );
+
+  it(
+    'does not fork a healthy cluster just after a reload',
+    inTabs(async (tabs) => {
+      const [a, b] = await tabs.gather('abc');
+      b.tab.closeWithGoodbye();
+      const { cluster } = await tabs.open(b.tab);
+      await expect(cluster.startAnew()).rejects.toMatchObject({ code: 'invalid' });
+      expect(cluster.invitation).toBe(a.cluster.invitation);
+    }),
+  );
+
+  it(
+    'does not fork while the only voter reloads',
+    inTabs(async (tabs) => {
+      const [host, guest] = await tabs.gather('ab');
+      host.tab.closeWithGoodbye();
+      await tabs.until(() => !guest.cluster.status.hasQuorum);
+      const refused = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'invalid' });
+      await tabs.sleep(2000);
+      await tabs.open(host.tab);
+      await refused;
+    }),
+  );
+
+  it(
+    'ends when the cluster is closed',
+    inTabs(async (tabs) => {
+      const [host, guest] = await tabs.gather('ab');
+      await host.cluster.close();
+      await tabs.until(() => !guest.cluster.status.hasQuorum);
+      const refused = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'closed' });
+      await guest.cluster.close();
+      await refused;
+    }),
+  );
+});
