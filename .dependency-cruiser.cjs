@@ -41,7 +41,7 @@ module.exports = {
     only('check', [CORE, TEXT, '^src/trace/'], 'Judges histories and traces.'),
     only(
       'node',
-      [CORE, CONFIG, '^src/(runtime|storage|transport)/'],
+      [CORE, CONFIG, TEXT, '^src/(runtime|storage|transport)/'],
       'An app ships it: without faults, traces and tests, which the lab plugs in.',
     ),
     only(
@@ -58,6 +58,11 @@ module.exports = {
       'sim',
       [CORE, CONFIG, '^src/(check|cluster|faults|instruments|node|runtime|storage|trace|transport)/'],
       'The simulator knows none of its users.',
+    ),
+    only(
+      'bindings',
+      ['^src/cluster/index\\.ts$', '^signaling/index\\.ts$'],
+      'Adapters use only what apps can use.',
     ),
     {
       name: 'one-seam',
@@ -91,7 +96,7 @@ module.exports = {
     {
       name: 'page-sees-only-the-protocol',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/tools/' },
+      from: { path: '^src/', pathNot: ['^src/tools/', '^src/bindings/vite'] },
       to: { path: '^signaling/', pathNot: PROTOCOL },
     },
     {

@@ -5,13 +5,21 @@ import { textsApart } from './scripts/texts-apart.mjs';
 export default tseslint.config(
   {
     ignores: [
-      ...['dist/', 'lib/', 'node_modules/', 'types/', 'test-results/', 'playwright-report/'],
+      ...[
+        'dist/',
+        'lib/',
+        '**/node_modules/',
+        'examples/*/dist/',
+        'types/',
+        'test-results/',
+        'playwright-report/',
+      ],
       'tests/fixtures/*/node.js',
     ],
   },
   js.configs.recommended,
   {
-    files: ['**/*.ts'],
+    files: ['**/*.{ts,tsx}'],
     extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
     languageOptions: {
       parserOptions: { project: './tsconfig.json', tsconfigRootDir: import.meta.dirname },

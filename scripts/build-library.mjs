@@ -1,5 +1,5 @@
 // Builds the part of the package that runs in browsers: lib/index.js and lib/worker.js. Each file is complete, so
-// that a page can load it from any server without a bundler.
+// that a page can load it from any server without a bundler. lib/react.js imports the first one.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -23,6 +23,8 @@ export async function buildLibrary(outDir, { minifyAll = false } = {}) {
     const bundle = await rolldown({
       ...{ input: join(ROOT, source), platform: 'browser', checks: { pluginTimings: false } },
       plugins: [builtWorker()],
+      // The page imports some constants from the node's modules, and must not get their tables with them.
+      treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
     });
     const { output } = await bundle.write({
       ...{ file: join(outDir, file), format: 'esm', codeSplitting: false, sourcemap: true },
@@ -31,9 +33,28 @@ export async function buildLibrary(outDir, { minifyAll = false } = {}) {
     await bundle.close();
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));
   }
+  const react = await rolldown({
+    input: join(ROOT, 'src/bindings/react.ts'),
+    external: 'react',
+    plugins: [builtLibrary()],
+  });
+  // With this directive, a server component can render the provider.
+  await react.write({ file: join(outDir, 'react.js'), format: 'esm', banner: "'use client';" });
+  await react.close();
   // Apps start the worker and do not import it. Without a declaration, TypeScript would still refuse its name.
   await writeFile(join(outDir, 'worker.d.ts'), 'export {};\n');
   await writeFile(join(outDir, 'licenses.md'), licences([...packages].sort()));
+}
+
+/** Makes a binding import the built library, so that an app has one copy of it. */
+export function builtLibrary() {
+  return {
+    name: 'built-library',
+    resolveId: {
+      order: 'pre',
+      handler: (source) => (source === '../cluster/index.ts' ? { id: 'tabraft', external: true } : null),
+    },
+  };
 }
 
 function builtWorker() {

@@ -14,9 +14,18 @@ import { join } from 'node:path';
 import { build as buildPage, ROOT } from './setup.mjs';
 
 /** The modules for Node. They share common code. */
-const MODULES = { command: 'signaling/command.ts', signaling: 'signaling/index.ts' };
-/** The modules that programs import. They get types. */
-const TYPED = { index: 'src/cluster/index.ts', signaling: MODULES.signaling };
+const MODULES = {
+  command: 'signaling/command.ts',
+  signaling: 'signaling/index.ts',
+  vite: 'src/bindings/vite.ts',
+};
+/** The modules that programs import get types. Those of the library stand alone, and those of React import them. */
+const TYPED = {
+  index: 'src/cluster/index.ts',
+  react: 'src/bindings/react.ts',
+  signaling: MODULES.signaling,
+  vite: MODULES.vite,
+};
 /** The library's types use `Symbol.asyncDispose`, which TypeScript knows only with this reference. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
 
@@ -31,11 +40,11 @@ async function buildModules() {
   // Imported on demand, because an installation without development packages also runs this script.
   const { rolldown } = await import('rolldown');
   const { dts } = await import('rolldown-plugin-dts');
-  const { buildLibrary } = await import('./build-library.mjs');
+  const { buildLibrary, builtLibrary } = await import('./build-library.mjs');
   const outDir = join(ROOT, 'lib');
   rmSync(outDir, { recursive: true, force: true });
   const { dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
-  const external = [new RegExp(`^(?:${Object.keys(dependencies).join('|')})(?:/|$)`), /^node:/];
+  const external = [new RegExp(`^(?:${Object.keys(dependencies).join('|')})(?:/|$)`), /^node:/, 'react'];
 
   const write = async (modules, plugins) => {
     const sources = Object.entries(modules).map(([name, source]) => [name, join(ROOT, source)]);
@@ -48,7 +57,7 @@ async function buildModules() {
   };
   await write(MODULES, []);
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
-  await write(TYPED, [types]);
+  await write(TYPED, [builtLibrary(), types]);
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
   await buildLibrary(outDir);

@@ -3,5 +3,7 @@ export interface InstalledPackage {
   /** The folders in which `npm install` ran. */
   fromTarball: string;
   fromGit: string;
+  /** Has Vite 6 and 7, and React 18. */
+  olderTools: string;
 }
 export declare function installPackage(): Promise<InstalledPackage>;

@@ -7,7 +7,7 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -35,12 +35,13 @@ export async function installPackage() {
       await rm(folder, { recursive: true });
       return last;
     }
-    const [tarball, fromGit] = await Promise.all([
+    const [tarball, fromGit, olderTools] = await Promise.all([
       pack(repository, folder),
       install(`git+${pathToFileURL(repository)}`, join(folder, 'from-git')),
+      installOlderTools(join(folder, 'older-tools')),
     ]);
     const fromTarball = await install(tarball, join(folder, 'from-tarball'));
-    const record = { state, folder, tarball, fromTarball, fromGit };
+    const record = { state, folder, tarball, fromTarball, fromGit, olderTools };
     await mkdir(join(ROOT, 'logs'), { recursive: true });
     await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
     if (last?.folder.startsWith(FOLDER_PREFIX)) await rm(last.folder, { recursive: true, force: true });
@@ -84,6 +85,12 @@ async function pack(repository, folder) {
 async function install(source, folder) {
   await mkdir(folder);
   await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', source);
+  return folder;
+}
+
+async function installOlderTools(folder) {
+  await cp(join(ROOT, 'tests/fixtures/older-tools'), folder, { recursive: true });
+  await npm(folder, 'ci', '--no-audit', '--no-fund', '--prefer-offline');
   return folder;
 }
 

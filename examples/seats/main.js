@@ -20,13 +20,13 @@ for (let number = 1; number <= 24; number += 1) {
   const seat = document.createElement('button');
   seat.id = `seat/${number}`;
   seat.addEventListener('click', () => buy(seat));
-  show(seat, null);
   seats.append(seat);
 }
 showStatus();
 cluster.addEventListener('change', showStatus);
-for await (const { key, value } of cluster.watch({ prefix: 'seat/' }))
-  show(document.getElementById(key), value);
+cluster.live({ prefix: 'seat/' }).subscribe(({ entries }) => {
+  for (const seat of seats.children) show(seat, entries.find(({ key }) => key === seat.id)?.value ?? null);
+});
 
 async function buy(seat) {
   const name = seat.id.replace('/', ' ');

@@ -1,12 +1,4 @@
-import { createSignalingServer } from 'tabraft/signaling';
+import tabraft from 'tabraft/vite';
 import { defineConfig } from 'vite';
 
-export default defineConfig({
-  build: { target: 'es2022' },
-  plugins: [
-    {
-      name: 'signaling',
-      configureServer: ({ httpServer }) => void createSignalingServer({ server: httpServer }),
-    },
-  ],
-});
+export default defineConfig({ build: { target: 'es2022' }, plugins: [tabraft()] });

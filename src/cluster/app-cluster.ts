@@ -8,25 +8,13 @@ import { AppHandle } from './supervisor/app-handle.ts';
 import type { NetworkOptions } from './supervisor/node-handle.ts';
 import { Signpost } from './supervisor/signpost.ts';
 import { StandIns } from './supervisor/stand-ins.ts';
-import type {
-  LockManager,
-  CallOptions,
-  Cluster,
-  Entry,
-  KeyChange,
-  PutOptions,
-  Range,
-  ReadOptions,
-  Transaction,
-  TransactionResult,
-  Watched,
-  WatchOptions,
-  Written,
-  WatchBatch,
-} from './types.ts';
+import type { Cluster } from './types.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { FailedConnections } from './failed-connections.ts';
+import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
 import { startAnew } from './start-anew.ts';
-import { CLOSED, clusterStatus, type ClusterStatus } from './status.ts';
+import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from './status.ts';
 import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
@@ -37,11 +25,14 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
 /** A tab that has just started may take so long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
 
+/** A page is unloaded or frozen within this time after it was told so. */
+const DEPARTURE_MS = 3000;
+
 const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
 
 /** `Cluster` on top of this tab's member. */
-export class AppCluster<V> extends EventTarget implements Cluster<V> {
+export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #status: ClusterStatus;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
@@ -53,6 +44,9 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   readonly #signpost: Signpost;
   /** The node restarts after the page was frozen or cached. One return brings several events. */
   #isComingBack = false;
+  readonly #failedConnections: FailedConnections;
+  readonly #stopListening: () => void;
+  #isDeleted = false;
   #startingAnew: Promise<void> | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
@@ -69,11 +63,19 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   }
 
   private constructor(tab: ClusterTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
-    super();
+    super(tab);
     this.#tab = tab;
     this.#setup = setup;
     this.#standIns = this.#createStandIns();
     this.#signpost = new Signpost(setup);
+    this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
+      if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
+      this.#onChange();
+    });
+    this.#stopListening = setup.platform.onDeletion((clusterId) => {
+      if (clusterId !== tab.supervisor.keys.clusterId) return;
+      this.#onDeleted().catch((error: unknown) => setup.onNotice({ level: 'error', text: messageOf(error) }));
+    });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus(false);
@@ -91,13 +93,15 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
         onNotice,
       });
       const reason = supervisor.run?.stoppedReason ?? null;
+      if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
       // A member that was removed earlier is being replaced.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
       // The node's first report may still be in flight. Without it, the status would name no members.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       return this;
     } catch (error) {
-      await this.close();
+      // Nobody knows the secret of a cluster whose creation has failed.
+      await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
   }
@@ -110,37 +114,20 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     return this.#status;
   }
 
-  get locks(): LockManager {
-    return this.#tab.data.locks;
-  }
-
-  async get(key: string, options?: ReadOptions): Promise<Entry<V> | null> {
-    return this.#tab.data.get(key, options);
-  }
-
-  async entries(range?: Range, options?: ReadOptions): Promise<Entry<V>[]> {
-    return this.#tab.data.entries(range, options);
-  }
-
-  async put(key: string, value: V, options?: PutOptions): Promise<Written> {
-    return this.#tab.data.put(key, value, options);
-  }
-
-  async delete(key: string, options?: CallOptions): Promise<Written> {
-    return this.#tab.data.delete(key, options);
-  }
-
-  async transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult> {
-    return this.#tab.data.transact(transaction, options);
-  }
-
-  watch(
-    scope: Watched,
-    options: WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<WatchBatch<V>>;
-  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<KeyChange<V>>;
-  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<unknown> {
-    return this.#tab.data.watch(scope, options);
+  async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    for (;;) {
+      signal?.throwIfAborted();
+      const { phase, message } = this.#status;
+      if (this.#tab.supervisor.isClosed) throw closed();
+      if (phase === 'stopped') throw notRunning(message ?? '');
+      if (phase === 'ready') return;
+      const waiting = new AbortController();
+      await new Promise((resolve) => {
+        this.addEventListener('change', resolve, { signal: waiting.signal });
+        signal?.addEventListener('abort', resolve, { signal: waiting.signal });
+      });
+      waiting.abort();
+    }
   }
 
   /** A second call waits for the first one. */
@@ -182,13 +169,26 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }
 
+  /** Other browsers get this tab's vote first. A tab that was starting may have stored something, so each tab erases. */
+  async #onDeleted(): Promise<void> {
+    const { supervisor, catalog } = this.#tab;
+    const status = supervisor.run?.status ?? null;
+    const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
+    this.#isDeleted = true;
+    await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
+    await this.#setup.platform.erase(supervisor.keys.clusterId);
+    await catalog.forget(supervisor.keys.secret);
+  }
+
   /** The stand-ins end last, because the hand-over may need their votes. */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#signpost.pointTo(null);
     await this.#tab.close(end);
     await this.#standIns.close();
     this.#settling?.();
-    this.#setStatus(CLOSED);
+    this.#stopListening();
+    this.#failedConnections.update([]);
+    this.#setStatus(this.#isDeleted ? DELETED : CLOSED);
   }
 
   #createStandIns(): StandIns {
@@ -214,6 +214,8 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
     if (event === 'departing') {
       supervisor.run?.depart();
       this.#standIns.depart();
+      // A page whose timers still run has not gone after all.
+      this.#setup.platform.clock.after(DEPARTURE_MS, () => this.#onPageEvent('resumed'));
     } else if ((event === 'restored' || supervisor.run?.hasDeparted === true) && !this.#isComingBack) {
       this.#isComingBack = true;
       supervisor
@@ -225,10 +227,11 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
 
   /** Something of the member has changed. */
   #onChange(): void {
-    if (this.#status === CLOSED) return;
+    if (this.#status.phase === 'closed') return;
     const { run, keys, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
     this.#standIns.setHost(status);
+    this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     this.#signpost.pointTo(status?.role === 'leader' ? keys : null);
     this.#setStatus(this.#buildStatus(this.#isSettled()));
   }
@@ -255,6 +258,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
       signaling: run?.signaling ?? { state: 'connecting', detail: null },
       listed: run?.mesh?.listedMembers() ?? [],
       standIns: this.#standIns.members,
+      failedConnections: this.#failedConnections.count,
       knowsSuccessor: typeof run?.survivors?.successor === 'string',
       isLinked: run?.peers().some(({ state }) => state === 'connected') ?? false,
     });
@@ -263,7 +267,7 @@ export class AppCluster<V> extends EventTarget implements Cluster<V> {
   #setStatus(status: ClusterStatus): void {
     if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
     this.#status = status;
-    this.dispatchEvent(new Event('change'));
+    this.dispatchEvent(Object.assign(new Event('change'), { status }));
   }
 
   /** Throws where no node runs. */

@@ -1,16 +1,32 @@
-import type { Failure } from '../runtime/results.ts';
+/** Why a call has failed. docs/library-reference.md explains each code. */
+export type ErrorCode =
+  | 'invalid'
+  | 'bad-invitation'
+  | 'bad-backup'
+  | 'no-leader'
+  | 'timed-out'
+  | 'conflict'
+  | 'lost-leadership'
+  | 'session-expired'
+  | 'overloaded'
+  | 'too-large'
+  | 'older-tabs'
+  | 'not-a-member'
+  | 'not-handed-over'
+  | 'not-running'
+  | 'undecodable'
+  | 'closed';
+
+/** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
+export type Outcome = 'failed' | 'unknown';
 
 /** Why a call of a cluster, or the opening of one, has not done what it was asked for. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
 
-  /**
-   * `code` is for programs: docs/library.md lists them. `outcome` says what became of the call. `failed`: it did not and
-   * will not happen. `unknown`: it may have happened, or may still.
-   */
   constructor(
-    readonly code: string,
-    readonly outcome: Failure['outcome'],
+    readonly code: ErrorCode,
+    readonly outcome: Outcome,
     message: string,
     options?: ErrorOptions,
   ) {

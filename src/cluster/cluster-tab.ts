@@ -1,12 +1,13 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { ClusterKeys } from './mesh/secret.ts';
-import type { Catalog, PageEvent, Platform } from './platform.ts';
+import { lastSuccessor, type Catalog, type PageEvent, type Platform } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 import type { Failure } from '../runtime/results.ts';
-import { ClusterError } from './cluster-error.ts';
+import { ClusterError, type ErrorCode } from './cluster-error.ts';
 import type { Codec } from './data/codec.ts';
+import type { Schemas } from './data/schemas.ts';
 import { SharedData } from './data/shared-data.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
@@ -20,6 +21,10 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly secret: string | null;
   /** The cluster of `secret` does not exist yet, and this tab creates it. */
   readonly bootstrap?: boolean;
+  /** The backup with which that cluster starts. */
+  readonly from?: Blob | undefined;
+  /** Validates values by their keys. */
+  readonly schemas?: Schemas;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
   readonly memoryKey?: string;
   /** The user can restart a stopped node, so watches and lock requests wait for that. */
@@ -65,7 +70,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     if (secret === null)
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
     // An unknown invitation may be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
-    const current = await catalog.follow(secret);
+    const current = lastSuccessor(await catalog.list(), secret);
     await catalog.rememberKnown(current);
     return open(current, setup.bootstrap ?? false);
   }
@@ -99,6 +104,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
       },
       keys,
       bootstrap,
+      setup.from === undefined ? null : { file: setup.from, app: app ?? '' },
     );
   }
 
@@ -150,9 +156,9 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
 
   #errorOf({ code, outcome, reason }: Failure): ClusterError {
     if (this.supervisor.isClosed && code !== CLOSED.code)
-      return new ClusterError(CLOSED.code, outcome, 'The cluster was closed before it answered.');
+      return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
     const trouble = ['no-leader', 'timed-out'].includes(code) ? this.#owner?.trouble?.() : null;
-    return new ClusterError(code, outcome, trouble ? `${reason} ${trouble}` : reason);
+    return new ClusterError(code as ErrorCode, outcome, trouble ? `${reason} ${trouble}` : reason);
   }
 }
 

@@ -8,7 +8,8 @@ import type { Pairing } from './mesh/pairing.ts';
 // Opening a cluster
 export { AppCluster } from './app-cluster.ts';
 export { ClusterTab } from './cluster-tab.ts';
-export { parseOptions } from './options.ts';
+export { parseOptions, type OpeningCall } from './options.ts';
+export { deleteRoom, listRooms } from './rooms.ts';
 
 // Platforms
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './browser/needs.ts';
@@ -16,6 +17,7 @@ export { watchWorker } from './browser/node-worker.ts';
 export { browserPlatform } from './browser/platform.ts';
 export type {
   Catalog,
+  CatalogEntry,
   HintStorage,
   NodeWorker,
   PageEvent,
@@ -36,7 +38,7 @@ export { TEXT } from './data/codec.ts';
 export { consistencyOf, timeoutOf } from './data/call-options.ts';
 export type { DataCalls } from './data/data-calls.ts';
 export type { SharedData } from './data/shared-data.ts';
-export { checkKey, checkValue, checkWrite } from './data/text-checks.ts';
+export { checkKey, checkValue, checkWrite } from '../runtime/text-checks.ts';
 
 // Invitations and connections between pages
 export {

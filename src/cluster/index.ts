@@ -1,47 +1,80 @@
-/** The library's public face: docs/library.md. */
+/** The library's public face: docs/library-reference.md. */
 
 import type { Codec, Json } from './data/codec.ts';
-import { open } from './open-cluster.ts';
-import type { ClusterOptions } from './options.ts';
-import type { Cluster } from './types.ts';
+import type { NoSchemas, Schemas } from './data/schemas.ts';
+import { open, prepare } from './open-cluster.ts';
+import type { ClusterOptions, CreateOptions } from './options.ts';
+import { deleteRoom, listRooms } from './rooms.ts';
+import type { Cluster, KnownCluster } from './types.ts';
 
 /**
  * Opens this tab's place in a cluster. Resolves once the tab's node runs: `status` says whether others can be reached.
  * Throws a `TypeError` for options that make no sense, and a `ClusterError` where no node can run.
  */
-export function openCluster(options: ClusterOptions & { readonly codec?: undefined }): Promise<Cluster>;
-export function openCluster<V = Json>(
-  options: ClusterOptions<V> & { readonly codec: 'json' | Codec<V> },
-): Promise<Cluster<V>>;
-export async function openCluster<V>(options: ClusterOptions<V>): Promise<Cluster<V>> {
-  return open(options);
+export function openCluster<S extends Schemas = NoSchemas>(
+  options: ClusterOptions<string, S> & { readonly codec?: undefined },
+): Promise<Cluster<string, S>>;
+export function openCluster<S extends Schemas = NoSchemas>(
+  options: ClusterOptions<Uint8Array, S> & { readonly codec: 'bytes' },
+): Promise<Cluster<Uint8Array, S>>;
+export function openCluster<V = Json, S extends Schemas = NoSchemas>(
+  options: ClusterOptions<V, S> & { readonly codec: 'json' | Codec<V> },
+): Promise<Cluster<V, S>>;
+export async function openCluster(options: unknown): Promise<unknown> {
+  return open(options, 'openCluster');
 }
 
-export { ClusterError } from './cluster-error.ts';
-export type {
-  CallOptions,
-  Change,
-  Cluster,
-  Condition,
-  Entry,
-  KeyChange,
-  Lock,
-  LockInfo,
-  LockManager,
-  LockOptions,
-  PutOptions,
-  Range,
-  ReadOptions,
-  Shared,
-  Transaction,
-  TransactionResult,
-  WatchBatch,
-  Watched,
-  WatchOptions,
-  Written,
-} from './types.ts';
-export type { Codec, Json } from './data/codec.ts';
-export type { ClusterOptions } from './options.ts';
+/** Founds a new cluster, whatever this browser knows, and opens it as `openCluster` does. */
+export function createCluster<S extends Schemas = NoSchemas>(
+  options: CreateOptions<string, S> & { readonly codec?: undefined },
+): Promise<Cluster<string, S>>;
+export function createCluster<S extends Schemas = NoSchemas>(
+  options: CreateOptions<Uint8Array, S> & { readonly codec: 'bytes' },
+): Promise<Cluster<Uint8Array, S>>;
+export function createCluster<V = Json, S extends Schemas = NoSchemas>(
+  options: CreateOptions<V, S> & { readonly codec: 'json' | Codec<V> },
+): Promise<Cluster<V, S>>;
+export async function createCluster(options: unknown): Promise<unknown> {
+  return open(options, 'createCluster');
+}
+
+/** The clusters of an app that this browser has founded or joined, the most recently opened one first. */
+export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
+  const [{ app }, platform] = await prepare(options, 'listClusters');
+  return listRooms(platform, app);
+}
+
+/** Closes the cluster in all tabs of this browser, and deletes its data and its secret here. Other browsers keep theirs. */
+export async function deleteCluster(options: {
+  readonly app: string;
+  readonly invitation: string;
+}): Promise<void> {
+  const [{ app, secret }, platform] = await prepare(options, 'deleteCluster');
+  if (secret === null) throw new TypeError('invitation: expected the invitation of the cluster to delete');
+  await deleteRoom(platform, app, secret);
+}
+
+export { ClusterError, type ErrorCode, type Outcome } from './cluster-error.ts';
+export type * from './types.ts';
+export type { LockMode } from '../core/kv/locks.ts';
 export type { Quorum } from '../core/session/voting.ts';
+export type { MemberView, Role } from '../node/contract.ts';
+export type { Consistency } from '../runtime/results.ts';
+export type { WorkerSource } from './browser/find-worker.ts';
+export type { Codec, Json } from './data/codec.ts';
+export type {
+  LongestPrefix,
+  NoSchemas,
+  PrefixesOf,
+  Schema,
+  SchemaResult,
+  Schemas,
+  SchemaValue,
+  ValueAt,
+  ValueUnder,
+  Writable,
+} from './data/schemas.ts';
+export type { AskForIceServers } from './mesh/ice-servers.ts';
+export type { ClusterOptions, CreateOptions } from './options.ts';
 export type { Outage } from './outage.ts';
-export type { ClusterStatus } from './status.ts';
+export type { ClusterStatus, Phase } from './status.ts';

@@ -5,27 +5,36 @@ import { ClusterError } from './cluster-error.ts';
 import { AppCluster } from './app-cluster.ts';
 import { startWorker } from './browser/find-worker.ts';
 import { checkIceServers, IceServers, type AskForIceServers } from './mesh/ice-servers.ts';
-import { parseOptions, type ClusterOptions } from './options.ts';
+import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
+import type { Platform } from './platform.ts';
 import type { Cluster } from './types.ts';
 import { browserPlatform } from './browser/platform.ts';
 
 /** Each call opens one more cluster: a page may have several, of one app or of many. */
-export async function open<V>(options: ClusterOptions<V>): Promise<Cluster<V>> {
-  const missing = await findMissingNeed();
-  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
-  const parsed = parseOptions<V>(options, document.baseURI);
+export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
+  const [parsed, platform] = await prepare<V>(options, call);
   const iceServers = openIceServers(parsed.iceServers);
   await iceServers.renew();
-  const { app, secret, codec, signalingUrl, worker, voting } = parsed;
+  const { signalingUrl, voting } = parsed;
   return AppCluster.open({
-    platform: browserPlatform(() => startWorker(worker)),
+    ...parsed,
+    ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
+    platform,
     config: { ...NODE_DEFAULTS, voting },
-    app,
-    secret,
-    codec,
     network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
     onNotice: tell,
   });
+}
+
+/** Throws where no cluster can be opened, and for options that make no sense. */
+export async function prepare<V>(
+  options: unknown,
+  call: Parameters<typeof parseOptions>[2],
+): Promise<[ParsedOptions<V>, Platform]> {
+  const missing = await findMissingNeed();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseOptions<V>(options, document.baseURI, call);
+  return [parsed, browserPlatform(() => startWorker(parsed.worker))];
 }
 
 /** What a developer should know goes to the console. What users should know is in the cluster's status. */

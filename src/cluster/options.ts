@@ -1,12 +1,13 @@
 import { checkNames } from '../config/option-names.ts';
 import { QUORUMS, type Quorum, type VotingPolicy } from '../core/session/voting.ts';
 import { ClusterError } from './cluster-error.ts';
-import { JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
+import { BYTES, JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
+import type { NoSchemas, Schemas } from './data/schemas.ts';
 import type { WorkerSource } from './browser/find-worker.ts';
 import { readIceServers, type AskForIceServers } from './mesh/ice-servers.ts';
 import { DAMAGED_LINK, parseFragment } from './mesh/fragment.ts';
 
-export interface ClusterOptions<V = string> {
+export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The app's name. Clusters of different apps never meet, not even with the same invitation. */
   readonly app: string;
   /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
@@ -24,7 +25,9 @@ export interface ClusterOptions<V = string> {
   /** Where the node's worker is, if the bundler does not put it in its place. */
   readonly worker?: WorkerSource | undefined;
   /** What turns values into texts and back. Absent: values are texts. */
-  readonly codec?: 'json' | Codec<V> | undefined;
+  readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
+  /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
+  readonly schemas?: S | undefined;
   /**
    * `fixed`, the default: once three browsers have voted, any two of them can write, also tomorrow. `dynamic`: the voters
    * follow who is present, down to one; after all have left, the last one must come back first. The tab that founds a
@@ -33,6 +36,14 @@ export interface ClusterOptions<V = string> {
   readonly quorum?: Quorum | undefined;
   /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
   readonly voters?: 3 | 5 | undefined;
+}
+
+export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extends Omit<
+  ClusterOptions<V, S>,
+  'invitation'
+> {
+  /** What `export` returned, or a file with it. The new cluster starts with its keys. */
+  readonly from?: Blob | undefined;
 }
 
 export interface ParsedOptions<V> {
@@ -44,20 +55,34 @@ export interface ParsedOptions<V> {
   readonly worker: WorkerSource | null;
   readonly codec: Codec<V>;
   readonly voting: VotingPolicy;
+  readonly schemas?: Schemas;
+  readonly from?: Blob;
 }
 
-const NAMES = ['app', 'signaling', 'invitation', 'iceServers', 'worker', 'codec', 'quorum', 'voters'];
+const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters'];
+/** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
+const NAMES = {
+  openCluster: ['app', 'signaling', 'invitation', ...COMMON],
+  createCluster: ['app', 'signaling', 'from', ...COMMON],
+};
+export type OpeningCall = keyof typeof NAMES;
 const MAX_APP_LENGTH = 100;
 
 /** Throws a `TypeError` that names the option, or a `ClusterError` for an invitation that is none. `base`: relative addresses start from there. */
-export function parseOptions<V>(options: unknown, base: string): ParsedOptions<V> {
+export function parseOptions<V>(
+  options: unknown,
+  base: string,
+  call: OpeningCall | 'listClusters' | 'deleteCluster' = 'openCluster',
+): ParsedOptions<V> {
   if (typeof options !== 'object' || options === null)
-    throw new TypeError('openCluster: expected an object of options');
-  const problem = checkNames(options, NAMES, 'option');
-  if (problem !== null) throw new TypeError(`openCluster: ${problem}`);
-  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters } = options as Partial<
-    Record<string, unknown>
-  >;
+    throw new TypeError(`${call}: expected an object of options`);
+  const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
+  if (problem !== null) throw new TypeError(`${call}: ${problem}`);
+  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters, schemas, from } =
+    options as Partial<Record<string, unknown>>;
+  // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
+  if (from !== undefined && typeof (from as Partial<Blob> | null)?.arrayBuffer !== 'function')
+    throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
   return {
     app: parseApp(app),
     signalingUrl: parseSignaling(signaling, base),
@@ -66,6 +91,8 @@ export function parseOptions<V>(options: unknown, base: string): ParsedOptions<V
     worker: parseWorker(worker),
     codec: parseCodec(codec) as Codec<V>,
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
+    ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
+    ...(from !== undefined && { from: from as Blob }),
   };
 }
 
@@ -125,9 +152,22 @@ function parseWorker(worker: unknown): WorkerSource | null {
 function parseCodec(codec: unknown): Codec<unknown> {
   if (codec === undefined || codec === null) return TEXT;
   if (codec === 'json') return JSON_CODEC;
+  if (codec === 'bytes') return BYTES;
   const { encode, decode } = codec as Partial<Codec<unknown>>;
   if (typeof encode === 'function' && typeof decode === 'function') return codec as Codec<unknown>;
-  throw new TypeError('codec: expected "json", or an object with the functions encode and decode');
+  throw new TypeError('codec: expected "json", "bytes", or an object with the functions encode and decode');
+}
+
+function parseSchemas(schemas: unknown): Schemas {
+  const isSchema = (given: unknown): boolean => '~standard' in Object(given);
+  if (
+    typeof schemas === 'object' &&
+    schemas !== null &&
+    !isSchema(schemas) &&
+    Object.values(schemas).every(isSchema)
+  )
+    return { ...schemas };
+  throw new TypeError('schemas: expected an object with a Standard Schema for each key prefix');
 }
 
 function parseVoting(given: unknown, voters: unknown): VotingPolicy {

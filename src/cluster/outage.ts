@@ -65,7 +65,7 @@ export function isEssential(status: NodeStatus, { standIns }: Surroundings): boo
 }
 
 /** The reachable members of other browsers. */
-function othersOf(status: NodeStatus): string[] {
+export function othersOf(status: NodeStatus): string[] {
   const own = [status.memberId, ...(status.voting?.siblings?.stored ?? [])];
   return reachableOf(status).filter((id) => !own.includes(id));
 }

@@ -11,6 +11,8 @@ export interface Platform {
   startWorker(): NodeWorker;
   openMesh(...parts: ConstructorParameters<typeof Mesh>): PageMesh;
   createSecret(): string;
+  /** A fraction from 0 to 1. */
+  random(): number;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;
   /** Survives a reload of this tab. */
@@ -19,6 +21,12 @@ export interface Platform {
   readonly browserStorage: HintStorage;
   /** The keys of `tabStorage` that the open clusters of this page use. */
   readonly usedKeys: Set<string>;
+  /** Tells all pages of this browser, this one included, that a cluster is being deleted. */
+  announceDeletion(clusterId: string): void;
+  /** Returns a function that removes the listener. */
+  onDeletion(listener: (clusterId: string) => void): () => void;
+  /** Waits some seconds for the cluster's nodes to end. Then deletes its members, and its keys in both hint storages. */
+  erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
 }
@@ -41,6 +49,7 @@ export type PageMesh = Pick<
   | 'reads'
   | 'dismiss'
   | 'whenGone'
+  | 'leaveRoom'
   | 'listedMembers'
   | 'connectedPages'
   | 'acquaintances'
@@ -64,16 +73,34 @@ export interface WorkerFailure {
 
 export const RELOAD = 'Reload the page.';
 
+export interface CatalogEntry {
+  readonly secret: string;
+  readonly openedAt: number;
+  /** The secret of the cluster that was started anew from this one. */
+  readonly successor?: string;
+}
+
+/** The secret of the cluster's last successor, or else its own. */
+export function lastSuccessor(entries: readonly CatalogEntry[], secret: string): string {
+  const next = entries.find((entry) => entry.secret === secret)?.successor;
+  return next === undefined
+    ? secret
+    : lastSuccessor(
+        entries.filter((entry) => entry.secret !== secret),
+        next,
+      );
+}
+
 /** The clusters of one app that this browser knows. */
 export interface Catalog {
+  /** The most recent one comes first. */
+  list(): Promise<CatalogEntry[]>;
   /** Makes the cluster the most recent one. The entry is durable when this resolves. */
   remember(secret: string): Promise<void>;
   /** Makes the cluster the most recent one, if the browser knows it already. */
   rememberKnown(secret: string): Promise<void>;
   /** Makes `successor` the most recent cluster, and the one to which `secret` leads. Both are durable when this resolves. */
   redirect(secret: string, successor: string): Promise<void>;
-  /** The secret of the cluster's last successor, or else its own. */
-  follow(secret: string): Promise<string>;
   forget(secret: string): Promise<void>;
   /**
    * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so tabs

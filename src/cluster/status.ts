@@ -5,13 +5,15 @@ import type { SignalingState } from './mesh/signaling-client.ts';
 import { describeOutage, isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
 import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
+/**
+ * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added. `ready`: a
+ * leader is known, and writes can be done. `no-quorum`: too few tabs are there for that. `removed`: the cluster goes on
+ * without this tab. `stopped`: this tab's node cannot go on. `closed`: the cluster was closed, left or deleted.
+ */
+export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
+
 export interface ClusterStatus {
-  /**
-   * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added.
-   * `ready`: a leader is known, and writes can be done. `no-quorum`: too few tabs are there for that. `removed`: the
-   * cluster goes on without this tab. `stopped`: this tab's node cannot go on. `closed`: `close` was called.
-   */
-  readonly phase: Exclude<MemberPhase, 'alone'> | 'closed';
+  readonly phase: Phase;
   /** What a user should be told. Null: all is well. */
   readonly message: string | null;
   /** A leader can commit writes now. */
@@ -31,7 +33,9 @@ export interface ClusterStatus {
   readonly leader: string | null;
   readonly members: readonly MemberView[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
-  readonly signaling: SignalingState['state'];
+  readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
+  /** How many tabs have wanted to connect for ten seconds, in vain. They probably need STUN or TURN servers. */
+  readonly failedConnections: number;
 }
 
 export interface StatusSources extends Surroundings {
@@ -43,6 +47,7 @@ export interface StatusSources extends Surroundings {
   readonly isRestarting: boolean;
   /** A tab has said that it has started anew from this cluster. */
   readonly knowsSuccessor: boolean;
+  readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
 }
@@ -60,7 +65,10 @@ export const CLOSED: ClusterStatus = {
   leader: null,
   members: [],
   signaling: 'none',
+  failedConnections: 0,
 };
+
+export const DELETED: ClusterStatus = { ...CLOSED, message: 'This cluster was deleted from this browser.' };
 
 export function clusterStatus(sources: StatusSources): ClusterStatus {
   const { status, stoppedReason, isRestarting, signaling, isLinked } = sources;
@@ -81,18 +89,22 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
     leader: status?.leader ?? null,
     members: status?.members ?? [],
     signaling: signaling.state,
+    failedConnections: sources.failedConnections,
   };
 }
 
+const NO_CONNECTION =
+  'Another tab is there, but no connection to it comes about. Try the same network.';
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
 
 function messageFor(
   phase: MemberPhase,
   outage: Outage | null,
-  { isSettled, status, stoppedReason, signaling, isLinked }: StatusSources,
+  { isSettled, status, stoppedReason, signaling, isLinked, failedConnections }: StatusSources,
 ): string | null {
   if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
   const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
+  const unconnected = failedConnections > 0 ? NO_CONNECTION : null;
   const arrival = status && describeArrival(status);
   switch (phase) {
     case 'starting':
@@ -100,10 +112,11 @@ function messageFor(
     case 'joining':
       if (arrival !== null) return `${arrival}.`;
       if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
+      if (unconnected !== null) return unconnected;
       if (isLinked) return 'This tab waits until the others add it. Most of them must be open for that.';
       return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
     case 'no-quorum':
-      return outage && withReason(describeOutage(outage), lost);
+      return outage && withReason(describeOutage(outage), lost ?? unconnected);
     case 'removed':
       return 'The cluster has removed this tab. Reload the page to join again as a new member.';
     case 'stopped':
@@ -112,7 +125,7 @@ function messageFor(
     case 'ready':
       return (
         (status && spaceMessage(status)) ??
-        (lost === null ? null : `Tabs of other devices cannot join now. ${lost}`)
+        (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );
   }
 }

@@ -1,5 +1,7 @@
 import type { Consistency } from '../runtime/results.ts';
 import type { LockMode } from '../core/kv/locks.ts';
+import type { ClusterError } from './cluster-error.ts';
+import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './data/schemas.ts';
 import type { ClusterStatus } from './status.ts';
 
 export interface Entry<V> {
@@ -25,7 +27,9 @@ export type Condition<V> =
 
 export type Change<V> =
   | { readonly put: string; readonly value: V; readonly ephemeral?: boolean; readonly delete?: never }
-  | { readonly delete: string; readonly put?: never };
+  | { readonly delete: string; readonly put?: never }
+  /** Deletes all keys that start with this. */
+  | { readonly deletePrefix: string; readonly put?: never; readonly delete?: never };
 
 export interface Transaction<V> {
   readonly if?: readonly Condition<V>[];
@@ -54,9 +58,9 @@ export interface KeyChange<V> {
 }
 
 /** Which keys, in the order in which `sort` puts them. */
-export interface Range {
+export interface Range<P extends string = string> {
   /** All keys that start with this. */
-  readonly prefix?: string;
+  readonly prefix?: P;
   /** The first key, itself included. */
   readonly from?: string;
   /** The end, itself not included. */
@@ -85,7 +89,10 @@ export interface PutOptions extends CallOptions {
 }
 
 /** The keys to watch. `from`: the revision of the first change to tell, in place of the state. */
-export type Watched = ({ readonly key: string } | { readonly prefix: string }) & { readonly from?: number };
+export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
+
+/** One key, or all keys that start with `prefix`. */
+export type LiveScope<P extends string = string> = { readonly key: P } | { readonly prefix: P };
 
 export interface WatchOptions {
   /** Ends the watch when it aborts. */
@@ -153,35 +160,130 @@ export interface LockManager {
   query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
 }
 
+export interface RetryOptions {
+  /** How long all attempts together may take; 30,000 unless set. */
+  readonly timeoutMs?: number;
+  /** Ends the call with the signal's reason, unless its commit is already in flight. */
+  readonly signal?: AbortSignal;
+}
+
+export interface Updated<V> extends Written {
+  /** What the callback returned. Null: the key was deleted. */
+  readonly value: V | null;
+}
+
+/** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
+export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
+  get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
+  put<K extends string>(
+    key: K,
+    value: Writable<ValueAt<V, S, K>>,
+    options?: { readonly ephemeral?: boolean },
+  ): void;
+  delete(key: string): void;
+}
+
+/** The keys of a view after one whole revision. It is frozen, and so are its plain values. */
+export interface Snapshot<V> {
+  /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
+  readonly loaded: boolean;
+  readonly revision: number;
+  /** In the order of their keys. An entry that has not changed is the same object as in the snapshot before. */
+  readonly entries: readonly Entry<V>[];
+  /** An entry is left out because it is `undecodable`, or the view has ended because the node has stopped. */
+  readonly error: ClusterError | null;
+}
+
+/** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
+export interface LiveView<V> {
+  /** Returns the same object until a key changes. */
+  readonly getSnapshot: () => Snapshot<V>;
+  /** Calls the listener now and after each change. Returns a function that ends this. */
+  readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;
+  /** Stops the updates. They also stop when the cluster closes. */
+  readonly close: () => void;
+}
+
+/** A view with one entry for each open tab that has set a value. */
+export interface Presence<V> extends LiveView<V> {
+  /** The key of this tab's entry. A reload keeps it. */
+  readonly key: string;
+  /** Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is lost. */
+  readonly set: (value: Writable<V> | null) => Promise<void>;
+}
+
 /** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
-export interface Shared<V = string> {
+export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /** Null: there is no such key. */
-  get(key: string, options?: ReadOptions): Promise<Entry<V> | null>;
+  get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
   /** The keys of a range that exist, with their values, all at one revision. */
-  entries(range?: Range, options?: ReadOptions): Promise<Entry<V>[]>;
-  put(key: string, value: V, options?: PutOptions): Promise<Written>;
-  /** Succeeds also if there is no such key. */
-  delete(key: string, options?: CallOptions): Promise<Written>;
+  entries<P extends string = ''>(
+    range?: Range<P>,
+    options?: ReadOptions,
+  ): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
+  /** Deletes one key, or atomically all keys with a prefix. Succeeds also if there is none. */
+  delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
   /** Makes all changes if all conditions hold, else none. Nobody else's change comes in between. */
-  transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult>;
+  transact(
+    transaction: Transaction<Writable<ValueAt<V, S, string>>>,
+    options?: CallOptions,
+  ): Promise<TransactionResult>;
   /** Yields whole states and whole transactions, in place of single changes. */
-  watch(
-    scope: Watched,
+  watch<P extends string>(
+    scope: Watched<P>,
     options: WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<WatchBatch<V>>;
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>>>;
   /**
    * What happens to one key, or to all keys that start with `prefix`, as this tab learns of it: first how they are, then
    * each change in the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
    */
-  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<KeyChange<V>>;
+  watch<P extends string>(
+    scope: Watched<P>,
+    options?: WatchOptions,
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>>>;
   readonly locks: LockManager;
 }
 
-/**
- * This tab's place in a cluster. All calls throw a `ClusterError` if they do not succeed. The event `change` tells that
- * `status` has changed.
- */
-export interface Cluster<V = string> extends Shared<V>, EventTarget {
+/** The events of a cluster. */
+export interface ClusterEventMap {
+  /** `status` has changed. */
+  change: Event & { readonly status: ClusterStatus };
+}
+
+/** This tab's place in a cluster. All calls throw a `ClusterError` if they do not succeed. */
+export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
+  /**
+   * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
+   * starts over, so `change` may run several times.
+   */
+  update<K extends string>(
+    key: K,
+    change: (value: ValueAt<V, S, K> | undefined) => MaybePromise<Writable<ValueAt<V, S, K>> | null>,
+    options?: RetryOptions,
+  ): Promise<Updated<ValueAt<V, S, K>>>;
+  /** The same over several keys, serializable. Resolves with what the callback returns. If it throws, nothing is written. */
+  runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
+  /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
+  live<P extends string>(scope: LiveScope<P>): LiveView<ValueUnder<V, S, P>>;
+  /** Who is there. The entries are ephemeral keys under `name/`. Each call with one name returns the same object. */
+  presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
+  /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
+  export(options?: ReadOptions): Promise<Blob>;
+  /** Resolves once writes can be done. Rejects if the cluster is closed or stopped before, or with the signal's reason. */
+  ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  addEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  addEventListener(...given: Parameters<EventTarget['addEventListener']>): void;
+  removeEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | EventListenerOptions,
+  ): void;
+  removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
   /** The end of a link that lets other browsers into this cluster: `#c=…`. Everybody with the link can read and write all. */
   readonly invitation: string;
   readonly status: ClusterStatus;
@@ -204,4 +306,13 @@ export interface Cluster<V = string> extends Shared<V>, EventTarget {
   leave(): Promise<void>;
   /** As `close`: for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;
+}
+
+export type MaybePromise<T> = T | Promise<T>;
+
+/** A cluster that this browser knows. */
+export interface KnownCluster {
+  readonly invitation: string;
+  /** When a tab of this browser last opened it, in milliseconds since 1970. */
+  readonly openedAt: number;
 }

@@ -35,6 +35,9 @@ export const FULL_DISK_LEVEL = 4;
 /** From this level on, a cluster stores its voting policy. A server that reads this level also places votes. */
 export const VOTING_LEVEL = 5;
 
+/** From this level on, one instruction deletes all keys with a prefix. */
+export const PREFIX_LEVEL = 5;
+
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
 

@@ -212,7 +212,7 @@ export interface Tabraft {
     transferLeadership(name: string): Promise<WriteResult>;
     snapshot(): Promise<void>;
   };
-  /** Keys with revisions, watches and locks, as an app has them (docs/library.md). Calls that fail throw. */
+  /** Keys with revisions, watches and locks, as an app has them (docs/library-reference.md). Calls that fail throw. */
   cluster: Shared;
   /** The quorum register. It needs a majority of the replicas, and no leader. */
   abd: {

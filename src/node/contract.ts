@@ -8,6 +8,7 @@ import type { LeaveResult } from '../runtime/departures/hand-over.ts';
 import type { Presence } from '../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
+import type { Backup } from './backup.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import type { LockMessage, Wish } from '../runtime/held-locks.ts';
@@ -39,14 +40,16 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
   /** Creates the cluster: the member becomes its first and only voter. */
   readonly bootstrap: boolean;
   /** What the new cluster starts with. Null: nothing. */
-  readonly initialState: BootstrapState | null;
+  readonly initialState: BootstrapState | Backup | null;
   readonly config: C;
 }
 
 export type StartResult =
   | { readonly outcome: 'started' }
   /** The node cannot run. `reason` is shown to people. */
-  | { readonly outcome: 'stopped'; readonly reason: string; readonly canRestart: boolean };
+  | { readonly outcome: 'stopped'; readonly reason: string; readonly canRestart: boolean }
+  /** The backup cannot be restored. Nothing was stored. */
+  | { readonly outcome: 'bad-backup'; readonly reason: string };
 
 export interface LinkView {
   readonly link: string;
@@ -280,8 +283,11 @@ export type NodeEvent =
   | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
   | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
 
-/** The page's answer: it is ready for the next message, or it ends the watch. */
-export type WatchAnswer = 'more' | 'end';
+/**
+ * The page's answer: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
+ * watched key has changed.
+ */
+export type WatchAnswer = 'more' | 'end' | 'now';
 
 /**
  * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of
@@ -306,6 +312,8 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
+  /** The keys that this node holds now, without the ephemeral ones. */
+  backup(app: string): Promise<Blob>;
   /** Stays for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a result. */
   handOver(wish: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
   /** Resolves once another worker waits for this member's lock. */

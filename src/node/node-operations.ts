@@ -41,7 +41,10 @@ export class NodeOperations implements OperationHandlers {
     timeoutMs: number,
   ): void {
     const send = (bytes: Uint8Array, leftMs: number): void => {
-      const onResult = this.#traced('transact', bytes, writeResultOf, done);
+      const deadline = this.deps.clock.now() + leftMs;
+      const whenApplied = (result: WriteResult): void =>
+        this.deps.applied.hold(result.index ?? 0, deadline, () => done(result));
+      const onResult = this.#traced('transact', bytes, writeResultOf, whenApplied);
       if (session === null) this.deps.session.command(bytes, leftMs, onResult);
       else this.deps.clients.command(session, bytes, leftMs, onResult);
     };

@@ -42,6 +42,7 @@ export function raftOptions(
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
     ...(voting !== undefined && { isPlacedByDriver: true }),
+    commitsOnAnswers: true,
     level: LEVEL,
     memberNames: servers.map(({ name }) => name),
   };

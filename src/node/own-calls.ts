@@ -1,6 +1,7 @@
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { SessionMachine } from '../core/session/machine.ts';
+import { AppliedWrites } from '../runtime/applied-writes.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { HeldLocks, type LockRules } from '../runtime/held-locks.ts';
 import { Lease } from '../runtime/lease.ts';
@@ -24,6 +25,7 @@ export interface OwnCalls {
   /** The session that owns this tab's ephemeral keys and locks. */
   readonly lease: Lease;
   readonly locks: HeldLocks;
+  readonly applied: AppliedWrites;
 }
 
 /** Call `onTurn` after each turn of the driver. */
@@ -45,10 +47,12 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     reads.beforeCommand(sequence);
     locks.beforeCommand(sequence, revision);
   };
+  const applied = new AppliedWrites(clock, raft);
   const onTurn = (): void => {
+    applied.onTurn();
     if (isLeaseExpired()) lease.onExpired();
     reads.onTurn();
     calls.queue.resume();
   };
-  return { calls, lease, locks, onTurn };
+  return { calls, lease, locks, applied, onTurn };
 }

@@ -143,6 +143,7 @@ export function createReplica(parts: NodeParts): Replica {
       },
       onStop: (reason) => {
         registers?.stop(reason);
+        own.applied.answerAll();
         observer.onStop?.(reason);
       },
     },

@@ -59,6 +59,8 @@ class Watch {
   #backlogSize = 0;
   /** The size of the changes of other keys since the last message. */
   #skippedSize = 0;
+  /** The reader has asked for the node's revision. */
+  #isAsked = false;
   /** The reader is ready for the next message. */
   #isReady = true;
 
@@ -74,7 +76,8 @@ class Watch {
         this.close();
         return;
       }
-      this.#isReady = true;
+      if (data === 'more') this.#isReady = true;
+      else this.#isAsked = true;
       this.tell();
     };
   }
@@ -102,13 +105,14 @@ class Watch {
     if (!this.#isReady || !this.#isDue) return;
     this.port.postMessage(this.#message(this.#backlog));
     this.#isReady = false;
+    this.#isAsked = false;
     this.#backlog = [];
     this.#backlogSize = 0;
     this.#skippedSize = 0;
   }
 
   get #isDue(): boolean {
-    return this.#backlog?.length !== 0 || this.#skippedSize > PROGRESS_SIZE;
+    return this.#backlog?.length !== 0 || this.#skippedSize > PROGRESS_SIZE || this.#isAsked;
   }
 
   /** Takes changes from the cluster's history. It never reaches back to 0, so a new reader gets the state. */

@@ -1,5 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
+import { assert } from '../core/assert.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
+import { BackupError, type Backup } from './backup.ts';
 import { claimMember, memberLock, type Claim } from './claim.ts';
 import type {
   ClaimOptions,
@@ -56,6 +58,11 @@ export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C ex
   start(parts: HostedParts<C>): Promise<N>;
   /** The parts of a status on which even a hidden page acts. Numbers that only grow are not among them. */
   gist(status: S): unknown;
+  /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
+  readonly backups?: {
+    write(node: N, app: string, platform: WorkerPlatform): Promise<Blob>;
+    read(backup: Backup, config: C): Promise<BootstrapState>;
+  };
   /** Deletes other data that this kind of node has stored for a member. */
   wipe?(identity: Identity): Promise<void>;
 }
@@ -96,6 +103,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       status: () => this.status(),
       bootstrapState: () => this.node.bootstrapState(),
+      backup: (app) => this.#backups.write(this.node, app, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),
@@ -106,6 +114,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   get node(): N {
     if (this.#node === null) throw new Error('This node is still starting. Try again in a moment.');
     return this.#node;
+  }
+
+  get #backups(): NonNullable<NodeKind<N, S, C>['backups']> {
+    assert(this.kind.backups !== undefined, 'only the page of an app asks for backups');
+    return this.kind.backups;
   }
 
   status(): S | null {
@@ -150,14 +163,17 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       await this.#start(options);
       return { outcome: 'started' };
     } catch (error) {
+      if (error instanceof BackupError) return { outcome: 'bad-backup', reason: error.message };
       if (error instanceof StorageError)
         return { outcome: 'stopped', reason: error.message, canRestart: error.isTransient };
       throw error;
     }
   }
 
-  async #start({ bootstrap, initialState, config }: StartOptions<C>): Promise<void> {
+  async #start({ bootstrap, initialState: given, config }: StartOptions<C>): Promise<void> {
     const claim = await this.#claiming;
+    // A bad backup must leave nothing behind, so it is read before the storage is created.
+    const initialState = given !== null && 'file' in given ? await this.#backups.read(given, config) : given;
     const [ports, identity] = [this.#ports, this.#identity];
     if (ports === null || identity === null || claim === null || this.#node !== null)
       throw new Error('Call connect, claim and start in this order, each once.');

@@ -45,7 +45,7 @@ export class TextFileDecoder {
 }
 
 /** Text has no NUL characters, so a NUL byte is half of an ASCII character in UTF-16. */
-function encodingOf([first = 0, second = 0]: Uint8Array): Encoding {
+export function encodingOf([first = 0, second = 0]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
   return 'utf-8';

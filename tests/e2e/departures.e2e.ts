@@ -173,3 +173,22 @@ test('tabs of 630fe27 share a cluster with this release, and one tab takes over 
   await visitor.call('leave');
   await guest.expectToWrite();
 });
+
+test('both sides say so if the server shows a peer and no connection opens', async ({ newPage }) => {
+  const [host] = await gather([await newPage()]);
+  const guest = new AppTab(await newPage());
+  // Without a TURN server, a connection that must use one finds no path.
+  await guest.page.evaluate(() => {
+    window.RTCPeerConnection = new Proxy(RTCPeerConnection, {
+      construct: (Real, [given]: [RTCConfiguration?]) => new Real({ ...given, iceTransportPolicy: 'relay' }),
+    });
+  });
+  const advice = guest.page.waitForEvent('console', (message) => message.type() === 'warning');
+  await guest.open({ invitation: await host.page.evaluate(() => appCluster.invitation) });
+  expect((await advice).text()).toMatch(/STUN.*TURN.*iceServers/);
+  const message = expect.stringContaining('no connection to it comes about') as unknown as string;
+  await guest.until({ phase: 'joining', failedConnections: 1, message });
+  await host.until({ phase: 'ready', failedConnections: 1, message });
+  await guest.page.close();
+  await host.until({ failedConnections: 0, message: null });
+});

@@ -232,7 +232,8 @@ export class FakeController implements PageController {
     const put: Tabraft['cluster']['put'] = async (key, value, options) => {
       await this.#called('cluster.put', key, value, options);
       const result = this.#write([{ op: 'SET', key, val: value }]);
-      if (result.outcome !== 'ok') throw new ClusterError(result.code, result.outcome, result.reason);
+      if (result.outcome !== 'ok')
+        throw new ClusterError(result.code as ClusterError['code'], result.outcome, result.reason);
       return { revision: result.index };
     };
     const request = async (

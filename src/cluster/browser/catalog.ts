@@ -1,15 +1,8 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
-import type { Catalog } from '../platform.ts';
-
-interface Known {
-  readonly secret: string;
-  readonly openedAt: number;
-  /** The secret of the cluster that was started anew from this one. */
-  readonly successor?: string;
-}
+import type { Catalog, CatalogEntry } from '../platform.ts';
 
 interface CatalogSchema extends DBSchema {
-  clusters: { key: string; value: Known };
+  clusters: { key: string; value: CatalogEntry };
 }
 
 const VERSION = 1;
@@ -48,15 +41,8 @@ export class ClusterCatalog implements Catalog {
     });
   }
 
-  async follow(secret: string): Promise<string> {
-    const clusters = await this.#with((db) => db.getAll('clusters'));
-    const successors = new Map(clusters.map((known) => [known.secret, known.successor]));
-    let last = secret;
-    for (let next = successors.get(last); next !== undefined; next = successors.get(last)) {
-      successors.delete(last);
-      last = next;
-    }
-    return last;
+  async list(): Promise<CatalogEntry[]> {
+    return (await this.#with((db) => db.getAll('clusters'))).sort((a, b) => b.openedAt - a.openedAt);
   }
 
   async forget(secret: string): Promise<void> {
@@ -68,10 +54,7 @@ export class ClusterCatalog implements Catalog {
   }
 
   async #mostRecent(): Promise<string | null> {
-    const all = await this.#with((db) => db.getAll('clusters'));
-    const clusters = all.filter(({ successor }) => successor === undefined);
-    clusters.sort((a, b) => b.openedAt - a.openedAt);
-    return clusters[0]?.secret ?? null;
+    return (await this.list()).find(({ successor }) => successor === undefined)?.secret ?? null;
   }
 
   async #with<T>(use: (db: IDBPDatabase<CatalogSchema>) => Promise<T>): Promise<T> {
@@ -89,7 +72,7 @@ export class ClusterCatalog implements Catalog {
 async function put(
   db: IDBPDatabase<CatalogSchema>,
   secret: string,
-  more: Partial<Known> = {},
+  more: Partial<CatalogEntry> = {},
 ): Promise<void> {
   const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
   const known = await transaction.store.get(secret);

@@ -7,10 +7,12 @@ export type WorkerSource = string | URL | (() => Worker);
 
 const OPTIONS = { type: 'module', name: 'tabraft' } as const;
 
-const ADVICE =
-  'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
-  'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/library.md of the ' +
-  'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
+/** The dev server of Vite 6 and 7 moves the library there, without its worker. */
+const ADVICE = import.meta.url.includes('/.vite/deps/')
+  ? "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft']."
+  : 'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
+    'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/frameworks.md of the ' +
+    'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
 
 export function startWorker(source: WorkerSource | null): NodeWorker {
   try {

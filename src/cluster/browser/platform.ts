@@ -3,6 +3,7 @@ import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../mesh/secret.ts';
 import type { HintStorage, NodeWorker, PageEvent, Platform } from '../platform.ts';
 import { ClusterCatalog } from './catalog.ts';
+import { announceDeletion, erase, onDeletion } from './deletion.ts';
 
 const usedKeys = new Set<string>();
 
@@ -18,6 +19,8 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
     tabStorage: hintStorage(() => sessionStorage),
     browserStorage: hintStorage(() => localStorage),
     usedKeys,
+    random: () => Math.random(),
+    ...{ announceDeletion, onDeletion, erase },
     onPageEvent,
   };
 }

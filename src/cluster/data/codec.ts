@@ -1,3 +1,4 @@
+import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 import { toJson } from './to-json.ts';
 
 /** Turns an app's values into the texts that a cluster stores, and back. */
@@ -13,4 +14,17 @@ export const TEXT: Codec<string> = { encode: (value) => value, decode: (text) =>
 export const JSON_CODEC: Codec<unknown> = {
   encode: toJson,
   decode: (text) => JSON.parse(text) as unknown,
+};
+
+export const BYTES: Codec<Uint8Array> = {
+  encode(value) {
+    // `instanceof` would reject an array of an iframe.
+    if (Object.prototype.toString.call(value) === '[object Uint8Array]') return toBase64Url(value);
+    throw new TypeError('expected a Uint8Array');
+  },
+  decode(text) {
+    const bytes = fromBase64Url(text);
+    if (bytes === null) throw new TypeError('it is no base64url');
+    return bytes;
+  },
 };

@@ -2,8 +2,9 @@ import { messageOf } from '../../core/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { invalid } from '../cluster-error.ts';
 import { JSON_CODEC, type Codec } from './codec.ts';
-import { checkWrite, type WriteLimits } from './text-checks.ts';
+import { checkWrite, type WriteLimits } from '../../runtime/text-checks.ts';
 import type { Change, Condition, Transaction } from '../types.ts';
+import { validate, type Schemas } from './schemas.ts';
 import { parseLockName, storedName } from './lock-arguments.ts';
 
 /** Stands for the session of this tab until the node has opened it. */
@@ -14,13 +15,14 @@ export function instructionsOf<V>(
   transaction: Transaction<V>,
   codec: Codec<V>,
   limits: WriteLimits,
+  schemas: Schemas = {},
 ): Instruction[] {
   const { if: conditions = [], then: changes = [], else: others } = transaction;
   if (!Array.isArray(conditions) || !Array.isArray(changes) || !Array.isArray(others ?? []))
     throw invalid('transact: expected lists in `if`, `then` and `else`');
   const length = conditions.length + changes.length + (others?.length ?? 0);
   if (length === 0) throw invalid('transact: expected at least one condition or change');
-  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec);
+  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec, schemas);
   const instructions = [
     ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec)),
     ...changes.map(toInstruction),
@@ -64,7 +66,12 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   return { op: 'ASSERT_LOCK', key, token: compare };
 }
 
-function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
+function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas): Instruction {
+  if ('deletePrefix' in change) {
+    if (typeof change.deletePrefix === 'string' && Object.keys(change).length === 1)
+      return { op: 'DELETE_PREFIX', key: change.deletePrefix };
+    throw invalid('expected a text as the prefix to delete, and nothing else');
+  }
   const {
     put,
     delete: deleted,
@@ -77,18 +84,26 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>): Instruction {
     ephemeral?: unknown;
   };
   if ((put === undefined) === (deleted === undefined))
-    throw invalid('transact: expected each change to be { put, value } or { delete }');
+    throw invalid('transact: expected each change to be { put, value }, { delete } or { deletePrefix }');
   const key = put ?? deleted ?? '';
   if (put === undefined) return { op: 'SET', key, val: null };
   if (value === null)
     throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
-  const val = textOf(key, value as V, codec) ?? '';
+  const val = textOf(key, value === undefined ? value : checked(schemas, key, value), codec) ?? '';
   return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
 }
 
-function textOf<V>(key: string, value: V | null, codec: Codec<V>): string | null {
+function checked<V>(schemas: Schemas, key: unknown, value: V): V {
+  try {
+    return typeof key === 'string' ? validate(schemas, key, value) : value;
+  } catch (error) {
+    throw invalid(`The value for the key "${String(key)}" is invalid: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+function textOf<V>(key: string, value: V | null | undefined, codec: Codec<V>): string | null {
   // What a program has lost by accident must neither delete anything nor pass for a key that does not exist.
   if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
   return value === null ? null : encode(key, value, codec);

@@ -2,6 +2,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { WatchScope } from '../../node/contract.ts';
+import type { ItemView } from '../../node/item-view.ts';
 import type { Failure } from '../../runtime/results.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
 import type { Codec } from './codec.ts';
@@ -9,7 +10,7 @@ import { instructionsOf } from './instructions.ts';
 import { keyRangeOf } from './key-range.ts';
 import { ClusterLocks } from './locks.ts';
 import type { OperationCalls } from '../supervisor/operation-calls.ts';
-import { checkKey } from './text-checks.ts';
+import { checkKey } from '../../runtime/text-checks.ts';
 import type {
   CallOptions,
   Entry,
@@ -25,7 +26,8 @@ import type {
   Written,
   WatchBatch,
 } from '../types.ts';
-import { Watch } from './watch.ts';
+import { validate, type Schemas, type Writable } from './schemas.ts';
+import { Watch, type Unpack } from './watch.ts';
 import { checkNames } from '../../config/option-names.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Platform } from '../platform.ts';
@@ -35,6 +37,7 @@ import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 
 export interface DataDeps<V> {
   readonly codec: Codec<V>;
+  readonly schemas?: Schemas;
   readonly config: NodeConfig;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;
@@ -44,9 +47,11 @@ export interface DataDeps<V> {
 export class SharedData<V> implements Shared<V> {
   readonly calls: DataCalls;
   readonly locks: ClusterLocks;
+  /** Each is given the keys or prefixes of a write. It returns what the write must wait for, so that a view shows it. */
+  readonly views = new Set<(keys: readonly string[], revision: number) => Promise<void> | null>();
   readonly #watches = new Set<Watch<unknown>>();
 
-  constructor(private readonly deps: DataDeps<V>) {
+  constructor(readonly deps: DataDeps<V>) {
     const {
       platform: { clock },
       config,
@@ -74,33 +79,50 @@ export class SharedData<V> implements Shared<V> {
     return this.#read(keyRangeOf(range), options);
   }
 
-  async #read(of: readonly string[] | KeyRange, options: ReadOptions | undefined): Promise<Entry<V>[]> {
+  /** Reads several keys at one revision, without decoding them. */
+  async items(
+    of: readonly string[] | KeyRange,
+    options: ReadOptions | undefined,
+  ): Promise<readonly ItemView[]> {
     const call = { method: 'items', of, consistency: consistencyOf(options) } as const;
     const result = await this.calls.call(call, timeoutOf(options, this.deps.config));
     // A read changes nothing, so there is nothing that may have happened.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
-    return result.items.map((item) => ({ ...item, value: this.#decode(item.key, item.value) }));
+    return result.items;
   }
 
-  async put(key: string, value: V, options?: PutOptions): Promise<Written> {
+  async #read(of: readonly string[] | KeyRange, options: ReadOptions | undefined): Promise<Entry<V>[]> {
+    return (await this.items(of, options)).map((item) => ({
+      ...item,
+      value: this.decode(item.key, item.value),
+    }));
+  }
+
+  async put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
     check(checkOptions(options, ['ephemeral', 'timeoutMs']));
     const { ephemeral = false, ...rest } = options ?? {};
     const { revision } = await this.transact({ then: [{ put: key, value, ephemeral }] }, rest);
     return { revision };
   }
 
-  async delete(key: string, options?: CallOptions): Promise<Written> {
-    const { revision } = await this.transact({ then: [{ delete: key }] }, options);
+  async delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written> {
+    const isKey = typeof key !== 'object' || (key as unknown) === null;
+    if (!isKey) check(checkNames(key, ['prefix']));
+    const change = isKey ? { delete: key as string } : { deletePrefix: key.prefix };
+    const { revision } = await this.transact({ then: [change] }, options);
     return { revision };
   }
 
-  async transact(transaction: Transaction<V>, options?: CallOptions): Promise<TransactionResult> {
+  async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
-    const { codec, config } = this.deps;
-    const result = await this.calls.write(
-      instructionsOf(transaction, codec, config.limits),
-      timeoutOf(options, config),
-    );
+    const { codec, config, schemas } = this.deps;
+    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
+    const result = await this.calls.write(instructions, timeoutOf(options, config));
+    const { index } = result;
+    if (this.views.size > 0 && index !== undefined) {
+      const keys = instructions.map(({ key }) => key);
+      await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, index) ?? []));
+    }
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
@@ -116,12 +138,12 @@ export class SharedData<V> implements Shared<V> {
     watched: Watched,
     options: WatchOptions & { readonly batch?: boolean } = {},
   ): AsyncIterableIterator<unknown> {
-    const scope = this.#scopeOf(watched);
+    const scope = this.scopeOf(watched);
     check(checkNames(options, ['signal', 'previous', 'onMissed', 'batch']));
     if (this.calls.stop !== null) throw this.deps.errorOf(this.calls.stop);
     const { signal, onMissed, batch = false } = options;
     const decode = ({ key, value, revision, previous }: StoredChange): KeyChange<V> => {
-      const valueOf = (text: string | null): V | null => (text === null ? null : this.#decode(key, text));
+      const valueOf = (text: string | null): V | null => (text === null ? null : this.decode(key, text));
       return {
         key,
         value: valueOf(value),
@@ -134,6 +156,11 @@ export class SharedData<V> implements Shared<V> {
       onMissed,
       batch ? asBatches(decode) : asChanges(scope, decode),
     );
+    return this.open(scope, unpack, signal);
+  }
+
+  /** Starts a watch whose reader gets what `unpack` makes of the node's messages. */
+  open<T>(scope: WatchScope, unpack: Unpack<T>, signal?: AbortSignal): Watch<T> {
     const end = (): void => watch.end(null);
     const watch = new Watch(scope, unpack, () => {
       this.#watches.delete(watch);
@@ -171,7 +198,7 @@ export class SharedData<V> implements Shared<V> {
     this.locks.end(error ?? new DOMException('This cluster was closed.', 'AbortError'));
   }
 
-  #scopeOf(watched: Watched): WatchScope {
+  scopeOf(watched: Watched): WatchScope {
     check(checkNames(watched, ['key', 'prefix', 'from']));
     const { key, prefix, from } = watched as Partial<Record<'key' | 'prefix', unknown>> & { from?: number };
     if (from !== undefined && !(Number.isSafeInteger(from) && from > 0))
@@ -190,9 +217,10 @@ export class SharedData<V> implements Shared<V> {
     });
   }
 
-  #decode(key: string, text: string): V {
+  decode(key: string, text: string): V {
     try {
-      return this.deps.codec.decode(text);
+      const { codec, schemas } = this.deps;
+      return schemas === undefined ? codec.decode(text) : validate(schemas, key, codec.decode(text));
     } catch (error) {
       const message = `The codec cannot decode the value of the key "${key}": ${messageOf(error)}`;
       throw new ClusterError('undecodable', 'failed', message, { cause: error });

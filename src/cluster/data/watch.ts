@@ -42,6 +42,11 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.scope = 'key' in this.scope ? { key: this.scope.key } : { prefix: this.scope.prefix };
   }
 
+  /** Asks for a message with the node's revision. */
+  ask(): void {
+    this.#port?.postMessage('now' satisfies WatchAnswer);
+  }
+
   next(): Promise<Result<T>> {
     return new Promise((resolve, reject) => {
       if (this.#readers.push({ resolve, reject }) === 1) this.#serve();

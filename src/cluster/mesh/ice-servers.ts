@@ -1,10 +1,8 @@
 import { messageOf } from '../../core/error-text.ts';
 import { hasWebRtc } from '../browser/needs.ts';
 
-type Answer = readonly RTCIceServer[];
-
 /** Returns the newest STUN and TURN servers. */
-export type AskForIceServers = () => Answer | Promise<Answer>;
+export type AskForIceServers = () => readonly RTCIceServer[] | Promise<readonly RTCIceServer[]>;
 
 /** Servers that were asked for less than this ago are used again. */
 const FRESH_MS = 30_000;
@@ -24,7 +22,7 @@ export class IceServers {
 
   /** `ask` null: the servers never change. */
   constructor(
-    servers: Answer,
+    servers: readonly RTCIceServer[],
     private readonly ask: AskForIceServers | null,
     private readonly onFailure: (reason: string) => void,
   ) {

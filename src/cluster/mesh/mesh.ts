@@ -193,6 +193,11 @@ export class Mesh {
     if (remote !== undefined) this.#forget(remote);
   }
 
+  /** The server no longer shows this page to newcomers. Open connections stay. */
+  leaveRoom(): void {
+    this.#signaling?.close();
+  }
+
   /** Calls back once a page of this browser has closed its mesh, or has crashed. */
   whenGone(page: string, callback: () => void): void {
     if (!this.#isClosed) this.#local.onGone(page, callback);

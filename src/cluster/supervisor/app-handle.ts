@@ -35,6 +35,7 @@ export class AppHandle extends NodeHandle {
     if (this.hasDeparted || this.messages === null) return;
     this.hasDeparted = true;
     this.abortLocks();
+    this.mesh?.leaveRoom(); // A frozen page would stay there.
     void this.#sayGoodbye();
     this.terminate();
   }

@@ -8,6 +8,7 @@ import type {
   NodeNotice,
   NodeStatus,
   NodeReport,
+  StartOptions,
 } from '../../node/contract.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import { relay } from '../../transport/port.ts';
@@ -43,7 +44,7 @@ export interface RunOptions {
   /** Found the cluster: this member is its first voter. */
   readonly bootstrap: boolean;
   /** What a new cluster starts with. Null: nothing. */
-  readonly initialState: BootstrapState | null;
+  readonly initialState: StartOptions['initialState'];
   /** A leader is known for the first time in this run: the cluster is there. */
   onJoined(): void;
   /** The cluster removed the member before this run, or while its tab slept. */
@@ -122,6 +123,8 @@ export class NodeHandle<
   stoppedReason: string | null = null;
   /** The node has stopped, and another run begins by itself. */
   isRestarting = false;
+  /** The node could not start, because the backup for its cluster cannot be restored. */
+  hasBadBackup = false;
   /** Things that this page refused, by kind. */
   readonly counters = new Map<string, number>();
   readonly operations: OperationCalls;
@@ -218,7 +221,8 @@ export class NodeHandle<
       this.#calls.node.start({ bootstrap, initialState, config }),
     ]);
     if (started.outcome === 'started') return memberId;
-    this.#onNodeStopped(started.reason, started.canRestart);
+    this.hasBadBackup = started.outcome === 'bad-backup';
+    this.#onNodeStopped(started.reason, 'canRestart' in started && started.canRestart);
     return null;
   }
 

@@ -35,8 +35,6 @@ export class Supervisor<R extends Supervised> {
   /** When the newest run began (`clock.now`). */
   startedAt = 0;
   #remembering: Promise<void> | null = null;
-  /** What the cluster that this tab founds starts with. */
-  #initialState: BootstrapState | null = null;
   #obsolete: R | null = null;
   readonly #recovery: Recovery;
   /** The tab's member has run. Until then, whoever starts it learns why it cannot run. */
@@ -53,6 +51,8 @@ export class Supervisor<R extends Supervised> {
     private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
     private bootstrap: boolean,
+    /** What the cluster that this tab founds starts with. */
+    private initialState: RunOptions['initialState'] = null,
   ) {
     this.#recovery = new Recovery(deps.platform.clock);
   }
@@ -69,7 +69,7 @@ export class Supervisor<R extends Supervised> {
   async #start(isSameMember: boolean): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
-    const initialState = this.#initialState;
+    const { initialState } = this;
     if (!bootstrap) deps.onNamed(keys.secret);
     this.startedAt = this.deps.platform.clock.now();
     const run: R = deps.createRun({
@@ -93,7 +93,7 @@ export class Supervisor<R extends Supervised> {
     deps.platform.tabStorage.setItem(deps.memoryKey, memberId);
     if (!bootstrap) return true;
     this.bootstrap = false;
-    this.#initialState = null;
+    this.initialState = null;
     deps.onNamed(keys.secret);
     await this.#remember();
     return true;
@@ -144,7 +144,7 @@ export class Supervisor<R extends Supervised> {
       await this.run?.end(true);
       this.keys = keys;
       this.bootstrap = false;
-      this.#initialState = null;
+      this.initialState = null;
       if (former.memberId !== null)
         this.deps.platform.tabStorage.setItem(this.deps.memoryKey, former.memberId);
       await this.#start(false);
@@ -169,7 +169,7 @@ export class Supervisor<R extends Supervised> {
     const { platform, app } = this.deps;
     this.keys = await platform.deriveKeys(platform.createSecret(), app);
     this.bootstrap = true;
-    this.#initialState = initialState;
+    this.initialState = initialState;
     this.#remembering = null;
     this.#forgetMember();
     return this.#start(false);

@@ -14,7 +14,7 @@ export interface EntryContext {
 }
 
 export interface State {
-  readonly items: Pick<ItemTable, 'get'>;
+  readonly items: Pick<ItemTable, 'get' | 'keysWith'>;
   readonly locks: LockTable;
 }
 
@@ -60,6 +60,10 @@ export class Draft {
         return { applied: false, key, measure: 'lock', actual: this.state.locks.queueOf(key)[0]?.token ?? 0 };
       case 'SET':
         this.writes.set(key, { value: instruction.val, owner: 0 });
+        return null;
+      case 'DELETE_PREFIX':
+        for (const found of [...this.writes.keys(), ...this.state.items.keysWith(key)])
+          if (found.startsWith(key)) this.writes.set(found, { value: null, owner: 0 });
         return null;
       case 'OWN':
         this.writes.set(key, { value: instruction.val, owner: instruction.owner });

@@ -5,6 +5,7 @@ import {
   JSON_LEVEL,
   LEVEL,
   NotYetError,
+  PREFIX_LEVEL,
   UnknownKindError,
 } from '../level.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
@@ -31,6 +32,8 @@ export type Instruction =
   | { readonly op: 'ASSERT_LOCK'; readonly key: string; readonly token: number }
   /** What follows is done instead if a condition before it fails. */
   | { readonly op: 'ELSE'; readonly key: '' }
+  /** Deletes all keys that start with `key`. */
+  | { readonly op: 'DELETE_PREFIX'; readonly key: string }
   /** Sets a key that is deleted when the session `owner` ends. */
   | { readonly op: 'OWN'; readonly key: string; readonly val: string; readonly owner: number }
   /** Asks for the lock with this name. */
@@ -45,12 +48,13 @@ type Op = Instruction['op'];
 /** A tag never changes its meaning. A new instruction gets the next one, and is used from a later level on. */
 const OPS = [
   ...['ASSERT', 'SET', 'ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_LOCK', 'ELSE'],
-  ...['OWN', 'LOCK', 'UNLOCK', 'DISOWN', 'ASSERT_JSON'],
+  ...['OWN', 'LOCK', 'UNLOCK', 'DISOWN', 'ASSERT_JSON', 'DELETE_PREFIX'],
 ] as readonly Op[];
 const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
 
 function levelOf(op: Op): number {
   if (op === 'ASSERT' || op === 'SET') return FIRST_LEVEL;
+  if (op === 'DELETE_PREFIX') return PREFIX_LEVEL;
   return op === 'ASSERT_JSON' ? JSON_LEVEL : COORDINATION_LEVEL;
 }
 
@@ -87,6 +91,7 @@ function writeRest(writer: Writer, instruction: Instruction): void {
       writer.integer(instruction.token);
       return;
     case 'ELSE':
+    case 'DELETE_PREFIX':
       return;
     case 'OWN':
       writer.text(instruction.val);
@@ -180,6 +185,8 @@ function readRest(reader: Reader, op: Op, key: string): Instruction {
       return { op, key, token: reader.integer() };
     case 'ELSE':
       return { op, key: '' };
+    case 'DELETE_PREFIX':
+      return { op, key };
     case 'OWN':
       return { op, key, val: reader.text(MAX_TEXT_BYTES), owner: reader.integer() };
     case 'LOCK': {

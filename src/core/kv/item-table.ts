@@ -90,6 +90,17 @@ export class ItemTable {
     return found;
   }
 
+  /** Reads no values. */
+  keysWith(prefix: string): string[] {
+    const found: string[] = [];
+    for (const id of this.#keys.upwards(prefix)) {
+      const key = this.#keyOf(id);
+      if (!key.startsWith(prefix)) break;
+      found.push(key);
+    }
+    return found;
+  }
+
   /** The table as it is now. It copies no record, and needs no end. */
   view(): TableView {
     this.#generation += 1;
@@ -159,11 +170,16 @@ export class TableView {
     readonly firstRevision: number,
   ) {}
 
-  /** Each key with a function that reads its value, in the order in which the keys were created. */
-  *keys(): IterableIterator<[string, () => string]> {
+  /** Each key with a function that reads its item, in the order in which the keys were created. */
+  *items(): IterableIterator<[string, () => Item]> {
     for (const block of this.blocks)
       for (let slot = 0; slot < block.slots; slot += 1)
-        if (block.has(slot)) yield [readKey(block.reader(slot)), () => readItem(block.reader(slot), 0).value];
+        if (block.has(slot)) yield [readKey(block.reader(slot)), () => readItem(block.reader(slot), 0)];
+  }
+
+  /** Each key with a function that reads its value, in the same order. */
+  *keys(): IterableIterator<[string, () => string]> {
+    for (const [key, read] of this.items()) yield [key, () => read().value];
   }
 
   *entries(): IterableIterator<[string, string]> {

@@ -106,6 +106,7 @@ export class KeyValueMachine {
     for (const instruction of instructions) {
       const { op, key } = instruction;
       if (op === 'SET' || op === 'OWN') changes.set(key, instruction.val);
+      if (op === 'DELETE_PREFIX') for (const found of this.#items.keysWith(key)) changes.set(found, null);
       if (op === 'LOCK') growth += entryBytes(key, '');
     }
     for (const [key, value] of changes)

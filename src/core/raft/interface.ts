@@ -198,6 +198,8 @@ export interface RaftOptions {
   readonly targetVoters: number;
   /** The leader moves votes only on request, because its driver places them (`placement.ts`). */
   readonly isPlacedByDriver?: true;
+  /** A follower takes the answer to its command as the news that the entry is committed (docs/decisions/0050). */
+  readonly commitsOnAnswers?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

@@ -161,6 +161,16 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
+  // The answer to a transfer names an entry that may not be committed.
+  if (result.outcome === 'ok' && pending.operation.kind === 'command' && raft.options.commitsOnAnswers) {
+    const { index, term } = result;
+    raft.commitIndex = raft.rules.commitIndexAfterAnswer(
+      raft.commitIndex,
+      index,
+      term,
+      raft.log.termAt(index),
+    );
+  }
   const isCurrent =
     pending.stage.kind === 'forwarded' && pending.stage.to === from && pending.attempts === attempt;
   // The success of an earlier attempt is the operation's success. Its failure says nothing about the current attempt.

@@ -116,6 +116,14 @@ export const RULES = {
     return Math.min(commitIndex, matchIndex);
   },
 
+  /**
+   * A leader answers a command once its entry is committed. If this log has that entry, it also has all before it (Log
+   * Matching). Another term at that index proves nothing.
+   */
+  commitIndexAfterAnswer(commitIndex: number, index: number, term: number, ownTerm: number | null): number {
+    return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
+  },
+
   /** After a rejection the next index moves back, but it stays above the match index. */
   nextIndexAfterRejection(
     matchIndex: number,

@@ -9,6 +9,7 @@ import type { Referee } from './referee.ts';
 const CODES = [
   'no-leader',
   'timed-out',
+  'conflict',
   'lost-leadership',
   'session-expired',
   'overloaded',
@@ -90,7 +91,8 @@ export class App {
   }
 
   documented(label: string, error: unknown): ClusterError {
-    const known = error instanceof ClusterError ? error : new ClusterError('none', 'unknown', String(error));
+    const known =
+      error instanceof ClusterError ? error : new ClusterError('invalid', 'unknown', String(error));
     this.referee.note(`error ${known.code}`, `${label} ${known.outcome}`);
     this.referee.check(CODES.includes(known.code), 'errors', `${label}: ${String(error)}`);
     return known;

@@ -2,6 +2,7 @@ import { DataCalls } from '../../cluster/data/data-calls.ts';
 import { LeaseGuard } from '../../cluster/data/lease-guard.ts';
 import { LockRequest } from '../../cluster/data/lock-request.ts';
 import { ClusterLocks } from '../../cluster/data/locks.ts';
+import { SharedData } from '../../cluster/data/shared-data.ts';
 import { Watch } from '../../cluster/data/watch.ts';
 import { OperationCalls } from '../../cluster/supervisor/operation-calls.ts';
 import { StandIns } from '../../cluster/supervisor/stand-ins.ts';
@@ -202,6 +203,25 @@ export const TAB_MUTANTS: readonly {
       const step = plan(leadership);
       const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'demote') : [];
       return changes.length > 0 ? { kind: 'change', changes } : step;
+    }),
+  },
+  {
+    name: 'absent-keys-not-counted',
+    bug: 'a transaction has no condition for a key that it found absent',
+    patchTabs: patch(SharedData.prototype, 'transact', (transact) => (transaction, options) => {
+      const conditions = transaction.if?.filter((each) => !('revision' in each && each.revision === 0));
+      return transact({ ...transaction, ...(conditions && { if: conditions }) }, options);
+    }),
+  },
+  {
+    name: 'unknown-is-retried',
+    bug: 'an update takes an unknown outcome for a conflict, and is applied twice',
+    patchTabs: patch(SharedData.prototype, 'transact', (transact) => async (transaction, options) => {
+      const isUpdate = transaction.if?.some((each) => 'revision' in each) === true;
+      return transact(transaction, options).catch((error: unknown) => {
+        if (isUpdate) return { applied: false, revision: 0 };
+        throw error;
+      });
     }),
   },
 ];

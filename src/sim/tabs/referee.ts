@@ -3,7 +3,7 @@ import type { Violation } from '../invariants.ts';
 import { Ledger } from './ledger.ts';
 import type { VirtualTime } from './platform/virtual-time.ts';
 
-/** The guarantees of docs/library.md. */
+/** The guarantees of docs/library-reference.md. */
 const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',
@@ -15,6 +15,9 @@ const INVARIANTS = {
   watch: 'a watch gets every change once, in order',
   mirror: 'a mirror ends equal to the state',
   ephemeral: 'an ephemeral key lives as long as its tab',
+  sum: 'each snapshot shows whole transactions',
+  ownWrites: 'a view shows the writes of its tab',
+  presence: 'each open tab is present once',
   oneRun: 'a member runs in one worker at a time',
   majority: 'a committed entry is stored by a majority',
   oneLeader: 'a term has one leader',

@@ -89,7 +89,14 @@ class TabRun implements Stage {
     });
     this.referee = new Referee(this.network.time, narrate);
     this.#votes = new VoteChecks(this.referee);
-    this.#gathering = { referee: this.referee, grants: new Map(), hasBulk, quorum, invitation: '' };
+    this.#gathering = {
+      referee: this.referee,
+      grants: new Map(),
+      tally: { certain: 0, possible: 0 },
+      hasBulk,
+      quorum,
+      invitation: '',
+    };
     // In some runs, the first browser has a second tab, or all tabs.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
       this.#add(at < this.#voters && !isOneBrowser ? undefined : this.#everybody[0]?.tab.browser);

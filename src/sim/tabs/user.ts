@@ -1,4 +1,5 @@
 import { App } from './app.ts';
+import { BankClient, type Tally } from './bank-client.ts';
 import { KeyClient, stayPresent, writeBulk } from './key-client.ts';
 import { LockClient, type Grants } from './lock-client.ts';
 import type { SimTab } from './platform/tab.ts';
@@ -10,6 +11,7 @@ import { ClusterError, type Quorum } from '../../cluster/index.ts';
 export interface Gathering {
   readonly referee: Referee;
   readonly grants: Grants;
+  readonly tally: Tally;
   readonly hasBulk: boolean;
   readonly quorum: Quorum;
   invitation: string;
@@ -50,6 +52,7 @@ export class User {
     });
     new KeyClient(app);
     new LockClient(app, grants);
+    new BankClient(app, gathering.tally);
     void stayPresent(app);
     void app.repeat([1, 3000], () => new WatchClient(app, hasBulk).run());
     if (hasBulk) void writeBulk(app);

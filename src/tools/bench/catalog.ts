@@ -1,4 +1,5 @@
 import { abd } from './abd.ts';
+import { backup } from './backup.ts';
 import type { Benchmark } from './benchmark.ts';
 import { catchUp } from './catch-up.ts';
 import { check } from './check.ts';
@@ -30,5 +31,5 @@ import { watch } from './watch.ts';
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
-  ...[core, keys, sim, check, size, soak, state],
+  ...[core, keys, sim, check, size, soak, state, backup],
 ];

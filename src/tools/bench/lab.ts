@@ -58,6 +58,14 @@ export class Lab {
     return AppTabs.open(await this.browser(), server, of === 'people');
   }
 
+  /** Opens the page of an app, without a cluster. */
+  async openAppPage(): Promise<Page> {
+    const { url } = await this.serve('app');
+    const page = await (await this.browser()).newPage('about:blank');
+    await page.goto(url);
+    return page;
+  }
+
   async openFloor(tabs: number): Promise<FloorTabs> {
     const server = await this.serve('floor');
     return FloorTabs.open(await this.browser(), server, tabs);

@@ -56,7 +56,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'src/core/kv/history.ts',
       'src/node/watches.ts',
       ['src/node/subscriptions.ts', /^#watch$/],
-      ['src/cluster/data/shared-data.ts', /^(watch|#scopeOf|#feed)$/],
+      ['src/cluster/data/shared-data.ts', /^(watch|open|scopeOf|#feed)$/],
       ...data('watch', 'watch-formats'),
     ],
     checks: [

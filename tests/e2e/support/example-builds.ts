@@ -1,4 +1,4 @@
-import { cp, copyFile, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, copyFile, mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import nodeResolve from '@rollup/plugin-node-resolve';
 import { build as esbuild } from 'esbuild';
@@ -12,17 +12,44 @@ import { ROOT } from './fixtures.ts';
 const resolveIn = (project: string, name: string): string =>
   createRequire(join(project, 'package.json')).resolve(name);
 
-/** Copies the example beside an installed package, as a project that depends on it. Returns its folder. */
-export async function placeExample(installation: string): Promise<string> {
-  const project = join(installation, 'seats');
-  await rm(project, { recursive: true, force: true });
-  await cp(join(ROOT, 'examples/seats'), project, { recursive: true });
-  await cp(join(installation, 'node_modules'), join(project, 'node_modules'), { recursive: true });
-  await symlink(join(ROOT, 'node_modules/vite'), join(project, 'node_modules/vite'));
+/** The packages that an example finds beside tabraft. */
+const PACKAGES = ['vite', '@vitejs', '@types/react', 'react', 'react-dom', 'vue', 'svelte', 'lit', 'zod'];
+
+/**
+ * Copies an example into a new project that has the installed package. Returns its folder. `reactFrom`: the project whose
+ * React it gets.
+ */
+export async function placeExample(installation: string, name = 'seats', reactFrom = ROOT): Promise<string> {
+  const project = await mkdtemp(join(installation, `${name}-`));
+  await cp(join(ROOT, 'examples', name), project, {
+    recursive: true,
+    filter: (path) => !path.endsWith('node_modules'),
+  });
+  await cp(join(installation, 'node_modules/tabraft'), join(project, 'node_modules/tabraft'), {
+    recursive: true,
+  });
+  await mkdir(join(project, 'node_modules/@types'));
+  for (const each of PACKAGES)
+    await symlink(
+      join(each.startsWith('react') ? reactFrom : ROOT, 'node_modules', each),
+      join(project, 'node_modules', each),
+    );
   return project;
 }
 
-/** How the example is built for the web, by bundler: docs/library.md shows the same. */
+/** The code blocks of a page of the manual, each with its language and the heading above it. */
+export async function codeBlocksOf(
+  page: string,
+): Promise<{ heading: string; language: string; code: string }[]> {
+  const sections = (await readFile(join(ROOT, 'docs', page), 'utf8')).split(/^#+ (?=[A-Z])/m);
+  return sections.flatMap((section) =>
+    Array.from(section.matchAll(/^```(\w+)\n(.*?)^```/gms), ([, language = '', code = '']) => ({
+      ...{ heading: section.slice(0, section.indexOf('\n')), language, code },
+    })),
+  );
+}
+
+/** How the example is built for the web, by bundler: docs/frameworks.md shows the same. */
 export const BUILDS: Readonly<Record<string, (project: string, out: string) => Promise<void>>> = {
   async Vite(project, out) {
     await vite({ root: project, logLevel: 'warn', build: { outDir: out } });

@@ -40,7 +40,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     isRestarting: false,
     signaling: { state: 'none' },
     isLinked: false,
-    ...{ knowsSuccessor: false, listed: [], standIns: [] },
+    ...{ knowsSuccessor: false, listed: [], standIns: [], failedConnections: 0 },
     ...others,
   };
 }

@@ -1,4 +1,4 @@
-import type { Catalog, HintStorage } from '../../../cluster/extend.ts';
+import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/extend.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
@@ -21,9 +21,10 @@ export class SimBrowser implements Device {
   isOffline = false;
   /** The device's date at virtual time zero. Changing it sets the clock. */
   epochMs: number;
-  /** The secrets that each app knows. The most recent one is last. */
-  readonly #catalogs = new Map<string | null, string[]>();
-  readonly #successors = new Map<string, string>();
+  /** Each page's listener for deletions of clusters. */
+  readonly deletionListeners = new Map<(clusterId: string) => void, Thread>();
+  /** The clusters that each app knows. The most recent one is first. */
+  readonly #catalogs = new Map<string | null, CatalogEntry[]>();
   #sleptMs = 0;
   #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
 
@@ -67,39 +68,39 @@ export class SimBrowser implements Device {
     this.storage.clear();
     this.localStorage.clear();
     this.#catalogs.clear();
-    this.#successors.clear();
   }
 
   openCatalog(page: Thread, app: string | null): Catalog {
-    const known = (): string[] => this.#catalogs.get(app) ?? [];
-    const remember = async (secret: string): Promise<void> => {
+    const known = (): CatalogEntry[] => this.#catalogs.get(app) ?? [];
+    const find = (wanted: string): CatalogEntry | undefined =>
+      known().find(({ secret }) => secret === wanted);
+    const without = (unwanted: string): CatalogEntry[] => known().filter(({ secret }) => secret !== unwanted);
+    const remember = async (secret: string, more: Partial<CatalogEntry> = {}): Promise<void> => {
       await page.sleep(1);
-      this.#catalogs.set(app, [...known().filter((other) => other !== secret), secret]);
-    };
-    const follow = (secret: string): string => {
-      const successor = this.#successors.get(secret);
-      return successor === undefined ? secret : follow(successor);
+      this.#catalogs.set(app, [
+        { ...find(secret), secret, openedAt: this.dateMs, ...more },
+        ...without(secret),
+      ]);
     };
     return {
+      list: () => Promise.resolve(known()),
       remember,
       redirect: async (secret, successor) => {
+        await remember(secret, { successor });
         await remember(successor);
-        this.#successors.set(secret, successor);
       },
-      follow: (secret) => Promise.resolve(follow(secret)),
       forget: async (secret) => {
         await page.sleep(1);
-        this.#catalogs.set(
-          app,
-          known().filter((other) => other !== secret),
-        );
+        this.#catalogs.set(app, without(secret));
       },
       rememberKnown: async (secret) => {
-        if (known().includes(secret)) await remember(secret);
+        if (find(secret) !== undefined) await remember(secret);
       },
       withMostRecent: async (open) => {
         const release = await this.locks.acquire(page, `catalog/${app}`, null);
-        return open(known().findLast((secret) => !this.#successors.has(secret)) ?? null).finally(release);
+        return open(known().find(({ successor }) => successor === undefined)?.secret ?? null).finally(
+          release,
+        );
       },
     };
   }

@@ -142,7 +142,7 @@ export class SimLinks {
     this.#meshes = this.#meshes.filter(({ page, isClosed }) => page.isAlive && !isClosed);
     const online = this.#meshes.filter(isOnline);
     for (const [at, one] of this.#meshes.entries()) {
-      const listed = online.filter((other) => other !== one && isInRoom(one, other));
+      const listed = online.filter((other) => other !== one && !other.hasLeftRoom && isInRoom(one, other));
       if (one.options.signalingUrl !== null)
         one.setListed(isOnline(one) ? listed.map(({ options }) => options.memberId) : null);
       for (const other of this.#meshes.slice(0, at)) {

@@ -24,6 +24,7 @@ export interface Connection {
 export class SimMesh implements PageMesh {
   readonly self: string;
   isClosed = false;
+  hasLeftRoom = false;
   /** The pages to which this one no longer connects. */
   readonly dismissed = new Set<string>();
   readonly #connections = new Map<string, Connection>();
@@ -50,6 +51,10 @@ export class SimMesh implements PageMesh {
     this.#isOnline = isOnline;
     const lost = { state: 'lost', detail: 'this device is offline', refusal: null } as const;
     this.page.after(0, () => this.handlers.onSignaling(isOnline ? { state: 'connected' } : lost));
+  }
+
+  leaveRoom(): void {
+    this.hasLeftRoom = true;
   }
 
   listedMembers(): string[] {

@@ -41,6 +41,10 @@ export class SiteStorage {
     for (const lose of this.#connections) lose(takenAway());
   }
 
+  erase(clusterId: string): void {
+    for (const name of this.#disks.keys()) if (name.startsWith(`${clusterId}/`)) this.#disks.delete(name);
+  }
+
   clear(): void {
     this.#disks.clear();
     [this.#reserveBytes, this.#isReserveSpent] = [0, false];

@@ -1,20 +1,31 @@
 import { expose } from 'comlink';
 import {
   AppCluster,
+  deleteRoom,
   IceServers,
+  listRooms,
   parseOptions,
   type NodeWorker,
+  type OpeningCall,
   type PageEvent,
   type Platform,
   type WorkerFailure,
 } from '../../../cluster/extend.ts';
-import type { Cluster, ClusterOptions } from '../../../cluster/index.ts';
+import type {
+  Cluster,
+  ClusterOptions,
+  CreateOptions,
+  KnownCluster,
+  NoSchemas,
+  Schemas,
+} from '../../../cluster/index.ts';
 import { SIGNALING_RECONNECT_MS, type NodeConfig } from '../../../config/node-config.ts';
-import { mixSeed } from '../../../core/random.ts';
+import { mixSeed, nextFraction } from '../../../core/random.ts';
 import { NetworkedReplica, type RunningParts } from '../../../node/networked-replica.ts';
 import type { WorkerPlatform } from '../../../node/platform.ts';
 import type { Replica } from '../../../node/replica.ts';
-import { gistOf, WorkerMain } from '../../../node/worker-main.ts';
+import { APP_NODE } from '../../../node/app-node.ts';
+import { WorkerMain } from '../../../node/worker-main.ts';
 import { hintStorage, type SimBrowser } from './browser.ts';
 import type { SimLinks } from './links.ts';
 import { SimMesh } from './mesh.ts';
@@ -41,6 +52,9 @@ interface SimWorker {
   crash(): void;
 }
 
+const BASE_URL = 'https://app.test/';
+/** How long a deletion waits for the cluster's nodes to end. */
+const CLOSING_MS = 8000;
 const WORKER_LOAD_MS: Span = [5, 150];
 const ITEMS_IN_A_TASK = 32;
 
@@ -71,17 +85,36 @@ export class SimTab {
     return this.#worker;
   }
 
-  async openCluster<V = string>(options: ClusterOptions<V>): Promise<Cluster<V>> {
-    const { app, secret, codec, signalingUrl, voting } = parseOptions<V>(options, 'https://app.test/');
+  async openCluster<V = string, S extends Schemas = NoSchemas>(
+    options: ClusterOptions<V, S>,
+  ): Promise<Cluster<V, S>> {
+    return this.#open(options, 'openCluster') as Promise<Cluster<V, S>>;
+  }
+
+  async createCluster<V = string>(options: CreateOptions<V>): Promise<Cluster<V>> {
+    return this.#open(options, 'createCluster') as Promise<Cluster<V>>;
+  }
+
+  async listClusters({ app }: { readonly app: string }): Promise<KnownCluster[]> {
+    return listRooms(this.#platform(this.page), app);
+  }
+
+  async deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
+    const { app, secret } = parseOptions(options, BASE_URL, 'deleteCluster');
+    await deleteRoom(this.#platform(this.page), app, secret ?? '');
+  }
+
+  async #open(options: { readonly voters?: number | undefined }, call: OpeningCall): Promise<unknown> {
+    const parsed = parseOptions(options, BASE_URL, call);
+    const { signalingUrl, voting } = parsed;
     const { config, ignoresDepartures = false } = this.options;
     const voters = options.voters ?? config.servers.length;
     const iceServers = new IceServers([], null, () => undefined);
     return AppCluster.open({
+      ...parsed,
+      ...(call === 'createCluster' && { secret: this.time.createId(), bootstrap: true }),
       platform: this.#platform(this.page),
       config: ignoresDepartures ? config : { ...config, voting: { ...voting, voters } },
-      app,
-      secret,
-      codec,
       network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
       onNotice: ({ text }) => this.notices.push(text),
     });
@@ -109,6 +142,7 @@ export class SimTab {
   /** The browser freezes the page after telling it. Returns the function that resumes it. */
   freeze(): () => void {
     const { page } = this;
+    if (this.browser.isAsleep || page.isFrozen) return () => undefined;
     this.dispatch('departing');
     page.freeze();
     return () => {
@@ -143,6 +177,16 @@ export class SimTab {
       tabStorage: hintStorage(this.#sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
       usedKeys: this.#usedKeys,
+      random: () => nextFraction(time.random),
+      announceDeletion: (clusterId) => {
+        for (const [listener, thread] of browser.deletionListeners)
+          thread.after(1, () => listener(clusterId));
+      },
+      onDeletion: (listener) => {
+        browser.deletionListeners.set(listener, page);
+        return () => browser.deletionListeners.delete(listener);
+      },
+      erase: (clusterId) => this.#erase(page, clusterId),
       onPageEvent: (listener) => {
         this.#listeners.add(listener);
         return () => this.#listeners.delete(listener);
@@ -150,10 +194,19 @@ export class SimTab {
     };
   }
 
+  async #erase(page: Thread, clusterId: string): Promise<void> {
+    const { browser } = this;
+    const isOwn = (name: string): boolean => name.startsWith(`tabraft/${clusterId}/`);
+    for (const end = page.now() + CLOSING_MS; page.now() < end && browser.locks.query().held.some(isOwn);)
+      await page.sleep(50);
+    for (const hints of [browser.localStorage, this.#sessionStorage])
+      for (const key of [...hints.keys()].filter(isOwn)) hints.delete(key);
+    browser.storage.erase(clusterId);
+  }
+
   #startWorker(page: Thread): NodeWorker {
     const thread = new Thread(this.time, this.browser);
     const terminate = (): void => thread.kill();
-    page.onEnd(terminate);
     let onFailure: (failure: WorkerFailure) => void = () => undefined;
     const worker: SimWorker = {
       thread,
@@ -173,15 +226,17 @@ export class SimTab {
     };
     const { port1, port2 } = createChannel(page, thread, this.#portDelay);
     thread.after(this.time.draw(WORKER_LOAD_MS), () => {
-      const { api } = new WorkerMain(this.#workerPlatform(thread), { start, gist: gistOf }, false);
+      const { api } = new WorkerMain(this.#workerPlatform(thread), { ...APP_NODE, start }, false);
       const claim: typeof api.claim = (options) => {
         if (options.isStandIn !== true) this.#worker = worker;
         return api.claim(options);
       };
       expose({ ...api, claim }, port2);
     });
+    const endpoint = Object.assign(port1, { terminate });
+    page.onEnd(() => endpoint.terminate());
     return {
-      worker: Object.assign(port1, { terminate }),
+      worker: weakly(new WeakRef(endpoint)),
       failure: new Promise((resolve) => (onFailure = resolve)),
     };
   }
@@ -204,4 +259,14 @@ export class SimTab {
       },
     };
   }
+}
+
+/** comlink holds an endpoint until its proxy is collected. A port leads back to that proxy, so no run would ever be freed. */
+function weakly(port: WeakRef<NodeWorker['worker']>): NodeWorker['worker'] {
+  return {
+    postMessage: (...given) => port.deref()?.postMessage(...given),
+    addEventListener: (...given) => port.deref()?.addEventListener(...given),
+    removeEventListener: () => undefined,
+    terminate: () => port.deref()?.terminate(),
+  };
 }

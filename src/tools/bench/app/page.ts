@@ -1,4 +1,4 @@
-import { openCluster, type Cluster } from '../../../cluster/index.ts';
+import { createCluster, openCluster, type Cluster } from '../../../cluster/index.ts';
 import { valueOf, type Content } from '../load/values.ts';
 import { clockOfOther, tellTime } from './clock.ts';
 
@@ -34,6 +34,11 @@ export interface AppApi {
   keepWriting(): void;
   /** The longest time between two writes of `keepWriting`. */
   longestPause(): Promise<number>;
+  makeBackup(megabytes: number): void;
+  /** Founds a cluster from that backup. Resolves with the time until its last key is read. */
+  restore(): Promise<number>;
+  /** Resolves with the time that an export takes. */
+  export(): Promise<number>;
   hasVoters(voters: number): boolean;
   isLeader(): boolean;
   /** Writes values, and then the one that ends a watch. */
@@ -60,6 +65,7 @@ const LOCK = 'bench';
 let cluster: Cluster | null = null;
 let now = (): number => performance.now();
 let longestPause = Promise.resolve(0);
+let backup = { file: new Blob(), lastKey: '' };
 let told: Promise<Times> = Promise.resolve([]);
 
 window.app = {
@@ -88,6 +94,29 @@ window.app = {
   },
 
   longestPause: () => longestPause,
+
+  makeBackup(megabytes) {
+    const [value, keys] = [valueOf('noise', 1000), 1000 * megabytes];
+    const linesOf = (records: object[]): Blob => new Blob(records.map((record) => `${JSON.stringify(record)}\n`));
+    const chunks = Array.from({ length: megabytes }, (_, chunk) =>
+      linesOf(Array.from({ length: 1000 }, (_, at) => ({ key: `${chunk}/${at}`, value }))),
+    );
+    const header = linesOf([{ format: 'tabraft-backup', version: 1, app: 'backup' }]);
+    backup = { file: new Blob([header, ...chunks, linesOf([{ end: true, keys }])]), lastKey: `${megabytes - 1}/999` };
+  },
+
+  async restore() {
+    const start = now();
+    cluster = await createCluster({ app: 'backup', from: backup.file });
+    if ((await cluster.get(backup.lastKey)) === null) throw new Error('The last key was not restored.');
+    return now() - start;
+  },
+
+  async export() {
+    const start = now();
+    if ((await theCluster().export()).size < backup.file.size) throw new Error('The export lacks keys.');
+    return now() - start;
+  },
 
   hasVoters(voters) {
     const { phase, members } = theCluster().status;

@@ -23,7 +23,7 @@ class Rig {
     clock: this.clock,
     calls: this.calls,
     timeoutMs: 5000,
-    errorOf: ({ code, outcome, reason }) => new ClusterError(code, outcome, reason),
+    errorOf: ({ code, outcome, reason }) => new ClusterError(code as ClusterError['code'], outcome, reason),
   });
 
   constructor() {

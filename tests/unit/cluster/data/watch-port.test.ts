@@ -24,7 +24,7 @@ class Rig {
   readonly data = new SharedData({
     codec: TEXT,
     config: NODE_DEFAULTS,
-    errorOf: ({ code, outcome, reason }) => new ClusterError(code, outcome, reason),
+    errorOf: ({ code, outcome, reason }) => new ClusterError(code as ClusterError['code'], outcome, reason),
     platform: {
       clock: Object.assign(new ManualClock(), { deviceNow: () => 0 }),
       createChannel: () => {

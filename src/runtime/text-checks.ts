@@ -1,4 +1,4 @@
-import type { Instruction } from '../../core/kv/instruction.ts';
+import type { Instruction } from '../core/kv/instruction.ts';
 
 /** Each returns null for what a node takes, otherwise what is wrong with it. */
 
@@ -14,7 +14,8 @@ export function checkWrite(instructions: readonly Instruction[], limits: WriteLi
   if (counted.length > limits.transactionInstructions)
     return `transaction: expected at most ${limits.transactionInstructions} conditions and changes, received ${counted.length}`;
   for (const [position, instruction] of counted.entries()) {
-    if (instruction.op === 'ASSERT_LOCK') continue;
+    if (instruction.op === 'ASSERT_LOCK' || (instruction.op === 'DELETE_PREFIX' && instruction.key === ''))
+      continue;
     const problem =
       checkKey(instruction.key, limits.keyBytes) ??
       ('val' in instruction ? checkValue(instruction.val, limits.valueBytes) : null);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkKey, checkValue } from '../../../../src/cluster/data/text-checks.ts';
+import { checkKey, checkValue } from '../../../src/runtime/text-checks.ts';
 
 it.each([
   ['x', 1],

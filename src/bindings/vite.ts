@@ -1,0 +1,42 @@
+/** `tabraft/vite`: docs/frameworks.md. */
+
+import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../signaling/index.ts';
+
+export interface PluginOptions {
+  /** The options of the signaling server, which listens at `/signaling` by default. False: the app has its own. */
+  readonly signaling?: Omit<SignalingOptions, 'server'> | false;
+}
+
+/** The part of Vite's dev server and preview server that the plugin uses. */
+export interface ViteServer {
+  /** Null: Vite runs as the middleware of another server. */
+  readonly httpServer: HttpServer | null;
+  readonly config: { readonly logger: { warn(message: string): void } };
+}
+
+/** Fits `Plugin` of Vite 6, 7 and 8. */
+export interface TabraftPlugin {
+  readonly name: string;
+  config(): { optimizeDeps: { exclude: string[] } };
+  configureServer(server: ViteServer): void;
+  configurePreviewServer(server: ViteServer): void;
+}
+
+/** Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. */
+export default function tabraft({ signaling = {} }: PluginOptions = {}): TabraftPlugin {
+  const attach = ({ httpServer: server, config }: ViteServer): void => {
+    if (signaling === false) return;
+    if (server === null) {
+      config.logger.warn('tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server.');
+      return;
+    }
+    const attached = createSignalingServer({ ...signaling, server });
+    server.once('close', () => void attached.close());
+  };
+  return {
+    name: 'tabraft',
+    config: () => ({ optimizeDeps: { exclude: ['tabraft'] } }),
+    configureServer: attach,
+    configurePreviewServer: attach,
+  };
+}

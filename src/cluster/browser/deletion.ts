@@ -1,0 +1,35 @@
+import { deleteDB } from 'idb';
+
+const CHANNEL = 'tabraft/deleted';
+/** An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database goes. */
+const CLOSING_MS = 8000;
+const POLL_MS = 50;
+
+export function announceDeletion(clusterId: string): void {
+  const channel = new BroadcastChannel(CHANNEL);
+  channel.postMessage(clusterId);
+  channel.close();
+}
+
+export function onDeletion(listener: (clusterId: string) => void): () => void {
+  const channel = new BroadcastChannel(CHANNEL);
+  channel.onmessage = ({ data }) => listener(String(data));
+  return () => channel.close();
+}
+
+/** The names of a cluster's locks, databases and hints all have one prefix. */
+export async function erase(clusterId: string): Promise<void> {
+  const isOwn = (name = ''): boolean => name.startsWith(`tabraft/${clusterId}/`);
+  const isRunning = async (): Promise<boolean> =>
+    (await navigator.locks.query()).held?.some(({ name }) => isOwn(name)) === true;
+  for (const end = Date.now() + CLOSING_MS; Date.now() < end && (await isRunning());)
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  for (const open of [() => localStorage, () => sessionStorage]) {
+    try {
+      for (const key of Object.keys(open()).filter(isOwn)) open().removeItem(key);
+    } catch {
+      // A storage that is blocked holds nothing.
+    }
+  }
+  for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);
+}

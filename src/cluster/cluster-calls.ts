@@ -1,0 +1,110 @@
+import { checkNames } from '../config/option-names.ts';
+import { checkKey } from '../runtime/text-checks.ts';
+import { invalid } from './cluster-error.ts';
+import { createLiveView } from './data/live.ts';
+import { createPresence, type OwnPresence } from './data/presence.ts';
+import type { Writable } from './data/schemas.ts';
+import type { SharedData } from './data/shared-data.ts';
+import { Transactions } from './data/transactions.ts';
+import type { Platform } from './platform.ts';
+import { nullIfGone } from './supervisor/node-calls.ts';
+import type { NodeHandle } from './supervisor/node-handle.ts';
+import { ENDED } from './supervisor/operation-calls.ts';
+import type * as T from './types.ts';
+
+interface CallsDeps<V> {
+  readonly data: SharedData<V>;
+  readonly supervisor: { readonly run: NodeHandle | null };
+  readonly setup: { readonly platform: Platform; readonly app: string | null };
+}
+
+/** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
+export class ClusterCalls<V> extends EventTarget {
+  readonly #deps: CallsDeps<V>;
+  readonly #transactions: Transactions<V>;
+  readonly #presences = new Map<string, OwnPresence<V>>();
+
+  constructor(deps: CallsDeps<V>) {
+    super();
+    this.#deps = deps;
+    this.#transactions = new Transactions(deps.data, () => deps.setup.platform.random());
+    this.addEventListener('change', () => this.#presences.forEach((own) => own.onChange()));
+  }
+
+  get locks(): T.LockManager {
+    return this.#deps.data.locks;
+  }
+
+  async get(key: string, options?: T.ReadOptions): Promise<T.Entry<V> | null> {
+    return this.#deps.data.get(key, options);
+  }
+
+  async entries(range?: T.Range, options?: T.ReadOptions): Promise<T.Entry<V>[]> {
+    return this.#deps.data.entries(range, options);
+  }
+
+  async put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
+    return this.#deps.data.put(key, value, options);
+  }
+
+  async delete(key: string | { readonly prefix: string }, options?: T.CallOptions): Promise<T.Written> {
+    return this.#deps.data.delete(key, options);
+  }
+
+  async transact(
+    transaction: T.Transaction<Writable<V>>,
+    options?: T.CallOptions,
+  ): Promise<T.TransactionResult> {
+    return this.#deps.data.transact(transaction, options);
+  }
+
+  async update(
+    key: string,
+    change: (value: V | undefined) => unknown,
+    options?: T.RetryOptions,
+  ): Promise<T.Updated<V>> {
+    return this.#transactions.update(key, change, options);
+  }
+
+  async runTransaction<R>(
+    callback: (tx: T.TransactionScope<V>) => R,
+    options?: T.RetryOptions,
+  ): Promise<Awaited<R>> {
+    return this.#transactions.run(callback, options);
+  }
+
+  watch(
+    scope: T.Watched,
+    options: T.WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<T.WatchBatch<V>>;
+  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<T.KeyChange<V>>;
+  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<unknown> {
+    return this.#deps.data.watch(scope, options);
+  }
+
+  live(scope: T.LiveScope): T.LiveView<V> {
+    return createLiveView(this.#deps.data, scope);
+  }
+
+  presence(name: string): T.Presence<V> {
+    const { data, supervisor } = this.#deps;
+    if (checkKey(name, data.deps.config.limits.keyBytes) !== null) throw invalid('presence: expected a name');
+    const memberOf = (): string | null => supervisor.run?.memberId ?? null;
+    const own =
+      this.#presences.get(name) ?? createPresence(data, name, memberOf, () => this.#presences.delete(name));
+    this.#presences.set(name, own);
+    return own.presence;
+  }
+
+  /** The read brings this tab's copy up to date. The worker then writes the file from that copy. */
+  async export(options: T.ReadOptions = {}): Promise<Blob> {
+    const { data, supervisor, setup } = this.#deps;
+    const problem = checkNames(options, ['consistency', 'timeoutMs']);
+    if (problem !== null) throw invalid(problem);
+    await data.items([], options);
+    const { run } = supervisor;
+    const file = run?.isRunning === true ? await run.node.backup(setup.app ?? '').catch(nullIfGone) : null;
+    if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
+    return file;
+  }
+}

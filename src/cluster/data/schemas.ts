@@ -1,0 +1,78 @@
+import type { Json } from './codec.ts';
+
+/** The part of Standard Schema (https://standardschema.dev) that tabraft uses. Schemas of zod and valibot fit it. */
+export interface Schema<T = unknown> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => SchemaResult<T> | Promise<SchemaResult<T>>;
+  };
+}
+
+export type SchemaResult<T> =
+  | { readonly value: T; readonly issues?: undefined }
+  | {
+      readonly issues: readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[];
+    };
+
+/** A schema for each key prefix. The longest prefix of a key counts. */
+export type Schemas = Readonly<Record<string, Schema>>;
+
+/** The schemas of a cluster that has none. */
+export type NoSchemas = Readonly<Record<never, Schema>>;
+
+/** The values of the schemas with the prefixes `P`. */
+export type SchemaValue<S extends Schemas, P extends keyof S> = P extends unknown
+  ? Extract<Awaited<ReturnType<S[P]['~standard']['validate']>>, { readonly value: unknown }>['value']
+  : never;
+
+/** Those of the strings `P` with which `K` starts. */
+export type PrefixesOf<K extends string, P> = P extends string
+  ? K extends `${P}${string}`
+    ? P
+    : never
+  : never;
+
+/** Those of the prefixes `P` that no other one extends. */
+export type LongestPrefix<P extends string, All extends string = P> = P extends unknown
+  ? [Extract<Exclude<All, P>, `${P}${string}`>] extends [never]
+    ? P
+    : never
+  : never;
+
+/** The type of the value of the key `K`: that of its schema, or else `V`. */
+export type ValueAt<V, S extends Schemas, K extends string> = [keyof S] extends [never]
+  ? V
+  : string extends K
+    ? V | SchemaValue<S, keyof S>
+    : K extends unknown
+      ? [PrefixesOf<K, keyof S>] extends [never]
+        ? V
+        : SchemaValue<S, LongestPrefix<PrefixesOf<K, keyof S>> & keyof S>
+      : never;
+
+/** The types of the values of all keys that start with `P`. */
+export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] extends [never]
+  ? V
+  : ValueAt<V, S, P> | SchemaValue<S, Extract<keyof S, `${P}${string}`>>;
+
+/** What may be written as a `V`. TypeScript takes no interface for `Json`, so the codec checks objects when it runs. */
+export type Writable<V> = V | (Json extends V ? object : never);
+
+/** Returns the value as its schema parses it. Throws a `TypeError` with the first issue. */
+export function validate<V>(schemas: Schemas, key: string, value: V): V {
+  const [prefix] = Object.keys(schemas)
+    .filter((each) => key.startsWith(each))
+    .sort((a, b) => b.length - a.length);
+  const result = prefix === undefined ? undefined : schemas[prefix]?.['~standard'].validate(value);
+  if (result === undefined) return value;
+  if ('then' in result) {
+    result.catch(() => undefined); // The caller gets the error below.
+    throw new TypeError(`the schema of "${prefix}" is asynchronous, so later calls could overtake this one`);
+  }
+  if (!result.issues) return result.value as V;
+  const { message = 'the schema rejects it', path = [] } = result.issues[0] ?? {};
+  const steps = path.map((step) => `.${String(typeof step === 'object' ? step.key : step)}`);
+  throw new TypeError(`value${steps.join('')}: ${message}`);
+}

@@ -1,0 +1,46 @@
+import type { Clock } from '../runtime/clock.ts';
+import type { PeerView } from './mesh/mesh.ts';
+
+const PATIENCE_MS = 10_000;
+
+const ADVICE =
+  'The signaling server shows a peer, but no connection to it opens. Between networks, browsers need a STUN server, and ' +
+  'often a TURN server. Check the option iceServers.';
+
+/** Counts the pages that the signaling server shows, and to which no connection has ever opened. */
+export class FailedConnections {
+  /** The function that cancels the wait for each page. Null: the wait is over. */
+  readonly #pages = new Map<string, (() => void) | null>();
+  #hasAdvised = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly onFailure: (advice: string | null) => void,
+  ) {}
+
+  get count(): number {
+    return [...this.#pages.values()].filter((cancel) => cancel === null).length;
+  }
+
+  /** A page that has greeted once is cut off, which no ICE server mends. */
+  update(peers: readonly PeerView[]): void {
+    const pages = peers.filter((peer) => peer.memberId === null && !peer.isLocal).map(({ page }) => page);
+    for (const [page, cancel] of this.#pages) {
+      if (pages.includes(page)) continue;
+      cancel?.();
+      this.#pages.delete(page);
+    }
+    for (const page of pages)
+      if (!this.#pages.has(page))
+        this.#pages.set(
+          page,
+          this.clock.after(PATIENCE_MS, () => this.#fail(page)),
+        );
+  }
+
+  #fail(page: string): void {
+    this.#pages.set(page, null);
+    this.onFailure(this.#hasAdvised ? null : ADVICE);
+    this.#hasAdvised = true;
+  }
+}

@@ -1,0 +1,25 @@
+import { fragmentOf } from './mesh/fragment.ts';
+import { lastSuccessor, type Platform } from './platform.ts';
+import type { KnownCluster } from './types.ts';
+
+export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
+  const known = await platform.openCatalog(app).list();
+  return known
+    .filter(({ successor }) => successor === undefined)
+    .map(({ secret, openedAt }) => ({ invitation: fragmentOf(secret), openedAt }));
+}
+
+/** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
+export async function deleteRoom(platform: Platform, app: string, secret: string): Promise<void> {
+  const catalog = platform.openCatalog(app);
+  const known = await catalog.list();
+  const last = lastSuccessor(known, secret);
+  const related = known.map((entry) => entry.secret).filter((each) => lastSuccessor(known, each) === last);
+  const all = await Promise.all(
+    [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
+  );
+  for (const { clusterId } of all) platform.announceDeletion(clusterId);
+  for (const { clusterId } of all) await platform.erase(clusterId);
+  // The entries go last, so that a page which is closed before can list the cluster and delete it again.
+  for (const keys of all) await catalog.forget(keys.secret);
+}

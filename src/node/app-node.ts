@@ -1,0 +1,15 @@
+import type { NodeConfig } from '../config/node-config.ts';
+import { readBackup, writeBackup } from './backup.ts';
+import type { NodeStatus } from './contract.ts';
+import { NetworkedReplica } from './networked-replica.ts';
+import { gistOf, type NodeKind } from './worker-main.ts';
+
+/** An app's node has no faults, traces or registers. Only its page can stop or read it. */
+export const APP_NODE: NodeKind<NetworkedReplica, NodeStatus, NodeConfig> = {
+  start: (parts) => NetworkedReplica.start(parts),
+  gist: gistOf,
+  backups: {
+    write: ({ core }, app, { inShortTasks }) => writeBackup(core.values, app, inShortTasks),
+    read: readBackup,
+  },
+};

@@ -1,0 +1,140 @@
+import { KeyValueMachine } from '../core/kv/machine.ts';
+import { LEVEL } from '../core/level.ts';
+import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
+import { SessionMachine } from '../core/session/machine.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import { checkKey, checkValue } from '../runtime/text-checks.ts';
+import { encodingOf } from '../text/decode.ts';
+import { LineSplitter } from '../text/lines.ts';
+import type { BootstrapState } from './bootstrap-state.ts';
+import type { WorkerPlatform } from './platform.ts';
+
+/** Writes and reads backups. docs/library-reference.md describes the format. */
+
+const FORMAT = 'tabraft-backup';
+const VERSION = 1;
+/** Files are written and read in chunks of about this size. */
+const CHUNK_SIZE = 1024 * 1024;
+
+export interface Backup {
+  readonly file: Blob;
+  readonly app: string;
+}
+
+/** The message says what is wrong with the file. */
+export class BackupError extends Error {}
+
+/** Takes the state as it is at the call. The node goes on meanwhile. */
+export async function writeBackup(
+  values: KeyValueMachine,
+  app: string,
+  inShortTasks: WorkerPlatform['inShortTasks'],
+): Promise<Blob> {
+  const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
+  const chunks: Blob[] = [];
+  let [text, keys] = [lineOf({ format: FORMAT, version: VERSION, app, revision: values.revision }), 0];
+  await inShortTasks(values.view().items(), ([key, read]) => {
+    const { value, owner } = read();
+    if (owner !== 0) return;
+    keys += 1;
+    text += lineOf({ key, value });
+    if (text.length < CHUNK_SIZE) return;
+    chunks.push(new Blob([text]));
+    text = '';
+  });
+  return new Blob([...chunks, text, lineOf({ end: true, keys })], { type: 'application/x-ndjson' });
+}
+
+/** Throws a `BackupError`. All keys get revision 1. */
+export async function readBackup(
+  { file, app }: Backup,
+  { limits, voting }: NodeConfig,
+): Promise<BootstrapState> {
+  const values = new KeyValueMachine();
+  const machine = new SessionMachine(values);
+  machine.raise(LEVEL, 1);
+  machine.voting = voting ?? null;
+  const at = { level: LEVEL, revision: 1, hasSession: () => false };
+  let stage: 'header' | 'keys' | 'end' = 'header';
+  const problemOf = (record: Partial<Record<string, unknown>>): string | null => {
+    const { format, version, key, value, end, keys } = record;
+    if (stage === 'end') return 'there is more after the last line';
+    if (stage === 'header') {
+      stage = 'keys';
+      if (format !== FORMAT) return 'it is no backup of tabraft';
+      if (version !== VERSION)
+        return `it has version ${String(version)}, and this release reads version ${VERSION}`;
+      return record['app'] === app ? null : `it is a backup of the app "${String(record['app'])}"`;
+    }
+    if (end === true) {
+      stage = 'end';
+      return keys === values.size ? null : `it should have ${String(keys)} keys, and has ${values.size}`;
+    }
+    const problem =
+      checkKey(key, limits.keyBytes) ??
+      (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a text');
+    if (problem !== null) return problem;
+    if (values.get(key as string) !== null) return `the key "${key as string}" comes twice`;
+    values.transact([{ op: 'SET', key: key as string, val: value as string }], at);
+    return values.bytes > MAX_STATE_BYTES ? 'it is larger than a cluster may be' : null;
+  };
+  await readRecords(file, problemOf);
+  if ((stage as string) !== 'end')
+    throw rejection(values.size === 0 && (stage as string) === 'header' ? 'it is empty' : TRUNCATED);
+  return { index: 1, term: 1, timeMs: 0, data: machine.snapshot(), registers: [] };
+}
+
+const TRUNCATED = 'it is truncated';
+
+function rejection(problem: string): BackupError {
+  return new BackupError(`The backup cannot be restored: ${problem}.`);
+}
+
+/** Reads one JSON object a line, or one JSON array of them. Stops at the first problem that `take` returns. */
+async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
+  const splitter = new LineSplitter();
+  let decoder: TextDecoder | undefined;
+  let [number, count] = [0, 0];
+  const add = (record: unknown, place: string): void => {
+    count += 1;
+    const problem = take(Object(record) as object);
+    if (problem !== null) throw rejection(count === 1 ? problem : `${place}: ${problem}`);
+  };
+  /** Null: the file has lines. */
+  let array: string[] | null = null;
+  for (let offset = 0; offset < file.size; offset += CHUNK_SIZE) {
+    const isLast = offset + CHUNK_SIZE >= file.size;
+    const bytes = new Uint8Array(await file.slice(offset, offset + CHUNK_SIZE).arrayBuffer());
+    let text: string;
+    try {
+      text = (decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true })).decode(bytes, {
+        stream: true,
+      });
+    } catch {
+      throw rejection('it is neither UTF-8 nor UTF-16');
+    }
+    if (offset === 0 && text.trimStart().startsWith('[')) array = [];
+    if (array?.push(text)) continue;
+    const lines = splitter.split(text, isLast);
+    for (const [at, line] of lines.entries()) {
+      number += 1;
+      if (line.trim() === '') continue;
+      const record = parsed(line);
+      if (record === undefined && count > 0)
+        throw rejection(isLast && at === lines.length - 1 ? TRUNCATED : `line ${number}: it is no JSON`);
+      add(record, `line ${number}`);
+    }
+  }
+  if (array === null) return;
+  const records = parsed(array.join('')) as unknown[] | undefined;
+  if (records === undefined) throw rejection('it is truncated, or no JSON');
+  for (const [at, record] of records.entries()) add(record, `element ${at + 1}`);
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

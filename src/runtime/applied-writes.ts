@@ -1,0 +1,39 @@
+import type { Raft } from '../core/raft/state.ts';
+import type { Clock } from './clock.ts';
+
+interface Held {
+  readonly index: number;
+  readonly deadline: number;
+  readonly answer: () => void;
+}
+
+/** Holds the answer to a write until this node has applied it, so that the tab's local reads and views show the write. */
+export class AppliedWrites {
+  #held: Held[] = [];
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly raft: Pick<Raft, 'appliedIndex'>,
+  ) {}
+
+  /** The write has happened in any case. So a node that was cut off just now answers at the deadline. */
+  hold(index: number, deadline: number, answer: () => void): void {
+    if (this.raft.appliedIndex >= index) answer();
+    else this.#held.push({ index, deadline, answer });
+  }
+
+  onTurn(): void {
+    if (this.#held.length === 0) return;
+    const [held, now] = [this.#held, this.clock.now()];
+    this.#held = [];
+    for (const each of held) {
+      if (this.raft.appliedIndex >= each.index || now >= each.deadline) each.answer();
+      else this.#held.push(each);
+    }
+  }
+
+  /** The node has stopped. */
+  answerAll(): void {
+    for (const { answer } of this.#held.splice(0)) answer();
+  }
+}

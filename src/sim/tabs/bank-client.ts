@@ -1,0 +1,130 @@
+import { ClusterError, type Entry } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+
+const PURSES = 'purse/';
+const PURSE_COUNT = 4;
+const PAIR = 'pair/';
+const COUNTER = 'counter';
+const PEOPLE = 'people';
+const TIMEOUT_MS = 20_000;
+
+/** What all tabs have counted. */
+export interface Tally {
+  /** Increments that have succeeded, and those that have been called without failing for certain. */
+  certain: number;
+  possible: number;
+}
+
+/** A purse that does not exist holds 0, so all of them always sum to 0. */
+const sumOf = (entries: readonly Pick<Entry<string>, 'key' | 'value'>[]): number =>
+  entries.filter(({ key }) => key.startsWith(PURSES)).reduce((sum, { value }) => sum + Number(value), 0);
+
+/** Uses the calls that are built on transactions and watches: updates, views, presence, prefixes and backups. */
+export class BankClient {
+  readonly #purses;
+
+  constructor(
+    private readonly app: App,
+    private readonly tally: Tally,
+  ) {
+    const { cluster, referee } = app;
+    this.#purses = cluster.live({ prefix: PURSES });
+    this.#purses.subscribe(({ entries, revision }) =>
+      referee.check(sumOf(entries) === 0, 'sum', `${app.name} sees ${sumOf(entries)} at ${revision}`),
+    );
+    cluster
+      .live({ prefix: PAIR })
+      .subscribe(({ entries: { length }, revision }) =>
+        referee.check(length !== 1, 'sum', `${app.name} sees half of a pair at ${revision}`),
+      );
+    const acts = [
+      () => this.#transfer(),
+      () => this.#count(),
+      () => this.#togglePair(),
+      () => this.#export(),
+    ];
+    void app.repeat([1, 4000], () => acts[app.chance(0.5) ? 0 : referee.time.draw([1, 3])]?.());
+    void this.#bePresent();
+  }
+
+  async #transfer(): Promise<void> {
+    const { app } = this;
+    const first = app.referee.time.draw([1, PURSE_COUNT]);
+    const keys = [first, (first % PURSE_COUNT) + 1].map((number) => `${PURSES}${number}`);
+    const transfer = app.cluster.runTransaction(
+      async (tx) => {
+        for (const [at, key] of keys.entries()) {
+          const value = Number((await tx.get(key))?.value ?? 0) + (at === 0 ? -1 : 1);
+          if (value === 0) tx.delete(key);
+          else tx.put(key, String(value));
+        }
+      },
+      { timeoutMs: TIMEOUT_MS },
+    );
+    await app.call('transfer', transfer, TIMEOUT_MS);
+  }
+
+  async #count(): Promise<void> {
+    const { app, tally } = this;
+    const { cluster, referee } = app;
+    const [view, calledAt] = [cluster.live({ key: COUNTER }), referee.time.now];
+    tally.possible += 1;
+    const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), {
+      timeoutMs: TIMEOUT_MS,
+    });
+    const result = await app.call('update', update, TIMEOUT_MS);
+    const shown = Number(view.getSnapshot().entries[0]?.value ?? 0);
+    view.close();
+    if (result instanceof ClusterError) {
+      if (result.outcome === 'failed') tally.possible -= 1;
+      return;
+    }
+    tally.certain += 1;
+    // A node that ends or is cut off right after the commit cannot show it.
+    const isShown = shown >= Number(result.value) || !app.isOpen || !referee.isCalmSince(calledAt);
+    referee.check(isShown, 'ownWrites', `${app.name} has written ${result.value}, and sees ${shown}`);
+    referee.finalChecks.push(() => {
+      const count = Number(referee.ledger.latest.values.get(COUNTER));
+      const detail = `the counter is ${count} after ${tally.certain} to ${tally.possible} increments`;
+      referee.check(count >= tally.certain && count <= tally.possible, 'outcome', detail);
+    });
+  }
+
+  async #togglePair(): Promise<void> {
+    const { app } = this;
+    const then = ['left', 'right'].map((side) => ({ put: `${PAIR}${side}`, value: 'yes' }));
+    await app.call(
+      'pair',
+      app.chance(0.5) ? app.cluster.transact({ then }) : app.cluster.delete({ prefix: PAIR }),
+    );
+  }
+
+  /** Reading a blob takes real time, so no client waits for it. */
+  async #export(): Promise<void> {
+    const { app } = this;
+    const file = await app.call('export', app.cluster.export(), TIMEOUT_MS);
+    if (file instanceof ClusterError) return;
+    void file.text().then((text) => {
+      const lines = text.trimEnd().split('\n').slice(1, -1);
+      const entries = lines.map((line) => JSON.parse(line) as Entry<string>);
+      const isRight = sumOf(entries) === 0 && !entries.some(({ key }) => key.startsWith(PEOPLE));
+      app.referee.finalChecks.push(() =>
+        app.referee.check(isRight, 'sum', `a backup of ${app.name} is wrong`),
+      );
+    });
+  }
+
+  async #bePresent(): Promise<void> {
+    const { app } = this;
+    const { referee } = app;
+    const people = app.cluster.presence(PEOPLE);
+    referee.finalChecks.push(() => {
+      const { length } = [...referee.ledger.latest.values].filter(
+        ([key, value]) => key.startsWith(PEOPLE) && value === app.name,
+      );
+      referee.check(length === Number(app.isOpen), 'presence', `${app.name} has ${length}`);
+    });
+    await app.pause([0, 8000]);
+    if (app.isOpen) await people.set(app.name);
+  }
+}

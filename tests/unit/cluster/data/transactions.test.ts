@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest';
+import { inTabs } from '../../../support/sim-tabs.ts';
+
+const plusOne = (count = '0') => String(Number(count) + 1);
+
+describe('60 concurrent increments from three tabs need at most three attempts each', () => {
+  it.each(['update', 'runTransaction'])('with %s', (call) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.openThree();
+      let attempts = 0;
+      const next = (count?: string) => ((attempts += 1), plusOne(count));
+      const increments = all.flatMap(({ cluster }) =>
+        Array.from({ length: 20 }, () =>
+          call === 'update'
+            ? cluster.update('n', next)
+            : cluster.runTransaction(async (tx) => tx.put('n', next((await tx.get('n'))?.value))),
+        ),
+      );
+      await Promise.all(increments);
+      expect(await all[1].cluster.get('n')).toMatchObject({ value: '60' });
+      expect(attempts).toBeLessThanOrEqual(180);
+    })(),
+  );
+});
+
+describe('update', () => {
+  it(
+    'gets undefined for an absent key, deletes for null, and rejects undefined',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const { value, revision } = await cluster.update('n', plusOne);
+      expect(await cluster.get('n')).toMatchObject({ value, revision });
+      await expect(cluster.update('n', () => undefined as never)).rejects.toMatchObject({ code: 'invalid' });
+      await cluster.update('n', () => null);
+      expect(await cluster.get('n')).toBeNull();
+    }),
+  );
+
+  it(
+    'is not repeated after an unknown outcome',
+    inTabs(async (tabs) => {
+      const [leader, follower] = await tabs.openThree();
+      let attempts = 0;
+      const update = follower.cluster.update('n', (count) => {
+        attempts += 1;
+        void tabs.sleep(3).then(() => (follower.tab.browser.isOffline = true));
+        return plusOne(count);
+      });
+      await expect(update).rejects.toMatchObject({ outcome: 'unknown' });
+      follower.tab.browser.isOffline = false;
+      await tabs.sleep(5000);
+      expect([attempts, (await leader.cluster.get('n'))?.value]).toEqual([1, '1']);
+    }),
+  );
+
+  it(
+    'ends with `conflict` at its deadline, and with the reason of its signal',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const disturbed = async () => (await cluster.put('n', 'other'), 'mine');
+      await expect(cluster.update('n', disturbed, { timeoutMs: 2000 })).rejects.toMatchObject({
+        code: 'conflict',
+        outcome: 'failed',
+      });
+      const controller = new AbortController();
+      const slow = cluster.update('n', () => tabs.sleep(1000).then(() => 'late'), {
+        signal: controller.signal,
+      });
+      const queued = cluster.update('n', () => 'queued', { signal: controller.signal });
+      await tabs.sleep(100);
+      controller.abort('enough');
+      expect(await Promise.allSettled([slow, queued])).toMatchObject([
+        { reason: 'enough' },
+        { reason: 'enough' },
+      ]);
+      await tabs.sleep(2000);
+      expect((await cluster.update('n', (value) => `${value}!`)).value).toBe('other!');
+    }),
+  );
+});
+
+describe('runTransaction', () => {
+  it(
+    'allows no write skew over absent keys',
+    inTabs(async (tabs) => {
+      const [, b, c] = await tabs.openThree();
+      const claims = (
+        [
+          [b, 'b', 'c'],
+          [c, 'c', 'b'],
+        ] as const
+      ).map(([{ cluster }, own, other]) =>
+        cluster.runTransaction(async (tx) => {
+          const isFree = (await tx.get(other)) === null;
+          await tabs.sleep(100);
+          if (isFree) tx.put(own, 'yes');
+          return isFree;
+        }),
+      );
+      expect((await Promise.all(claims)).sort()).toEqual([false, true]);
+    }),
+  );
+
+  it(
+    'shows its own writes, and writes nothing if the callback throws',
+    inTabs(async (tabs) => {
+      const cluster = await tabs.openTab().openCluster<{ n: number }>({ app: 'test', codec: 'json' });
+      const error = new Error('no');
+      const transaction = cluster.runTransaction(async (tx) => {
+        const value = { n: 1 };
+        tx.put('k', value);
+        value.n = 2;
+        expect((await tx.get('k'))?.value).toEqual({ n: 1 });
+        throw error;
+      });
+      await expect(transaction).rejects.toBe(error);
+      expect(await cluster.entries()).toEqual([]);
+      const scope = await cluster.runTransaction((tx) => tx);
+      expect(() => scope.delete('k')).toThrow('has ended');
+    }),
+  );
+
+  it.each(['returns', 'throws'])('starts over if the callback %s after reading two states', (how) =>
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const setBoth = (value: string) =>
+        cluster.transact({
+          then: [
+            { put: 'a', value },
+            { put: 'b', value },
+          ],
+        });
+      await setBoth('old');
+      const both = await cluster.runTransaction(async (tx) => {
+        const a = (await tx.get('a'))?.value;
+        if (a === 'old') await setBoth('new');
+        const b = (await tx.get('b'))?.value;
+        if (a !== b && how === 'throws') throw new Error('they differ');
+        return [a, b];
+      });
+      expect(both).toEqual(['new', 'new']);
+    })(),
+  );
+});
+
+it(
+  'a prefix is deleted in one revision, with what the transaction has put before',
+  inTabs(async (tabs) => {
+    const [, { cluster }] = await tabs.openThree();
+    await Promise.all(
+      ['a', 'a0', ...Array.from({ length: 300 }, (_, at) => `a/${at}`)].map((key) => cluster.put(key, 'v')),
+    );
+    const sizes: number[] = [];
+    cluster.live({ prefix: 'a' }).subscribe(({ loaded, entries }) => loaded && sizes.push(entries.length));
+    await cluster.transact({
+      then: [{ put: 'a/early', value: 'v' }, { deletePrefix: 'a/' }, { put: 'a/late', value: 'v' }],
+    });
+    expect((await cluster.entries()).map(({ key }) => key)).toEqual(['a', 'a/late', 'a0']);
+    await cluster.delete({ prefix: '' });
+    expect(sizes).toEqual([302, 3, 0]);
+    for (const bad of [{}, { prefix: 1 }, { prefix: 'a', limit: 1 }, null])
+      await expect(cluster.delete(bad as never)).rejects.toMatchObject({ code: 'invalid' });
+  }),
+);

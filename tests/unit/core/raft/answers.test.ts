@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { firstConfiguration } from '../../../../src/core/raft/configuration.ts';
+import type { Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { Operation } from '../../../../src/core/raft/message.ts';
+import { step } from '../../../../src/core/raft/raft.ts';
+import { createRaft } from '../../../../src/core/raft/state.ts';
+import { id, options } from '../../../support/core-cluster.ts';
+
+const COMMAND: Operation = { kind: 'command', command: new Uint8Array(1), repeatable: true };
+
+it.each([
+  ['commits the entry that it names', COMMAND, { index: 2, term: 2 }, 2],
+  ['commits no entry of another term at that index', COMMAND, { index: 2, term: 3 }, 0],
+  ['commits nothing that the follower lacks', COMMAND, { index: 4, term: 2 }, 0],
+  ['to a transfer commits nothing', { kind: 'transfer', to: id('B') }, { index: 2, term: 2 }, 0],
+] as const)('an answer %s', (_, operation, named, commitIndex) => {
+  const configuration = firstConfiguration(id('A'), ['A']);
+  const entries: Entry[] = [
+    { index: 1, term: 1, payload: { kind: 'configuration', configuration } },
+    ...[2, 3].map((index): Entry => ({ index, term: 2, payload: { kind: 'noop' } })),
+  ];
+  const raft = createRaft(options('B', { commitsOnAnswers: true }), {
+    hardState: null,
+    snapshot: null,
+    entries,
+  });
+  const envelope = { from: id('A'), to: id('B'), term: 3 };
+  step(raft, [
+    { type: 'message', message: { type: 'heartbeat', ...envelope, commitIndex: 0, readRound: 0 } },
+    { type: 'request', request: 1, operation },
+  ]);
+  const result = { outcome: 'ok', ...named, value: new Uint8Array() } as const;
+  step(raft, [
+    { type: 'message', message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result } },
+  ]);
+  expect([raft.requests.size, raft.commitIndex]).toEqual([0, commitIndex]);
+});
