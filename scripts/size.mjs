@@ -15,7 +15,7 @@ const KB = 1024;
  * another has saved. A change that makes a part grow by more than `ROOM` also sets its new size here, in the same
  * commit.
  */
-const USUAL_KB = { page: 122.8, worker: 89.6, both: 212.3, library: 66.9, 'library worker': 76.8 };
+const USUAL_KB = { page: 123.7, worker: 90, both: 213.7, library: 71.1, 'library worker': 78.6 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
 

@@ -12,7 +12,7 @@ interface Opening {
 const LINGER_MS = 1000;
 
 /** Hot reload may evaluate this module again, so the page keeps the openings. */
-const page = globalThis as { [key: symbol]: Map<string, Opening> | undefined };
+const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
 /** Equal for options that name one cluster. A hash router changes the rest of the fragment. */

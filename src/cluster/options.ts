@@ -80,8 +80,9 @@ export function parseOptions<V>(
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const { app, signaling, invitation, iceServers, worker, codec, quorum, voters, schemas, from } =
     options as Partial<Record<string, unknown>>;
+  const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
-  if (from !== undefined && typeof (from as Partial<Blob> | null)?.arrayBuffer !== 'function')
+  if (from !== undefined && !isFile)
     throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
   return {
     app: parseApp(app),

@@ -93,8 +93,7 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   };
 }
 
-const NO_CONNECTION =
-  'Another tab is there, but no connection to it comes about. Try the same network.';
+const NO_CONNECTION = 'Another tab is there, but no connection to it comes about. Try the same network.';
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
 
 function messageFor(

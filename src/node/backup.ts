@@ -7,6 +7,7 @@ import { checkKey, checkValue } from '../runtime/text-checks.ts';
 import { encodingOf } from '../text/decode.ts';
 import { LineSplitter } from '../text/lines.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
+import type { Backup } from './contract.ts';
 import type { WorkerPlatform } from './platform.ts';
 
 /** Writes and reads backups. docs/library-reference.md describes the format. */
@@ -15,11 +16,6 @@ const FORMAT = 'tabraft-backup';
 const VERSION = 1;
 /** Files are written and read in chunks of about this size. */
 const CHUNK_SIZE = 1024 * 1024;
-
-export interface Backup {
-  readonly file: Blob;
-  readonly app: string;
-}
 
 /** The message says what is wrong with the file. */
 export class BackupError extends Error {}

@@ -8,7 +8,6 @@ import type { LeaveResult } from '../runtime/departures/hand-over.ts';
 import type { Presence } from '../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
-import type { Backup } from './backup.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import type { LockMessage, Wish } from '../runtime/held-locks.ts';
@@ -34,6 +33,12 @@ export interface ClaimOptions {
   /** The cluster removes closed tabs. If it has removed the preferred member, the worker claims another one. */
   readonly mayBeRemoved?: boolean;
   readonly storage: StorageKind;
+}
+
+/** A file to restore, which must be a backup of this app. */
+export interface Backup {
+  readonly file: Blob;
+  readonly app: string;
 }
 
 export interface StartOptions<C extends NodeConfig = NodeConfig> {

@@ -1,9 +1,10 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { assert } from '../core/assert.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
-import { BackupError, type Backup } from './backup.ts';
+import { BackupError } from './backup.ts';
 import { claimMember, memberLock, type Claim } from './claim.ts';
 import type {
+  Backup,
   ClaimOptions,
   NodeApi,
   NodeNotice,

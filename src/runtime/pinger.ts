@@ -120,6 +120,12 @@ export class Pinger {
     return heardAt !== undefined && this.clock.now() - heardAt <= this.options.silenceMs;
   }
 
+  /** For how long a linked member has sent nothing. Null: there is no link. */
+  silentMs(id: MemberId): number | null {
+    const heardAt = this.#peers.get(id)?.heardAt;
+    return heardAt === undefined ? null : this.clock.now() - heardAt;
+  }
+
   roundTripMs(id: MemberId): number | null {
     return this.#peers.get(id)?.roundTripMs ?? null;
   }

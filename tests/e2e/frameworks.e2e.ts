@@ -24,6 +24,11 @@ test.beforeAll(async () => {
   installed = await installPackage();
 });
 
+// A build of Vite leaves this process in production mode, in which a dev server has neither StrictMode nor hot reload.
+test.beforeEach(() => {
+  delete process.env['NODE_ENV'];
+});
+
 const load = async <T>(...path: string[]) => (await import(pathToFileURL(join(...path)).href)) as T;
 const urlOf = ({ resolvedUrls }: { resolvedUrls: { local: string[] } | null }) =>
   resolvedUrls?.local[0] ?? '';

@@ -46,10 +46,13 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'given-up-lock-stays': 168,
   'lease-only-in-worker': 12,
   'lease-ignores-sleep': 12,
-  'denied-callback-again': 2,
-  'lock-needs-leader': 2,
-  'lock-not-requeued': 2,
-  'demotes-first': 3,
+  'lock-outlives-node': 5,
+  'denied-callback-again': 11,
+  'lock-needs-leader': 4,
+  'lock-not-requeued': 4,
+  'lost-worker-is-failed': 18,
+  'demotes-first': 12,
+  'absent-keys-not-counted': 15,
 };
 
 it.each(MUTANTS)('the simulator catches $name: $bug', { timeout: 600_000 }, async (mutant) => {

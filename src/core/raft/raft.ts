@@ -15,6 +15,7 @@ import { snapshotsInTransfer } from './snapshot-sender.ts';
 import * as snapshots from './snapshots.ts';
 import {
   becomeFollower,
+  configurationInForce,
   leaveParent,
   NO_VALUE,
   resetElectionTimer,
@@ -266,6 +267,9 @@ function handleApplied(raft: Raft, index: number, answers: readonly Answer[]): v
 
 function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   replication.advanceCommit(raft, leadership);
+  // While the configuration is joint, the next departure may cost the quorum. So it does not wait for a tick.
+  if (raft.options.isPlacedByDriver && configurationInForce(raft).configuration.outgoing !== null)
+    membership.maintainConfiguration(raft, leadership);
   reads.confirmReadRound(raft, leadership);
   reads.startReadRound(raft, leadership);
   reads.confirmReadRound(raft, leadership);

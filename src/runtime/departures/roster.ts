@@ -25,6 +25,8 @@ interface Known {
   /** When this node learned that its tab is closed. Null: it has a link, or has only fallen silent. */
   closedAt: number | null;
   isAway: boolean;
+  /** The page that last fell silent. */
+  awayPage: string | null;
   /** When it last came back, and how often it did so in a row. */
   backAt: number;
   returns: number;
@@ -91,16 +93,17 @@ export class Roster {
     }
   }
 
-  /** Returns whether the member has just come back. */
+  /** Returns whether the same page has just come back, which shows a flaky link. */
   setAway(member: string, isAway: boolean): boolean {
     const known = this.#of(member);
     const isBack = known.isAway && !isAway;
+    if (isAway && !known.isAway) known.awayPage = known.page;
     known.isAway = isAway;
     if (!isBack) return false;
     const now = this.clock.now();
     known.returns = now - known.backAt < FORGIVEN_MS ? known.returns + 1 : 1;
     known.backAt = now;
-    return true;
+    return known.page === known.awayPage;
   }
 
   /** Null: the member's tab has not told any, or runs an earlier release. */
@@ -153,7 +156,7 @@ export class Roster {
     const now = this.clock.now();
     const known = this.#known.get(member) ?? {
       ...{ presence: null, page: null, toldAt: now, stored: [], openedAt: now, closedAt: null },
-      ...{ isAway: false, backAt: Number.NEGATIVE_INFINITY, returns: 0 },
+      ...{ isAway: false, awayPage: null, backAt: Number.NEGATIVE_INFINITY, returns: 0 },
     };
     this.#known.set(member, known);
     return known;

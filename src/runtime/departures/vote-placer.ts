@@ -13,8 +13,8 @@ import type { Request } from '../session.ts';
 import type { Roster } from './roster.ts';
 
 /** A voter that has been silent for this long gives its vote to a learner. */
-const SILENT_MS = 3000;
-/** After this long it counts as gone. This is also the limit for a while after a silent member has come back. */
+const SILENT_MS = 2000;
+/** After this long it counts as gone. This is also the limit for a while after a silent page has answered again. */
 const GONE_MS = 8000;
 const FLAKY_MS = 60_000;
 /** A member with a longer round trip gets a vote only after the others. */
@@ -32,7 +32,7 @@ export interface PlacerDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly roster: Roster;
-  readonly pinger: Pick<Pinger, 'isReachable' | 'roundTripMs'>;
+  readonly pinger: Pick<Pinger, 'isReachable' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
   policy(): VotingPolicy;
 }
@@ -120,12 +120,12 @@ export class VotePlacer {
     if (leadership === null) return pinger.isReachable(id) ? 'here' : 'gone';
     const silent = silentTicks(leadership, id, raft.ticks);
     const silentMs = silent * raft.options.tickMs;
-    if (silentMs >= SILENT_MS) {
+    const hasAnswered = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
+    // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
+    if (Math.max(silentMs, hasAnswered ? 0 : (pinger.silentMs(id) ?? SILENT_MS)) >= SILENT_MS) {
       roster.setAway(id, true);
       return silentMs >= GONE_MS ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
     }
-    // A new leader counts the silence from its election.
-    const hasAnswered = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     if (!hasAnswered || silent > raft.options.electionTimeoutTicks[0] || !pinger.isReachable(id))
       return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;

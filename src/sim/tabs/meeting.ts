@@ -4,7 +4,10 @@ import { TabNetwork } from './platform/network.ts';
 import type { SimTab } from './platform/tab.ts';
 
 /** `released`: members are treated as servers, as by the library of 630fe27. */
-export type MeetingPolicy = Quorum | 'released';
+export interface MeetingPolicy {
+  readonly quorum: Quorum | 'released';
+  readonly voters: 3 | 5;
+}
 
 export interface MeetingResult {
   /** For how long those present could not write. */
@@ -60,7 +63,7 @@ class Meeting {
     seed: number,
     private readonly policy: MeetingPolicy,
   ) {
-    this.network = new TabNetwork({ seed, ignoresDepartures: policy === 'released' });
+    this.network = new TabNetwork({ seed, ignoresDepartures: policy.quorum === 'released' });
     this.#random = createRandom(seed ^ 0x3ee7);
     this.#absent = Array.from({ length: PEOPLE.most }, () => this.network.openTab());
   }
@@ -110,12 +113,13 @@ class Meeting {
     this.#absent.splice(this.#absent.indexOf(tab), 1);
     const guest: Guest = { tab, cluster: null };
     this.#present.push(guest);
-    const quorum = this.policy === 'dynamic' ? 'dynamic' : 'fixed';
+    const quorum = this.policy.quorum === 'dynamic' ? 'dynamic' : 'fixed';
     guest.cluster = await tab.openCluster({
       app: 'meeting',
       signaling: '/signaling',
       invitation: this.#invitation,
       quorum,
+      voters: this.policy.voters,
     });
     this.#invitation = guest.cluster.invitation;
   }
@@ -125,7 +129,7 @@ class Meeting {
     const isWritten = (): boolean => this.#now - this.#writtenAt <= OUTAGE_MS;
     const isQuiet = (): boolean => {
       const isLost = this.#now - this.#writtenAt >= QUIET_MS.fixed;
-      const kind = isLost ? 'fixed' : isWritten() && this.#isHealthy() ? 'healthy' : this.policy;
+      const kind = isLost ? 'fixed' : isWritten() && this.#isHealthy() ? 'healthy' : this.policy.quorum;
       return (isLost || isWritten()) && this.#now - start >= QUIET_MS[kind];
     };
     while (this.#now < at && !isQuiet()) await this.network.time.sleep(Math.min(WRITE_MS, at - this.#now));

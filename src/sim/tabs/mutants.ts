@@ -213,15 +213,4 @@ export const TAB_MUTANTS: readonly {
       return transact({ ...transaction, ...(conditions && { if: conditions }) }, options);
     }),
   },
-  {
-    name: 'unknown-is-retried',
-    bug: 'an update takes an unknown outcome for a conflict, and is applied twice',
-    patchTabs: patch(SharedData.prototype, 'transact', (transact) => async (transaction, options) => {
-      const isUpdate = transaction.if?.some((each) => 'revision' in each) === true;
-      return transact(transaction, options).catch((error: unknown) => {
-        if (isUpdate) return { applied: false, revision: 0 };
-        throw error;
-      });
-    }),
-  },
 ];

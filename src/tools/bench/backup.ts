@@ -1,4 +1,5 @@
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { collectGarbage } from './garbage.ts';
 import { renderersUnder } from './processes.ts';
 
 const SIZES_MB = [10, 100] as const;
@@ -55,6 +56,7 @@ async function measure({ lab, checkInterrupt }: BenchContext, megabytes: number)
   };
   await page.evaluate((size) => window.app.makeBackup(size), megabytes);
   const restore = await costOf(() => page.evaluate(() => window.app.restore()));
+  await collectGarbage(page);
   const exported = await costOf(() => page.evaluate(() => window.app.export()));
   await page.close();
   await lab.endBrowser();

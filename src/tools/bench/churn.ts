@@ -2,7 +2,12 @@ import type { Page } from 'playwright';
 import { runMeeting, type MeetingPolicy, type MeetingResult } from '../../sim/tabs/meeting.ts';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 
-const POLICIES: readonly MeetingPolicy[] = ['released', 'fixed', 'dynamic'];
+const POLICIES: readonly MeetingPolicy[] = [
+  { quorum: 'released', voters: 3 },
+  { quorum: 'fixed', voters: 3 },
+  { quorum: 'dynamic', voters: 3 },
+  { quorum: 'dynamic', voters: 5 },
+];
 const MEETINGS = { count: 100, durationMs: 3_600_000 };
 const MEETINGS_IF_QUICK = { count: 1, durationMs: 300_000 };
 /** A longer outage is no election: the quorum was lost. */
@@ -34,22 +39,23 @@ async function meetings(
   policy: MeetingPolicy,
 ): Promise<Row[]> {
   const { count, durationMs } = isQuick ? MEETINGS_IF_QUICK : MEETINGS;
+  const name = `${policy.quorum}, ${policy.voters} voters`;
   const results: MeetingResult[] = [];
   for (let seed = 1; seed <= count; seed += 1) {
     checkInterrupt();
     results.push(await runMeeting(seed, policy, durationMs));
-    if (seed % 10 === 0) tell(`${policy}: ${seed} of ${count} meetings`);
+    if (seed % 10 === 0) tell(`${name}: ${seed} of ${count} meetings`);
   }
   const outageMs = results.reduce((sum, result) => sum + result.outageMs, 0);
   const { length: lost } = results.filter(({ longestOutageMs }) => longestOutageMs > LOST_MS);
   return [
     rowOf('churn', {
-      ...{ figure: `${policy}: time in which those present cannot write`, unit: '%' },
+      ...{ figure: `${name}: time in which those present cannot write`, unit: '%' },
       values: [(100 * outageMs) / (count * durationMs)],
-      ...(policy === 'dynamic' && { aim: { bound: 'at most', limit: 0.1, of: 'value' } }),
+      ...(policy.quorum === 'dynamic' && { aim: { bound: 'at most', limit: 0.1, of: 'value' } }),
     }),
     rowOf('churn', {
-      figure: `${policy}: with an outage of more than 30 s`,
+      figure: `${name}: with an outage of more than 30 s`,
       unit: 'meetings',
       values: [lost],
     }),

@@ -97,12 +97,16 @@ window.app = {
 
   makeBackup(megabytes) {
     const [value, keys] = [valueOf('noise', 1000), 1000 * megabytes];
-    const linesOf = (records: object[]): Blob => new Blob(records.map((record) => `${JSON.stringify(record)}\n`));
+    const linesOf = (records: object[]): Blob =>
+      new Blob(records.map((record) => `${JSON.stringify(record)}\n`));
     const chunks = Array.from({ length: megabytes }, (_, chunk) =>
       linesOf(Array.from({ length: 1000 }, (_, at) => ({ key: `${chunk}/${at}`, value }))),
     );
     const header = linesOf([{ format: 'tabraft-backup', version: 1, app: 'backup' }]);
-    backup = { file: new Blob([header, ...chunks, linesOf([{ end: true, keys }])]), lastKey: `${megabytes - 1}/999` };
+    backup = {
+      file: new Blob([header, ...chunks, linesOf([{ end: true, keys }])]),
+      lastKey: `${megabytes - 1}/999`,
+    };
   },
 
   async restore() {
