@@ -16,20 +16,24 @@ const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
 /** Equal for options that name one cluster. A hash router changes the rest of the fragment. */
-export function identityOf({ app, signaling, invitation = '' }: AnyOptions): string {
-  const secrets = [...invitation.matchAll(/[#?&]c=([^#&]*)/g)].map(([, secret]) => secret);
-  return JSON.stringify([app, signaling, invitation.startsWith('#') ? secrets : invitation]);
+export function identityOf({ app, signaling, invitation }: AnyOptions): string {
+  const text = invitation?.trim() ?? '';
+  const secret = [...text.matchAll(/[#?&]c=([^#&]*)/g)].map(([, found]) => found).join();
+  return JSON.stringify([app, signaling, secret || (text.startsWith('#') ? '' : text)]);
 }
 
 /** Opens the cluster unless this page has it open. It is closed soon after the last user has released it. */
 export function acquire(options: AnyOptions): [opened: Promise<Cluster<unknown>>, release: () => void] {
   const [openings, identity] = [(page[OPENINGS] ??= new Map()), identityOf(options)];
   const forget = (): void => {
-    if (openings.get(identity) === opening) openings.delete(identity);
+    for (const [name, each] of openings) if (each === opening) openings.delete(name);
   };
   const open = (): Opening => {
     const opened = (openCluster as (given: AnyOptions) => Promise<Cluster<unknown>>)(options);
     opened.then((cluster) => {
+      // An app that opens its own cluster often puts the invitation into its address next.
+      const named = identityOf({ ...options, invitation: cluster.invitation });
+      if (openings.get(identity) === opening && !openings.has(named)) openings.set(named, opening);
       cluster.addEventListener('change', ({ status }) => status.phase === 'closed' && forget());
     }, forget);
     return { opened, users: 0 };

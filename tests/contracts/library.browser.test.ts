@@ -1,3 +1,4 @@
+import { deleteDB } from 'idb';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ClusterError, openCluster, type Cluster, type KeyChange } from '../../src/cluster/index.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
@@ -197,7 +198,7 @@ describe('keys', () => {
     [
       'a change that both puts and deletes',
       (cluster) => cluster.transact({ then: [{ put: 'a', value: '1', delete: 'b' } as never] }),
-      'expected each change to be { put, value } or { delete }',
+      'expected each change to be { put, value }, { delete } or { deletePrefix }',
     ],
   ])('%s is refused by name', async (_name, call, problem) => {
     const cluster = kept(await openCluster({ app: appOf() }));
@@ -329,13 +330,22 @@ describe('clusters of one browser', () => {
     const app = appOf();
     const host = kept(await openCluster({ app }));
     await host.put('a', '1');
-    const cluster = kept(await openCluster({ app, invitation: host.invitation }));
-    const changes = cluster.watch({ prefix: '' });
-    expect(await take(changes, 1)).toMatchObject([{ key: 'a', value: '1' }]);
-    expect((await errorOf(cluster.startAnew())).message).toContain('reaches a majority');
+    const guest = kept(await openCluster({ app, invitation: host.invitation }));
+    await guest.put('a', '1');
+    await guest.delete('absent'); // The guest stores a commit index with its next entry.
+    expect((await errorOf(guest.startAnew())).message).toContain('reaches a majority');
+    // The guest would stand in for the host as long as this browser has the host's database.
+    const voter = host.status.members.find(({ kind }) => kind === 'voter')?.id;
+    await guest.close();
     await host.close();
+    await deleteDB(
+      `tabraft/${(await deriveKeys(host.invitation.slice('#c='.length), app)).clusterId}/${voter}`,
+    );
+    const cluster = kept(await openCluster({ app }));
+    const changes = cluster.watch({ prefix: '' });
     await expect.poll(() => cluster.status.phase).toBe('no-quorum');
     await Promise.all([cluster.startAnew(), cluster.startAnew()]);
+    expect(await take(changes, 1)).toMatchObject([{ key: 'a', value: '1' }]);
     expect(cluster.invitation).not.toBe(host.invitation);
     await cluster.put('b', '2');
     expect(await cluster.get('a')).toMatchObject({ key: 'a', value: '1' });
@@ -367,7 +377,8 @@ describe('clusters of one browser', () => {
       onChange: () => undefined,
       onSignaling: () => undefined,
       onConnected: () => undefined,
-      onMessage: () => (answers += 1) > 0,
+      // Each page tells its presence without being asked.
+      onMessage: (_, message) => ('type' in message && message.type === 'presence') || (answers += 1) > 0,
       onRefused: () => undefined,
     });
     kept({
@@ -413,7 +424,7 @@ test('a closed cluster leaves no timer, lock, worker or connection behind', asyn
     await second.put('a', '1');
     const changes = second.watch({ prefix: '' });
     await changes.next();
-    expect(resources.open()).toMatchObject({ Worker: 2, BroadcastChannel: 2 });
+    expect(resources.open()).toMatchObject({ Worker: 2, BroadcastChannel: 4 });
     await Promise.all([first.close(), second.close()]);
     expect(second.status).toMatchObject({ phase: 'closed', hasQuorum: false });
     await expect.poll(() => resources.open()).toEqual({});
@@ -434,7 +445,9 @@ describe('what is missing', () => {
   test('a worker that cannot be found: the error says what to configure', async () => {
     const error = await errorOf(openCluster({ app: appOf(), worker: '/not-there/worker.js' }));
     expect(error).toMatchObject({ code: 'not-running', outcome: 'failed' });
-    expect(error.message).toMatch(/worker\.js of tabraft must be beside.*option "worker".*docs\/library\.md/);
+    expect(error.message).toMatch(
+      /worker\.js of tabraft must be beside.*option "worker".*docs\/frameworks\.md/,
+    );
   });
 
   test('a signaling server that is not there: the status names it, and this browser goes on', async () => {

@@ -22,7 +22,8 @@ async function closeDatabase(tab: Tab, before: () => Promise<void> = () => Promi
     // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its database below
     const original = prototype.transaction;
     prototype.transaction = function (this: IDBDatabase, ...asked) {
-      globalThis.database = this;
+      // The worker also opens the database of the site's reserve from time to time.
+      if (this.name.startsWith('tabraft/')) globalThis.database = this;
       return original.apply(this, asked);
     };
   });

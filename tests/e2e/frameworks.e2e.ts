@@ -143,10 +143,11 @@ for (const major of [18, 19]) {
     await writeFile(
       join(root, 'tree.tsx'),
       `import { StrictMode } from 'react';
-      import { ClusterProvider, useStatus } from 'tabraft/react';
+      import { ClusterProvider, useCluster, useStatus } from 'tabraft/react';
       import { App } from './app.tsx';
       const Members = () => <p>{useStatus().members.map(({ name }) => name).join()}</p>;
-      export const Tree = () => <StrictMode><App /><ClusterProvider options={{ app: 'quiz', signaling: '/signaling', codec: 'json' }}><Members /></ClusterProvider></StrictMode>;`,
+      const Invited = () => <ClusterProvider options={{ app: 'quiz', signaling: '/signaling', invitation: '#/route' + useCluster().invitation }}><Members /></ClusterProvider>;
+      export const Tree = () => <StrictMode><App /><ClusterProvider options={{ app: 'quiz', signaling: '/signaling', codec: 'json' }}><Invited /></ClusterProvider></StrictMode>;`,
     );
     const client = `import { hydrateRoot } from 'react-dom/client'; import { Tree } from './tree.tsx'; hydrateRoot(document.querySelector('main'), <Tree />);`;
     await writeFile(join(root, 'main.tsx'), client);

@@ -1,4 +1,4 @@
-import { ClusterError, invalid } from '../cluster-error.ts';
+import { invalid } from '../cluster-error.ts';
 import type { Change, Presence } from '../types.ts';
 import { instructionsOf } from './instructions.ts';
 import { createLiveView } from './live.ts';
@@ -28,12 +28,15 @@ export function createPresence<V>(
   /** The keys of this tab's earlier members, which the next write deletes. */
   const former = new Set<string>();
   let isDirty = false;
-  let writing: Promise<void> | null = null;
+  let isWriting = false;
+  let isClosed = false;
+  let writing = Promise.resolve();
 
   const changeOf = (value: V | null): Change<V> =>
     value === null ? { delete: key } : { put: key, value, ephemeral: true };
 
   const write = async (): Promise<void> => {
+    isWriting = true;
     while (isDirty && data.calls.stop === null) {
       isDirty = false;
       const stale = [...former];
@@ -41,20 +44,22 @@ export function createPresence<V>(
         await data.transact({ then: [...stale.map((old) => ({ delete: old })), changeOf(wanted)] });
         for (const old of stale) former.delete(old);
         isDirty ||= isMissing();
-      } catch (error) {
-        if (!(error instanceof ClusterError) || error.code === 'invalid') throw error;
+      } catch {
+        // `set` has checked the value, so the cause is one that may pass.
         isDirty = true;
         await new Promise<void>((resolve) => data.deps.platform.clock.after(RETRY_MS, resolve));
       }
     }
+    isWriting = false;
   };
   const store = (): Promise<void> => {
     isDirty = true;
-    return (writing ??= write().finally(() => (writing = null)));
+    if (!isWriting) writing = write();
+    return writing;
   };
   const isMissing = (): boolean => {
-    const { loaded, entries, error } = view.getSnapshot();
-    return wanted !== null && loaded && error === null && !entries.some((entry) => entry.key === key);
+    const { loaded, entries } = view.getSnapshot();
+    return wanted !== null && loaded && !entries.some((entry) => entry.key === key);
   };
   const onChange = (): void => {
     const member = memberOf();
@@ -63,19 +68,18 @@ export function createPresence<V>(
       key = `${name}/${member}`;
       isDirty = wanted !== null;
     }
-    // `set` has reported a value that cannot be stored.
-    if (writing === null && (isDirty || isMissing())) store().catch(() => undefined);
+    if (!isWriting && (isDirty || isMissing())) void store();
   };
   view.subscribe(onChange);
 
   const set = async (value: V | null): Promise<void> => {
     const { codec, config, schemas } = data.deps;
     if (isClosed) throw invalid('This presence was closed.');
-    instructionsOf({ then: [changeOf(value)] }, codec, config.limits, schemas); // throws for a bad value
-    wanted = value;
+    const [change] = instructionsOf({ then: [changeOf(value)] }, codec, config.limits, schemas);
+    // This is a copy, which the caller cannot change. A value that the view would leave out throws here.
+    wanted = change?.op === 'OWN' ? data.decode(key, change.val) : null;
     await store();
   };
-  let isClosed = false;
   const close = (): void => {
     if (isClosed) return;
     if (wanted !== null) void set(null);

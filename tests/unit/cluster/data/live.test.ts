@@ -102,6 +102,26 @@ describe('presence', () => {
   );
 
   it(
+    'is set again although the entry of another tab cannot be decoded',
+    inTabs(async (tabs) => {
+      const [a] = await tabs.openThree();
+      await a.cluster.put('people/other', 'no JSON');
+      const tab = tabs.openTab();
+      const cluster = await tab.openCluster<string>({
+        app: 'test',
+        signaling: '/signaling',
+        invitation: tabs.invitation,
+        codec: 'json',
+      });
+      const people = cluster.presence('people');
+      await people.set('Ada');
+      await a.cluster.delete(people.key);
+      await tabs.sleep(3000);
+      expect([valuesOf(people), people.getSnapshot().error?.code]).toEqual([['Ada'], 'undecodable']);
+    }),
+  );
+
+  it(
     'never has a tab twice after a reload, even if its goodbye is lost',
     inTabs(async (tabs) => {
       const [a, b] = await tabs.openThree();
