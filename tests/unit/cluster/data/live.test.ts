@@ -107,7 +107,7 @@ describe('presence', () => {
       const [a] = await tabs.openThree();
       await a.cluster.put('people/other', 'no JSON');
       const tab = tabs.openTab();
-      const cluster = await tab.openCluster<string>({
+      const cluster = await tab.openCluster({
         app: 'test',
         signaling: '/signaling',
         invitation: tabs.invitation,
