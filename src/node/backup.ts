@@ -76,7 +76,7 @@ export async function readBackup(
   };
   await readRecords(file, problemOf);
   if ((stage as string) !== 'end')
-    throw rejection(values.size === 0 && (stage as string) === 'header' ? 'it is empty' : TRUNCATED);
+    throw rejection((stage as string) === 'header' ? 'it is empty' : TRUNCATED);
   return { index: 1, term: 1, timeMs: 0, data: machine.snapshot(), registers: [] };
 }
 

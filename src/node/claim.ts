@@ -12,8 +12,8 @@ export interface Claim {
 
 /**
  * How long to wait for the lock of the preferred member. After a reload, the tab's previous worker may still hold it
- * for a moment, or a stand-in, which gives it up when it sees this request. A duplicated tab waits just as long. It becomes another member, unless the original tab closes
- * meanwhile.
+ * for a moment. A stand-in releases it when it sees this request. A duplicated tab waits just as long. It becomes
+ * another member, unless the original tab closes meanwhile.
  */
 const PREDECESSOR_TIMEOUT_MS = 3000;
 
@@ -39,7 +39,7 @@ export async function claimMember(
   const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
     platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
   const stored = await list();
-  // Whoever clears the site's data deletes all members. A tab that deletes a removed one keeps its own.
+  // Clearing the site's data deletes all members. If others remain, a sibling tab has deleted this one after its removal.
   const wasRemoved = mayBeRemoved && stored.length > 0 && !stored.some((memberId) => memberId === preferred);
   const isSameMember = isStandIn || (wanted.isSameMember && !wasRemoved);
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;

@@ -1,11 +1,11 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
-import { FIRST_LEVEL, FULL_DISK_LEVEL } from '../core/level.ts';
+import { FULL_DISK_LEVEL } from '../core/level.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { joinRefusal } from '../core/raft/membership.ts';
-import { levelInForce } from '../core/raft/levels.ts';
+import { levelInForce, levelOf } from '../core/raft/levels.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
@@ -140,7 +140,7 @@ export class NetworkedReplica<S = never> {
     });
     this.#fullDisks = new FullDisks({
       clock,
-      readsReports: (member) => (this.core.raft.memberLevels.get(member) ?? FIRST_LEVEL) >= FULL_DISK_LEVEL,
+      readsReports: (member) => levelOf(this.core.raft, member) >= FULL_DISK_LEVEL,
       pingAll: () => this.pinger.pingAll(),
       onChange: () => this.#onFullDisks(),
     });

@@ -1,5 +1,5 @@
 import type { MemberId } from '../core/ids.ts';
-import { allMembers } from '../core/raft/configuration.ts';
+import { findMember } from '../core/raft/configuration.ts';
 import { configurationInForce } from '../core/raft/state.ts';
 import type { Presence } from '../runtime/departures/roster.ts';
 import { memberLock } from './claim.ts';
@@ -65,6 +65,7 @@ export class Siblings {
       const former = raft.leader === null ? undefined : closed.find((id) => !this.#isMember(id));
       if (former !== undefined) await this.#delete(former as MemberId);
     } catch {
+      // A later check repeats a failed deletion.
       // The node notices by itself if the storage has failed. Until then, its browser counts as having no other members.
       if (this.list === null) this.#set({ stored: [raft.id], closed: [] });
     }
@@ -90,7 +91,7 @@ export class Siblings {
   }
 
   #isMember(member: string): boolean {
-    return allMembers(configurationInForce(this.deps.raft).configuration).some(({ id }) => id === member);
+    return findMember(configurationInForce(this.deps.raft).configuration, member as MemberId) !== null;
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { assert } from '../core/assert.ts';
+import { sleep } from '../runtime/clock.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 import { BackupError } from './backup.ts';
 import { claimMember, memberLock, type Claim } from './claim.ts';
@@ -155,8 +156,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       const identity = this.#identity;
       return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
     };
-    while (!(await isWanted()))
-      await new Promise<void>((resolve) => this.platform.clock.after(WANTED_PERIOD_MS, resolve));
+    while (!(await isWanted())) await sleep(this.platform.clock, WANTED_PERIOD_MS);
   }
 
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {

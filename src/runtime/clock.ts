@@ -8,6 +8,10 @@ export interface Clock {
   soon(callback: () => void): void;
 }
 
+export function sleep(clock: Pick<Clock, 'after'>, delayMs: number): Promise<void> {
+  return new Promise((resolve) => clock.after(delayMs, resolve));
+}
+
 let taskTime: number | null = null;
 
 /**

@@ -1,3 +1,4 @@
+import { sleep } from '../../runtime/clock.ts';
 import { invalid } from '../cluster-error.ts';
 import type { Change, Presence } from '../types.ts';
 import { instructionsOf } from './instructions.ts';
@@ -47,7 +48,7 @@ export function createPresence<V>(
       } catch {
         // `set` has checked the value, so the cause is one that may pass.
         isDirty = true;
-        await new Promise<void>((resolve) => data.deps.platform.clock.after(RETRY_MS, resolve));
+        await sleep(data.deps.platform.clock, RETRY_MS);
       }
     }
     isWriting = false;

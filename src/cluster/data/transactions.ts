@@ -1,5 +1,6 @@
 import { checkNames } from '../../config/option-names.ts';
 import type { ItemView } from '../../node/item-view.ts';
+import { sleep } from '../../runtime/clock.ts';
 import { checkKey } from '../../runtime/text-checks.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
 import type { Change, Entry, RetryOptions, TransactionScope, Updated } from '../types.ts';
@@ -71,7 +72,7 @@ export class Transactions<V> {
         if (result !== null) return result;
         lane ??= attempt.firstKey;
         const backoffMs = Math.min(MAX_BACKOFF_MS, (clock.now() - startedAt + 1) * 2 ** (conflicts + 1));
-        await limit.race(new Promise<void>((resolve) => clock.after(backoffMs * this.random(), resolve)));
+        await limit.race(sleep(clock, backoffMs * this.random()));
       }
     } finally {
       leaveLane?.();

@@ -126,8 +126,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and founds another one with `state`, or else with what this tab's member holds. The member stays stored. If the new
-   * one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
+   * Leaves this cluster, and founds another one with `state`, or else with what this tab's member holds. The member stays
+   * stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
    */
   async startAnew(state: BootstrapState | null = null): Promise<void> {
     this.#recovery.cancel();

@@ -55,7 +55,7 @@ export function nextLevel(raft: Raft, leadership: Leadership, at = raft.ticks): 
 }
 
 /** A member that has not said what it reads may be of the first release. */
-function levelOf(raft: Raft, id: MemberId): number {
+export function levelOf(raft: Raft, id: MemberId): number {
   return raft.memberLevels.get(id) ?? FIRST_LEVEL;
 }
 

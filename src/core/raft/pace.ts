@@ -1,5 +1,6 @@
 import type { MemberId } from '../ids.ts';
 import { FIRST_LEVEL } from '../level.ts';
+import { levelOf } from './levels.ts';
 import { placeInCrowd } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
@@ -41,7 +42,7 @@ export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberI
   if (placeInCrowd(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
   // The first release has no more patience than a voter.
-  const isPatient = (raft.memberLevels.get(id) ?? FIRST_LEVEL) > FIRST_LEVEL;
+  const isPatient = levelOf(raft, id) > FIRST_LEVEL;
   return isPatient ? CROWD_FACTOR * ticks : ticks;
 }
 

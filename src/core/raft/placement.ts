@@ -101,7 +101,7 @@ function isFit(member: Placed): boolean {
 }
 
 /** Whether more than half of these voters answer. */
-export function canDecide(voters: readonly Placed[]): boolean {
+function canDecide(voters: readonly Placed[]): boolean {
   return 2 * voters.filter(answers).length > voters.length;
 }
 

@@ -1,6 +1,7 @@
 import { allMembers, electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
 import { nextStep, wantedVoters } from '../../core/raft/placement.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
+import { sleep } from '../clock.ts';
 import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;
@@ -14,7 +15,7 @@ const RETRY_MS = 100;
  */
 export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
-/** The side of a tab that goes. The leader moves its vote once it knows the tab's wish, so the tab only has to stay for that. */
+/** Keeps a departing tab open until the leader has moved its vote. */
 export class HandOver {
   constructor(
     private readonly deps: PlacerDeps,
@@ -28,7 +29,7 @@ export class HandOver {
     // The leader may be promoting this member while its wish is in flight. A round trip later, the log shows that.
     if (raft.leader !== null && raft.leadership === null)
       await new Promise((resolve) => request({ kind: 'read' }, ROUND_TRIP_MS, resolve));
-    while (this.#hasSomethingToHandOver() && clock.now() < deadline) await this.#sleep(POLL_MS);
+    while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
   }
 
   async leave(timeoutMs: number): Promise<LeaveResult> {
@@ -54,7 +55,7 @@ export class HandOver {
         if (outcome === 'ok' && !hasVote) return 'removed';
         if (outcome !== 'failed') result = 'unknown';
       }
-      await this.#sleep(isDue ? RETRY_MS : POLL_MS);
+      await sleep(clock, isDue ? RETRY_MS : POLL_MS);
     }
     return raft.removed ? 'removed' : result;
   }
@@ -72,9 +73,5 @@ export class HandOver {
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
     return raft.leadership !== null && nextStep(members, wanted, raft.id) !== null;
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.deps.clock.after(ms, resolve));
   }
 }

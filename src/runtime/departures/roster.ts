@@ -32,7 +32,7 @@ interface Known {
   returns: number;
 }
 
-/** After its first, second and later returns, a member waits this long for a vote that nobody else needs to give up. */
+/** A member waits this long for a vote, unless a voter needs a successor. The index is the number of its recent returns. */
 const PROBATION_MS = [0, 0, 10_000, 30_000];
 /** A member that has stayed this long starts with a clean record. */
 const FORGIVEN_MS = 120_000;

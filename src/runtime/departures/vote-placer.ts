@@ -1,5 +1,6 @@
 import type { MemberId } from '../../core/ids.ts';
-import { FIRST_LEVEL, VOTING_LEVEL } from '../../core/level.ts';
+import { VOTING_LEVEL } from '../../core/level.ts';
+import { levelOf } from '../../core/raft/levels.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../core/raft/message.ts';
@@ -141,5 +142,5 @@ export class VotePlacer {
 
 /** Whether a member runs a release that tells its presence, and places votes when it leads. */
 export function placesVotes(raft: Raft, id: MemberId): boolean {
-  return id === raft.id || (raft.memberLevels.get(id) ?? FIRST_LEVEL) >= VOTING_LEVEL;
+  return id === raft.id || levelOf(raft, id) >= VOTING_LEVEL;
 }
