@@ -2,8 +2,8 @@ import { TextError, type TextPlace } from '../text/place.ts';
 import type { Item, LockWish, Transaction } from './store/request.ts';
 
 /**
- * Histories: what clients requested, and what answers they got. The events are similar to Jepsen's (docs/testing.md),
- * and their order in a file is their order in time.
+ * Histories: what clients requested, and what answers they got. The events are similar to Jepsen's
+ * (docs/testing/checker.md), and their order in a file is their order in time.
  */
 
 /** The operations of a single register. */

@@ -230,7 +230,7 @@ export interface Tabraft {
   /** Acts on this tab's node, or asks the named member's tab to do it. */
   node: Record<NodeAction, (name?: string) => Promise<void>>;
   ping(name: string): Promise<PingResult>;
-  /** What the nodes did, as typed events with vector clocks (docs/testing.md). */
+  /** What the nodes did, as typed events with vector clocks (docs/testing/traces.md). */
   trace: {
     /**
      * `scope` is `node` (default) for this tab's node, or `cluster` for all nodes whose tabs answer, merged by
