@@ -20,6 +20,8 @@ import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly network: NetworkOptions;
   readonly onNotice: (notice: NodeNotice) => void;
+  /** Called before the tab starts. The test kits attach here. */
+  onCreated?(cluster: Cluster<V>, tab: ClusterTab<AppHandle, NodeConfig, V>): void;
 }
 
 /** A tab that has just started may take so long to find the others. Until then, users need not be told. */
@@ -84,6 +86,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async #start(): Promise<this> {
     const { network, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
+    this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
         createHandle: (options) => new AppHandle({ ...options, network }),

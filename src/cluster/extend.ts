@@ -1,15 +1,14 @@
 /**
  * The seam for code that builds on the library: another platform, configuration or worker, and messages between pages.
- * The lab and the simulator import only this module and `index.ts`. The package does not export it.
+ * The lab, the simulator and the test kits import only this module and `index.ts`. The package does not export it.
  */
 
 import type { Pairing } from './mesh/pairing.ts';
 
 // Opening a cluster
-export { AppCluster } from './app-cluster.ts';
+export type { AppSetup } from './app-cluster.ts';
 export { ClusterTab } from './cluster-tab.ts';
-export { parseOptions, type OpeningCall } from './options.ts';
-export { deleteRoom, listRooms } from './rooms.ts';
+export { TEST_HOOK, type TestHook } from './test-hook.ts';
 
 // Platforms
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './browser/needs.ts';
@@ -37,6 +36,7 @@ export { ClusterError } from './cluster-error.ts';
 export { TEXT } from './data/codec.ts';
 export { consistencyOf, timeoutOf } from './data/call-options.ts';
 export type { DataCalls } from './data/data-calls.ts';
+export { originalName } from './data/lock-arguments.ts';
 export type { SharedData } from './data/shared-data.ts';
 export { checkKey, checkValue, checkWrite } from '../runtime/text-checks.ts';
 

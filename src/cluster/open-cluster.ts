@@ -2,28 +2,31 @@ import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from '../config/node-config.ts'
 import type { NodeNotice } from '../node/contract.ts';
 import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
-import { AppCluster } from './app-cluster.ts';
+import { AppCluster, type AppSetup } from './app-cluster.ts';
 import { startWorker } from './browser/find-worker.ts';
 import { checkIceServers, IceServers, type AskForIceServers } from './mesh/ice-servers.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
 import type { Platform } from './platform.ts';
+import { testHook } from './test-hook.ts';
 import type { Cluster } from './types.ts';
 import { browserPlatform } from './browser/platform.ts';
 
 /** Each call opens one more cluster: a page may have several, of one app or of many. */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
+  const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
-  const iceServers = openIceServers(parsed.iceServers);
+  const iceServers = openIceServers(hook?.simulated ? [] : parsed.iceServers);
   await iceServers.renew();
   const { signalingUrl, voting } = parsed;
-  return AppCluster.open({
+  const setup: AppSetup<V> = {
     ...parsed,
     ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...NODE_DEFAULTS, voting },
     network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
     onNotice: tell,
-  });
+  };
+  return AppCluster.open(hook?.adjust(setup, options) ?? setup);
 }
 
 /** Throws where no cluster can be opened, and for options that make no sense. */
@@ -31,6 +34,8 @@ export async function prepare<V>(
   options: unknown,
   call: Parameters<typeof parseOptions>[2],
 ): Promise<[ParsedOptions<V>, Platform]> {
+  const simulated = testHook()?.simulated;
+  if (simulated) return [parseOptions<V>(options, simulated.baseUrl, call), simulated.platform];
   const missing = await findMissingNeed();
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
   const parsed = parseOptions<V>(options, document.baseURI, call);

@@ -26,6 +26,8 @@ export interface ProxyDeps<M extends Routed = Message> {
   /** Hands a message to the transport. False: it could not be sent. */
   send(message: M): boolean;
   onFault(what: FaultCount, message: M): void;
+  /** A rule has applied to a message. */
+  readonly onHit?: ((rule: FaultRule) => void) | undefined;
 }
 
 interface Held<M> {
@@ -71,7 +73,7 @@ export class MessageProxy<M extends Routed = Message> {
     }
     const { from, to, type } = message;
     const route = { from: this.deps.nameOf(from), to: this.deps.nameOf(to), type };
-    const verdict = judge(this.#rules, route, this.#random);
+    const verdict = judge(this.#rules, route, this.#random, this.deps.onHit);
     switch (verdict.action) {
       case 'pass':
         this.#inOrder(message, 0);

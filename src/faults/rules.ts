@@ -31,14 +31,20 @@ const COPY_MS: readonly [number, number] = [0, 100];
 /**
  * Applies all rules to one message. A `drop` that strikes wins over everything, then a `hold`. The delays of all
  * other rules add up. A random number is drawn only for a rule that matches, so that a rule for other links does not
- * change a run.
+ * change a run. `onHit` gets each rule that applies to the message.
  */
-export function judge(rules: readonly FaultRule[], route: Route, random: Random): Verdict {
+export function judge(
+  rules: readonly FaultRule[],
+  route: Route,
+  random: Random,
+  onHit?: (rule: FaultRule) => void,
+): Verdict {
   const struck = rules.filter(
     (rule) =>
       matches(rule, route) && (rule.probability === undefined || nextFraction(random) < rule.probability),
   );
   if (struck.length === 0) return { action: 'pass' };
+  for (const rule of struck) onHit?.(rule);
   for (const action of ['drop', 'hold'] as const) {
     const rule = struck.find(({ kind }) => kind === action);
     if (rule !== undefined) return { action, rule: rule.id };

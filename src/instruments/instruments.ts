@@ -5,6 +5,7 @@ import type { Message } from '../core/message.ts';
 import type { Effect, Input } from '../core/raft/interface.ts';
 import type { Raft } from '../core/raft/state.ts';
 import { MessageProxy, type FaultCount, type ProxyOptions } from '../faults/proxy.ts';
+import type { FaultRule } from '../faults/rule.ts';
 import type { NodeObserver } from '../node/replica.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
@@ -24,6 +25,7 @@ export interface InstrumentParts {
   /** Puts a message on its link. False: there is none, or it is full. */
   deliver(message: Message, stamp: Stamp | null): boolean;
   onFault?(what: FaultCount, to: MemberId): void;
+  readonly onHit?: ((rule: FaultRule) => void) | undefined;
 }
 
 /** A message on its way through the proxy. `stamp`: null if this node keeps no trace. */
@@ -33,7 +35,7 @@ interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
 }
 
 /**
- * What the lab adds to a node: faults for outgoing messages, a trace of what the node does, and a recording of its
+ * What the lab and the test kits add to a node: faults for outgoing messages, a trace of what the node does, and a recording of its
  * inputs.
  */
 export class Instruments implements NodeObserver {
@@ -50,6 +52,7 @@ export class Instruments implements NodeObserver {
     this.proxy = new MessageProxy<Outgoing>(parts.proxy, {
       clock: parts.clock,
       nameOf: (id) => parts.nameOf(id),
+      onHit: parts.onHit,
       send: ({ message, stamp }) => parts.deliver(message, stamp),
       onFault: (what, { to, message, stamp }) => {
         if (stamp !== null) this.trace?.onFault(what, message, stamp);

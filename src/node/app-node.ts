@@ -4,8 +4,10 @@ import type { NodeStatus } from './contract.ts';
 import { NetworkedReplica } from './networked-replica.ts';
 import { gistOf, type NodeKind } from './worker-main.ts';
 
+export type AppKind = NodeKind<NetworkedReplica<unknown>, NodeStatus, NodeConfig>;
+
 /** An app's node has no faults, traces or registers. Only its page can stop or read it. */
-export const APP_NODE: NodeKind<NetworkedReplica, NodeStatus, NodeConfig> = {
+export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
   gist: gistOf,
   backups: {

@@ -50,6 +50,8 @@ export interface HostedParts<C extends NodeConfig> extends Identity {
   readonly platform: WorkerPlatform;
   readonly config: C;
   readonly storage: Storage;
+  /** This start has created the cluster. */
+  readonly isFounder?: boolean;
   readonly links: MessagePort;
   readonly onChange: () => void;
   readonly onNotice: (notice: NodeNotice) => void;
@@ -197,6 +199,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       platform: this.platform,
       config,
       storage,
+      isFounder: bootstrap,
       links: ports.links,
       onChange: () => {
         space?.onState();

@@ -14,6 +14,8 @@ export class Scheduler {
   now = 0;
   /** The number of events that have run. */
   steps = 0;
+  /** Lets a clock that rests know that there is something to do. */
+  onScheduled: (() => void) | null = null;
   #heap: ScheduledEvent[] = [];
   #order = 0;
   #soon: (() => void)[] = [];
@@ -33,6 +35,7 @@ export class Scheduler {
       position = parent;
     }
     heap[position] = event;
+    this.onScheduled?.();
   }
 
   /** Runs a callback after the current event, before time advances. */

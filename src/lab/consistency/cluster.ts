@@ -1,18 +1,8 @@
-import type { FaultRule, LinkCounters, NodeAction, Status } from '../api.ts';
+import type { MemberAction } from '../../faults/kinds.ts';
+import type { FaultRule, LinkCounters, Status } from '../api.ts';
 import { endpointOf, type Endpoint, type Method } from './endpoint.ts';
 
-/** What can be done to a member: to its node and, if the browser is driven from outside, to its tab. */
-export type MemberAction =
-  | NodeAction
-  | 'reload'
-  /** Stops page and worker until `thaw`. */
-  | 'freeze'
-  | 'thaw'
-  /** Kills the tab's process. `open-tab` opens the tab again. */
-  | 'kill-tab'
-  | 'open-tab'
-  /** Kills all tabs at once, and opens them again. */
-  | 'kill-browser';
+export type { MemberAction };
 
 /** The way to a cluster of tabs: from within one of them, or from outside through the browser. */
 export interface ClusterPort {

@@ -2,6 +2,7 @@ import type { FaultRule, TestFigure, WriteResult } from '../api.ts';
 import type { HistoryEvent } from '../../check/history.ts';
 import { nextInteger, type Random } from '../../core/random.ts';
 import { messageOf } from '../../core/error-text.ts';
+import type { Undo } from '../../faults/kinds.ts';
 import { presetRules } from '../../faults/presets.ts';
 import { Client, type Patience } from './client.ts';
 import { Cluster, unsettled, type ClusterPort, type MemberAction } from './cluster.ts';
@@ -43,9 +44,6 @@ export interface TestRunDeps {
   onStep(text: string): void;
   onProgress(progress: Progress): void;
 }
-
-/** Repairs what was broken. */
-export type Undo = () => Promise<void>;
 
 const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;

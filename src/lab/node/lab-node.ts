@@ -12,7 +12,6 @@ import type { ItemsResult, NodeNotice } from '../../node/contract.ts';
 import type { NodeObserver } from '../../node/replica.ts';
 import type { HostedReplica, HostedParts } from '../../node/worker-main.ts';
 import { NetworkedReplica, type NodeExtension } from '../../node/networked-replica.ts';
-import type { Follow } from '../../node/node-operations.ts';
 import { mixSeed } from '../../core/random.ts';
 import { withRegisters } from '../../node/registers.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
@@ -21,21 +20,17 @@ import { systemClock, wallClock } from '../../runtime/clock.ts';
 import type { DriverEvent } from '../../runtime/driver.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../runtime/results.ts';
 import type { StorageError } from '../../storage/storage.ts';
-import { traceStamps } from '../../trace/stamps.ts';
 import type { Stamp, Tracer } from '../../trace/tracer.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 import { CapturedStates } from './captured-states.ts';
 import type { LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
 import { detailOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
-import { Instruments } from '../../instruments/instruments.ts';
+import { InstrumentPlug } from '../../instruments/plug.ts';
+import { registerRules } from '../../instruments/rules.ts';
 import { describeEntry } from './log-view.ts';
 import { describeEvent } from './notices.ts';
-import { createMachine, raftRules, registerRules } from './rules.ts';
 import { Traffic } from './traffic.ts';
-
-const MAX_DELAYED_MESSAGES = 10_000;
-const MAX_HELD_MESSAGES = 1000;
 
 export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> {
   /** Null: this node keeps no trace. */
@@ -159,8 +154,7 @@ export class LabNode implements HostedReplica<LabStatus> {
   }
 
   setRules(rules: readonly FaultRule[]): void {
-    this.plug.instruments.trace?.onRules(rules);
-    this.plug.instruments.proxy.setRules(rules);
+    this.plug.setRules(rules);
   }
 
   pause(): void {
@@ -249,83 +243,61 @@ export class LabNode implements HostedReplica<LabStatus> {
 }
 
 /** Everything that the lab plugs into a node: the quorum registers, and instruments around the core. */
-class Plug implements NodeExtension<Stamp> {
+class Plug extends InstrumentPlug {
   readonly traffic = new Traffic();
   readonly awaitingSnapshot = new Set<() => void>();
   /** How often the proxy has lost messages, because it kept too many. */
   readonly counters: Record<string, number> = {};
-  readonly seed: number;
   readonly registers: NonNullable<NodeExtension<Stamp>['registers']>;
-  readonly rules = raftRules;
-  readonly createMachine = createMachine;
-  readonly createStamps = traceStamps;
   #raft: Raft | null = null;
-  #instruments: Instruments | null = null;
 
   constructor(
     private readonly parts: LabNodeParts,
     stored: Awaited<ReturnType<LabNodeParts['storage']['loadRegisters']>>,
   ) {
-    const { config, memberId } = parts;
-    this.seed = config.proxy.seed;
-    this.registers = withRegisters({
-      ...{ options: registerOptions(memberId, config), stored, rules: registerRules },
-      proposeMs: config.timing.requestTimeoutMs,
-    });
-  }
-
-  get instruments(): Instruments {
-    if (this.#instruments === null) throw new Error('the node has not called observe yet');
-    return this.#instruments;
-  }
-
-  get follow(): Follow | null {
-    const operations = this.parts.tracer?.operations ?? null;
-    return operations && ((...asked) => operations.follow(...asked));
-  }
-
-  observe(raft: Raft, deliver: (message: Message, stamp: Stamp | null) => boolean): NodeObserver {
-    const { memberId, config, tracer } = this.parts;
-    const seed = mixSeed(config.proxy.seed, memberId);
-    const instruments = new Instruments(raft, {
-      ...{ clock: systemClock, now: wallClock, tracer, deliver },
-      proxy: { seed, maxDelayed: MAX_DELAYED_MESSAGES, maxHeld: MAX_HELD_MESSAGES },
+    const { config, memberId, tracer } = parts;
+    super({
+      clock: systemClock,
+      now: wallClock,
+      tracer,
+      seed: config.proxy.seed,
+      proxySeed: mixSeed(config.proxy.seed, memberId),
       nameOf: (id) => this.#nameOf(id),
       onFault: (what, to) => {
         this.traffic.onFault(what, to);
         if (what === 'hold-overflow' || what === 'delay-overflow') this.#onProxyOverflow(what);
       },
     });
+    this.registers = withRegisters({
+      ...{ options: registerOptions(memberId, config), stored, rules: registerRules },
+      proposeMs: config.timing.requestTimeoutMs,
+    });
+  }
+
+  override observe(raft: Raft, deliver: (message: Message, stamp: Stamp | null) => boolean): NodeObserver {
+    const observer = super.observe(raft, deliver);
     this.#raft = raft;
-    this.#instruments = instruments;
     return {
-      storage: (storage) => instruments.storage(storage),
-      onStep: (inputs, effects) => instruments.onStep(inputs, effects),
-      onRegisterStep: instruments.onRegisterStep,
+      ...observer,
       onEvent: (event) => {
-        instruments.onEvent(event);
+        observer.onEvent?.(event);
         this.#onEvent(event);
       },
-      onStop: (reason) => instruments.onStop(reason),
     };
   }
 
-  send(message: Message): void {
+  override send(message: Message): void {
     this.traffic.onSent(message.to);
-    this.instruments.send(message);
+    super.send(message);
   }
 
-  onReceived(message: Message, stamp: Stamp | null): void {
-    this.instruments.received(message, stamp);
+  override onReceived(message: Message, stamp: Stamp | null): void {
+    super.onReceived(message, stamp);
     this.traffic.onReceived(message.from);
   }
 
-  onLinks(linked: readonly MemberId[]): void {
-    this.instruments.trace?.onLinks(linked);
-  }
-
-  onRefused(what: 'frames' | 'messages', reason: string, isFirst: boolean): void {
-    if (what === 'frames') this.instruments.trace?.onRefused('frame', null, reason);
+  override onRefused(what: 'frames' | 'messages', reason: string, isFirst: boolean): void {
+    super.onRefused(what, reason, isFirst);
     const text =
       what === 'frames'
         ? `A frame of another tab was dropped: ${reason}.`

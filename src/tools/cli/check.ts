@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import type { Operation, ParsedHistory } from '../../check/history.ts';
-import { checkOperations, type CheckResult, type KeyResult } from '../../check/linearizability.ts';
+import type { ParsedHistory } from '../../check/history.ts';
+import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
+import { explanationOf } from '../../check/explain.ts';
 import { foreignOperation, isModelName, MODELS, type ModelName } from '../../check/models.ts';
 import { HistoryReader } from '../../check/read-history.ts';
 import { renderHtml } from '../../check/visualize.ts';
@@ -25,9 +26,6 @@ JSON lines, one JSON array, or the EDN of Jepsen and Knossos. "-" is standard in
 
 Exit status: 0 all histories are linearizable; 1 one is not; 2 a file cannot be read or has no
 operations, or bad usage; 3 a verdict is unknown; 130 interrupted.`;
-
-/** How many operations an explanation lists. */
-const MAX_LINES = 5;
 
 // SIGINT has no handler on purpose. A handler would have to wait for the search, which never yields. The system ends
 // the process at once, and shells report status 130.
@@ -114,41 +112,7 @@ async function read(file: string): Promise<ParsedHistory> {
 function asText({ file, result, ms, chosen }: Judged): string {
   const lines = [`${file}: ${result.verdict} (${result.operations} operations, ${ms} ms)`];
   if (chosen !== undefined) lines.push(`  ${chosen}`);
-  for (const key of result.keys) if (key.verdict !== 'linearizable') lines.push(...explain(key));
-  return lines.join('\n');
-}
-
-function explain({ key, title, verdict, operations, failure }: KeyResult): string[] {
-  if (failure === null) return [`  ${title}: ${verdict}`];
-  const { error, isFirst, prefix, longest } = failure;
-  const describe = (operation: Operation): string => {
-    const whole = operations.find(({ id }) => id === operation.id) ?? operation;
-    // An operation that had not returned by then counts as unknown, whatever its later outcome.
-    return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
-  };
-  const lines = (some: readonly Operation[]): string[] =>
-    some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
-  const explained = [
-    `  ${title}: no order explains the first ${prefix.length} operations, once that of ${placeOf(error)} returns:`,
-    ...lines([error]),
-  ];
-  if (!isFirst) explained.push('  fewer may do: there was no time to find out');
-  const [best = []] = longest;
-  if (best.length === 0) return explained;
-  const missing = prefix.filter((operation) => operation.outcome === 'ok' && !best.includes(operation));
-  return [
-    ...explained,
-    `  the longest partial order has ${best.length} of them, and ends with`,
-    ...lines(best.slice(-MAX_LINES)),
-    '  without a place are',
-    ...lines(missing.slice(0, MAX_LINES)),
-    ...(missing.length > MAX_LINES ? [`    and ${missing.length - MAX_LINES} more`] : []),
-  ];
-}
-
-/** All events may stand in one line. */
-function placeOf({ line, column }: Operation): string {
-  return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
+  return [...lines, ...explanationOf(result)].join('\n');
 }
 
 function asJson({ file, result, ms, chosen }: Judged): string {

@@ -3,7 +3,7 @@ import { build, type Plugin } from 'vite';
 import type { Algorithm } from '../../../src/sim/schedule.ts';
 import { ROOT } from './fixtures.ts';
 
-const RULES = join(ROOT, 'src/lab/node/rules.ts');
+const RULES = join(ROOT, 'src/instruments/rules.ts');
 
 function replaceRules(): Plugin {
   return {

@@ -18,7 +18,7 @@ function find(name: string | undefined): Mutant | null {
   return mutant;
 }
 
-/** In place of src/lab/node/rules.ts: the known bugs instead of the rules that they break. */
+/** In place of src/instruments/rules.ts: the known bugs instead of the rules that they break. */
 export const raftRules = (raft: () => Raft): Partial<Rules> => raftMutant?.rules?.(raft) ?? {};
 export const createMachine = (inner: InnerMachine): SessionMachine =>
   raftMutant?.machine?.(inner) ?? new SessionMachine(inner);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Message } from '../../../src/core/message.ts';
 import { createRandom } from '../../../src/core/random.ts';
-import { raftRules } from '../../../src/lab/node/rules.ts';
+import { raftRules } from '../../../src/instruments/rules.ts';
 import { createReplica, type NodeParts } from '../../../src/node/replica.ts';
 import { MemoryStorage } from '../../../src/storage/memory.ts';
 import { bytes, configuration, id, logOf, options } from '../../support/core-cluster.ts';

@@ -1,107 +1,12 @@
-import type { FaultRule, NodeAction } from '../../api.ts';
-import { nextInteger } from '../../../core/random.ts';
-import { PRESETS } from '../../../faults/presets.ts';
-import type { MemberAction } from '../cluster.ts';
-import { TestFailure, type TestRun, type Undo } from '../test-run.ts';
+import { COMMON_FAULTS, type FaultKind } from '../../../faults/kinds.ts';
+import { TestFailure, type TestRun } from '../test-run.ts';
 import { reasonOf } from '../words.ts';
-
-export interface FaultKind {
-  readonly name: string;
-  /** The actions that this kind of fault needs, besides fault rules. */
-  readonly needs: readonly MemberAction[];
-  /** No other fault may be active with this one, and the cluster must have recovered before the next one. */
-  readonly isAlone?: true;
-  /** Resolves once the fault is in force, with a description for people and a function that ends it. */
-  inject(run: TestRun, victim: string): Promise<{ readonly what: string; readonly undo: Undo }>;
-}
-
-const nothing: Undo = () => Promise.resolve();
-
-function rules(name: string, choose: (run: TestRun, victim: string) => FaultRule[]): FaultKind {
-  return {
-    name,
-    needs: [],
-    async inject(run, victim) {
-      const ids = await run.setRules(choose(run, victim));
-      return {
-        what: `${name} (${ids.length === 1 ? '1 rule' : `${ids.length} rules`})`,
-        undo: () => run.clearRules(ids),
-      };
-    },
-  };
-}
-
-/** The names for a preset that takes one name or a choice of names. */
-function namesFor(preset: string, run: TestRun, victim: string): string[] {
-  const others = run.members.filter((name) => name !== victim);
-  if (['isolate', 'bridge', 'split', 'one-way'].includes(preset))
-    return preset === 'one-way' && run.pick([true, false]) ? [victim, run.pick(others)] : [victim];
-  return preset === 'majorities-ring' ? [...run.voters] : [];
-}
-
-const presets: readonly FaultKind[] = PRESETS.filter(({ name }) => name !== 'swizzle').map(({ name }) =>
-  rules(name, (run, victim) => run.preset(name, ...namesFor(name, run, victim))),
-);
-
-const SWIZZLE_STEP_MS = 200;
-
-/** Clogs one member after the other, and frees them in another order. */
-const swizzle: FaultKind = {
-  name: 'swizzle',
-  needs: [],
-  async inject(run) {
-    const clogs: string[][] = [];
-    const all = run.preset('swizzle', ...run.voters);
-    for (let at = 0; at < all.length; at += 2) {
-      clogs.push(await run.setRules(all.slice(at, at + 2)));
-      await run.pause(SWIZZLE_STEP_MS);
-    }
-    const undo = async (): Promise<void> => {
-      while (clogs.length > 0) {
-        const [clog = []] = clogs.splice(nextInteger(run.random, 0, clogs.length - 1), 1);
-        await run.clearRules(clog);
-        await run.nap(SWIZZLE_STEP_MS);
-      }
-    };
-    return { what: `swizzle of ${run.voters.join(', ')}`, undo };
-  },
-};
-
-/** Delays the messages in one direction of one link until the rule is cleared. */
-const hold = rules('hold', (run, victim) => {
-  const to = run.pick(run.members.filter((name) => name !== victim));
-  return [{ id: `hold:${victim}:${to}`, kind: 'hold', from: victim, to }];
-});
-
-/** Something done to a node or its tab, and what reverses it. */
-function action(name: MemberAction, back: MemberAction | null): FaultKind {
-  return {
-    name,
-    needs: back === null ? [name] : [name, back],
-    async inject(run, victim) {
-      await run.act(name, victim);
-      const undo = back === null ? nothing : () => run.act(back, victim);
-      return { what: `${name} of ${victim}`, undo };
-    },
-  };
-}
-
-/** Makes a voter campaign. A voter that cannot do so is no failure of the run. */
-const campaign: FaultKind = {
-  name: 'campaign',
-  needs: ['campaign'],
-  async inject(run) {
-    const victim = run.pick(run.voters);
-    await run.act('campaign', victim);
-    return { what: `campaign of ${victim}`, undo: nothing };
-  },
-};
 
 /**
  * A voter loses its storage for good. Its tab comes back as another member, and the lost member is removed. Other
  * members must be there meanwhile, because a second loss would be one too many.
  */
-const wipe: FaultKind = {
+const wipe: FaultKind<TestRun> = {
   name: 'wipe',
   needs: ['wipe'],
   isAlone: true,
@@ -116,21 +21,4 @@ const wipe: FaultKind = {
   },
 };
 
-const NODE_ACTIONS: readonly (readonly [NodeAction, NodeAction | null])[] = [
-  ['pause', 'resume'],
-  ['crash', 'restart'],
-  ['restart', null],
-];
-
-export const FAULT_KINDS: readonly FaultKind[] = [
-  ...presets,
-  swizzle,
-  hold,
-  ...NODE_ACTIONS.map(([name, back]) => action(name, back)),
-  campaign,
-  action('reload', null),
-  action('freeze', 'thaw'),
-  action('kill-tab', 'open-tab'),
-  { ...action('kill-browser', null), isAlone: true },
-  wipe,
-];
+export const FAULT_KINDS: readonly FaultKind<TestRun>[] = [...COMMON_FAULTS, wipe];

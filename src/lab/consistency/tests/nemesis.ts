@@ -1,15 +1,15 @@
 import { nextFraction, nextInteger } from '../../../core/random.ts';
+import { runNemesis } from '../../../faults/nemesis.ts';
 import type { Client } from '../client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../test-run.ts';
-import { FAULT_KINDS, type FaultKind } from './faults.ts';
+import { FAULT_KINDS } from './faults.ts';
+
+type FaultKind = (typeof FAULT_KINDS)[number];
 
 const CLIENTS = 10;
 const KEYS = 5;
 const THINK_MS = 25;
-/** How long a fault lasts, and how long the cluster is left alone before the next one. */
-const FAULT_MS: readonly [number, number] = [1000, 3500];
-const CALM_MS: readonly [number, number] = [200, 1000];
 /** Every kind must strike, but the run does not wait for ever: some kinds wait until the cluster has recovered. */
 const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
@@ -75,63 +75,38 @@ function kindsOf(run: TestRun): FaultKind[] {
   return FAULT_KINDS.filter((kind) => (faults.length === 0 ? isPossible(kind) : faults.includes(kind.name)));
 }
 
-/**
- * Strikes one fault after the other, now and then with broken links beside it, until the time is up and each kind
- * has struck.
- */
+/** Runs the nemesis until the time is up and each kind of fault has had an effect. */
 async function strikeAll(run: TestRun, kinds: readonly FaultKind[], seen: FaultsSeen): Promise<void> {
   const { durationMs } = run.options;
   const limitMs = Math.max(durationMs * MAX_OVERTIME, kinds.length * MIN_LIMIT_PER_KIND_MS);
   const start = performance.now();
   const elapsed = (): number => performance.now() - start;
-  let bag: FaultKind[] = [];
-  const draw = (): FaultKind => {
-    if (bag.length === 0) bag = elapsed() < durationMs ? [...kinds] : seen.missing(kinds);
-    const [kind] = bag.splice(nextInteger(run.random, 0, bag.length - 1), 1);
-    if (kind === undefined) throw new Error('there are no kinds of faults');
-    return kind;
-  };
-  while (elapsed() < durationMs || seen.missing(kinds).length > 0) {
-    if (elapsed() >= limitMs) seen.expectAll(kinds);
-    const first = draw();
-    await strike(run, first, seen);
-    const links = bag.filter(({ needs }) => needs.length === 0);
-    if (first.isAlone === undefined && links.length > 0 && nextFraction(run.random) < 0.3) {
-      const second = run.pick(links);
-      bag.splice(bag.indexOf(second), 1);
-      await strike(run, second, seen);
-    }
-    run.progress(elapsed() / durationMs, `${run.completed} operations; now ${seen.latest}`);
-    await run.pause(nextInteger(run.random, ...FAULT_MS));
-    await seen.lookAtLinks();
-    await run.repair();
-    if (first.isAlone === true) await run.settle(RETURN_TIMEOUT_VOTERS);
-    await run.pause(nextInteger(run.random, ...CALM_MS));
-  }
-}
-
-/** Half of the faults strike the leader. */
-async function strike(run: TestRun, kind: FaultKind, seen: FaultsSeen): Promise<void> {
-  const leader = await run.leader();
-  const isLeaders = leader !== null && nextFraction(run.random) < 0.5;
-  const victim = isLeaders ? leader : run.pick(run.voters);
-  const { what, undo } = await kind.inject(run, victim);
-  seen.add(kind.name, what);
-  run.onBroken(undo);
+  await runNemesis(run, {
+    isOver: () => {
+      if (elapsed() >= limitMs) seen.expectAll(kinds);
+      return elapsed() >= durationMs && seen.missing(kinds).length === 0;
+    },
+    nextKinds: () =>
+      elapsed() < durationMs || seen.missing(kinds).length === 0 ? kinds : seen.missing(kinds),
+    onInjected: ({ name }, what) => {
+      seen.add(name);
+      run.progress(elapsed() / durationMs, `${run.completed} operations; now ${what}`);
+    },
+    beforeRepair: () => seen.lookAtLinks(),
+    recover: () => run.settle(RETURN_TIMEOUT_VOTERS),
+  });
 }
 
 /** Which faults have struck, and what the proxies have counted. */
 class FaultsSeen {
-  latest = '';
   readonly #counts = new Map<string, number>();
   readonly #effects = new Set<(typeof EFFECTS)[number]>();
 
   constructor(private readonly run: TestRun) {}
 
-  add(kind: string, what: string): void {
+  add(kind: string): void {
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
     this.run.faults[kind] = this.#counts.get(kind) ?? 0;
-    this.latest = what;
   }
 
   /** The kinds that have not struck, or whose effects no proxy has counted. */

@@ -25,9 +25,10 @@ export class TabNetwork {
   /** A change applies to the clusters that are opened afterwards. */
   readonly options: { -readonly [K in keyof NetworkOptions]: NetworkOptions[K] };
 
-  constructor(options: Partial<NetworkOptions> = {}) {
+  /** `nextTask`: as for `VirtualTime`. */
+  constructor(options: Partial<NetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
     this.options = { ...DEFAULTS, ...options };
-    this.time = new VirtualTime(this.options.seed);
+    this.time = new VirtualTime(this.options.seed, nextTask);
     this.links = new SimLinks(this.time, this.options.networkMs);
   }
 

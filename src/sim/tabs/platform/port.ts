@@ -17,7 +17,7 @@ class SimPort {
 
   constructor(
     private thread: Thread,
-    private readonly delayMs: () => number,
+    private readonly delayMs: (sender: Thread) => number,
   ) {}
 
   get onmessage(): Listener | null {
@@ -39,7 +39,7 @@ class SimPort {
     if (this.#isClosed || !this.thread.isAlive || !peer.thread.isAlive) return;
     for (const port of transferred) if (port instanceof SimPort) port.thread = peer.thread;
     peer.#inbox.push(data);
-    peer.#deliverIn(this.delayMs());
+    peer.#deliverIn(this.delayMs(this.thread));
   }
 
   close(): void {
@@ -59,7 +59,11 @@ class SimPort {
 }
 
 /** `port1` belongs to the first thread, and `port2` to the second. They have the methods that the library uses. */
-export function createChannel(first: Thread, second: Thread, delayMs: () => number): MessageChannel {
+export function createChannel(
+  first: Thread,
+  second: Thread,
+  delayMs: (sender: Thread) => number,
+): MessageChannel {
   const [port1, port2] = [new SimPort(first, delayMs), new SimPort(second, delayMs)];
   port1.peer = port2;
   port2.peer = port1;

@@ -1,30 +1,31 @@
 import { expose } from 'comlink';
 import {
-  AppCluster,
-  deleteRoom,
-  IceServers,
-  listRooms,
-  parseOptions,
+  TEST_HOOK,
+  type AppSetup,
   type NodeWorker,
-  type OpeningCall,
   type PageEvent,
   type Platform,
+  type TestHook,
   type WorkerFailure,
 } from '../../../cluster/extend.ts';
-import type {
-  Cluster,
-  ClusterOptions,
-  CreateOptions,
-  KnownCluster,
-  NoSchemas,
-  Schemas,
+import {
+  createCluster,
+  deleteCluster,
+  listClusters,
+  openCluster,
+  type Cluster,
+  type ClusterOptions,
+  type CreateOptions,
+  type KnownCluster,
+  type NoSchemas,
+  type Schemas,
 } from '../../../cluster/index.ts';
-import { SIGNALING_RECONNECT_MS, type NodeConfig } from '../../../config/node-config.ts';
+import type { NodeConfig } from '../../../config/node-config.ts';
 import { mixSeed, nextFraction } from '../../../core/random.ts';
-import { NetworkedReplica, type RunningParts } from '../../../node/networked-replica.ts';
+import type { RunningParts } from '../../../node/networked-replica.ts';
 import type { WorkerPlatform } from '../../../node/platform.ts';
 import type { Replica } from '../../../node/replica.ts';
-import { APP_NODE } from '../../../node/app-node.ts';
+import { APP_NODE, type AppKind } from '../../../node/app-node.ts';
 import { WorkerMain } from '../../../node/worker-main.ts';
 import { hintStorage, type SimBrowser } from './browser.ts';
 import type { SimLinks } from './links.ts';
@@ -71,7 +72,7 @@ export class SimTab {
   readonly #usedKeys = new Set<string>();
 
   constructor(
-    private readonly time: VirtualTime,
+    protected readonly time: VirtualTime,
     private readonly links: SimLinks,
     readonly browser: SimBrowser,
     private readonly options: TabOptions,
@@ -85,39 +86,59 @@ export class SimTab {
     return this.#worker;
   }
 
-  async openCluster<V = string, S extends Schemas = NoSchemas>(
+  openCluster<V = string, S extends Schemas = NoSchemas>(
     options: ClusterOptions<V, S>,
   ): Promise<Cluster<V, S>> {
-    return this.#open(options, 'openCluster') as Promise<Cluster<V, S>>;
+    return this.inPage(() => openCluster(options as never) as Promise<never>);
   }
 
-  async createCluster<V = string>(options: CreateOptions<V>): Promise<Cluster<V>> {
-    return this.#open(options, 'createCluster') as Promise<Cluster<V>>;
+  createCluster<V = string>(options: CreateOptions<V>): Promise<Cluster<V>> {
+    return this.inPage(() => createCluster(options as never) as Promise<never>);
   }
 
-  async listClusters({ app }: { readonly app: string }): Promise<KnownCluster[]> {
-    return listRooms(this.#platform(this.page), app);
+  listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
+    return this.inPage(() => listClusters(options));
   }
 
-  async deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
-    const { app, secret } = parseOptions(options, BASE_URL, 'deleteCluster');
-    await deleteRoom(this.#platform(this.page), app, secret ?? '');
+  deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
+    return this.inPage(() => deleteCluster(options));
   }
 
-  async #open(options: { readonly voters?: number | undefined }, call: OpeningCall): Promise<unknown> {
-    const parsed = parseOptions(options, BASE_URL, call);
-    const { signalingUrl, voting } = parsed;
+  /** The library's entry functions use this tab until `call` returns. */
+  inPage<T>(call: () => T): T {
+    const former: unknown = Reflect.get(globalThis, TEST_HOOK);
+    Reflect.set(globalThis, TEST_HOOK, this.hook());
+    try {
+      return call();
+    } finally {
+      Reflect.set(globalThis, TEST_HOOK, former);
+    }
+  }
+
+  /** Leads the library to the current page of this tab. */
+  hook(): TestHook {
+    return {
+      simulated: { platform: this.#platform(this.page), baseUrl: BASE_URL },
+      adjust: (setup, options) => this.adjust(setup, options as ClusterOptions),
+    };
+  }
+
+  protected adjust<V>(setup: AppSetup<V>, { voters }: ClusterOptions): AppSetup<V> {
     const { config, ignoresDepartures = false } = this.options;
-    const voters = options.voters ?? config.servers.length;
-    const iceServers = new IceServers([], null, () => undefined);
-    return AppCluster.open({
-      ...parsed,
-      ...(call === 'createCluster' && { secret: this.time.createId(), bootstrap: true }),
-      platform: this.#platform(this.page),
-      config: ignoresDepartures ? config : { ...config, voting: { ...voting, voters } },
-      network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
+    const voting = {
+      quorum: setup.config.voting?.quorum ?? 'fixed',
+      voters: voters ?? config.servers.length,
+    };
+    return {
+      ...setup,
+      config: ignoresDepartures ? config : { ...config, voting },
       onNotice: ({ text }) => this.notices.push(text),
-    });
+    };
+  }
+
+  /** The kind of node that a new worker runs. */
+  protected kindOf(_worker: Thread): AppKind {
+    return APP_NODE;
   }
 
   dispatch(event: PageEvent): void {
@@ -158,7 +179,12 @@ export class SimTab {
     this.page = new Thread(this.time, this.browser);
   }
 
-  readonly #portDelay = (): number => this.time.draw(this.portMs);
+  /** Called for each message between this tab's page and a worker. */
+  protected portDelay(_sender: Thread): number {
+    return this.time.draw(this.portMs);
+  }
+
+  readonly #portDelay = (sender: Thread): number => this.portDelay(sender);
 
   #platform(page: Thread): Platform {
     const { time, browser, links } = this;
@@ -214,19 +240,21 @@ export class SimTab {
       crash: () => {
         if (!thread.isAlive) return;
         terminate();
-        page.after(this.#portDelay(), () => onFailure({ reason: 'it has crashed.', advice: '' }));
+        page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
       },
     };
     const { limits, onReplica } = this.options;
-    const start = async (parts: RunningParts): Promise<NetworkedReplica> => {
-      const node = await NetworkedReplica.start({ ...parts, ...(limits && { limits }) });
+    const platform = this.#workerPlatform(thread);
+    const kind = this.kindOf(thread);
+    const start: AppKind['start'] = async (parts) => {
+      const node = await kind.start({ ...parts, ...(limits && { limits }) });
       worker.replica = node.core;
       onReplica?.(node.core, thread);
       return node;
     };
     const { port1, port2 } = createChannel(page, thread, this.#portDelay);
     thread.after(this.time.draw(WORKER_LOAD_MS), () => {
-      const { api } = new WorkerMain(this.#workerPlatform(thread), { ...APP_NODE, start }, false);
+      const { api } = new WorkerMain(platform, { ...kind, start }, false);
       const claim: typeof api.claim = (options) => {
         if (options.isStandIn !== true) this.#worker = worker;
         return api.claim(options);

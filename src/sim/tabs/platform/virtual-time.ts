@@ -13,7 +13,11 @@ export class VirtualTime {
   readonly random: Random;
   readonly #uncaught: unknown[] = [];
 
-  constructor(seed: number) {
+  /** `nextTask` calls back in a new task of the real event loop. */
+  constructor(
+    seed: number,
+    private readonly nextTask: (callback: () => void) => unknown = (callback) => setImmediate(callback),
+  ) {
     this.random = createRandom(seed);
   }
 
@@ -48,7 +52,7 @@ export class VirtualTime {
   async advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
     const end = this.now + forMs;
     do {
-      await new Promise((resolve) => setImmediate(resolve));
+      await new Promise<void>((resolve) => this.nextTask(resolve));
       if (this.#uncaught.length > 0) throw this.#uncaught.shift();
       if (isDone()) return true;
     } while (this.scheduler.step(end));

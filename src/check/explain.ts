@@ -1,0 +1,44 @@
+import { describeOperation } from './describe.ts';
+import type { Operation } from './history.ts';
+import type { CheckResult, KeyResult } from './linearizability.ts';
+
+/** How many operations an explanation lists. */
+const MAX_LINES = 5;
+
+/** Indented lines that explain each key that is not linearizable. */
+export function explanationOf({ keys }: CheckResult): string[] {
+  return keys.filter(({ verdict }) => verdict !== 'linearizable').flatMap(explain);
+}
+
+function explain({ key, title, verdict, operations, failure }: KeyResult): string[] {
+  if (failure === null) return [`  ${title}: ${verdict}`];
+  const { error, isFirst, prefix, longest } = failure;
+  const describe = (operation: Operation): string => {
+    const whole = operations.find(({ id }) => id === operation.id) ?? operation;
+    // An operation that had not returned by then counts as unknown, whatever its later outcome.
+    return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
+  };
+  const lines = (some: readonly Operation[]): string[] =>
+    some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
+  const explained = [
+    `  ${title}: no order explains the first ${prefix.length} operations, once that of ${placeOf(error)} returns:`,
+    ...lines([error]),
+  ];
+  if (!isFirst) explained.push('  fewer may do: there was no time to find out');
+  const [best = []] = longest;
+  if (best.length === 0) return explained;
+  const missing = prefix.filter((operation) => operation.outcome === 'ok' && !best.includes(operation));
+  return [
+    ...explained,
+    `  the longest partial order has ${best.length} of them, and ends with`,
+    ...lines(best.slice(-MAX_LINES)),
+    '  without a place are',
+    ...lines(missing.slice(0, MAX_LINES)),
+    ...(missing.length > MAX_LINES ? [`    and ${missing.length - MAX_LINES} more`] : []),
+  ];
+}
+
+/** All events may stand in one line. */
+function placeOf({ line, column }: Operation): string {
+  return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
+}

@@ -1,0 +1,19 @@
+import type { AppSetup } from './app-cluster.ts';
+import type { Platform } from './platform.ts';
+
+/**
+ * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/0051). Only a script of this
+ * page can set the hook. Raise the number when a kit can no longer serve the pages of an earlier release.
+ */
+export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
+
+export interface TestHook {
+  /** Replaces the browser. Relative addresses start from `baseUrl`. */
+  readonly simulated?: { readonly platform: Platform; readonly baseUrl: string };
+  /** Returns the setup with which a cluster is opened. `options` are those of the app. */
+  adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
+}
+
+export function testHook(): TestHook | undefined {
+  return (globalThis as { [TEST_HOOK]?: TestHook })[TEST_HOOK];
+}

@@ -1,0 +1,78 @@
+import type { MemberId } from '../core/ids.ts';
+import type { Message } from '../core/message.ts';
+import type { Raft } from '../core/raft/state.ts';
+import type { FaultRule } from '../faults/rule.ts';
+import type { NodeExtension } from '../node/networked-replica.ts';
+import type { Follow } from '../node/node-operations.ts';
+import type { NodeObserver } from '../node/replica.ts';
+import { traceStamps } from '../trace/stamps.ts';
+import type { Stamp } from '../trace/tracer.ts';
+import { Instruments, type InstrumentParts } from './instruments.ts';
+import { createMachine, raftRules } from './rules.ts';
+
+const MAX_DELAYED_MESSAGES = 10_000;
+const MAX_HELD_MESSAGES = 1000;
+
+export interface PlugParts extends Omit<InstrumentParts, 'proxy' | 'deliver'> {
+  /** The seed of the core's randomness. */
+  readonly seed: number;
+  readonly proxySeed: number;
+}
+
+/** Plugs the instruments into a node that has real links. */
+export class InstrumentPlug implements NodeExtension<Stamp> {
+  readonly seed: number;
+  readonly rules = raftRules;
+  readonly createMachine = createMachine;
+  readonly createStamps = traceStamps;
+  #instruments: Instruments | null = null;
+
+  constructor(private readonly plugParts: PlugParts) {
+    this.seed = plugParts.seed;
+  }
+
+  get instruments(): Instruments {
+    if (this.#instruments === null) throw new Error('the node has not called observe yet');
+    return this.#instruments;
+  }
+
+  get follow(): Follow | null {
+    const operations = this.plugParts.tracer?.operations ?? null;
+    return operations && ((...asked) => operations.follow(...asked));
+  }
+
+  setRules(rules: readonly FaultRule[]): void {
+    this.instruments.trace?.onRules(rules);
+    this.instruments.proxy.setRules(rules);
+  }
+
+  observe(raft: Raft, deliver: InstrumentParts['deliver']): NodeObserver {
+    const { proxySeed: seed } = this.plugParts;
+    const proxy = { seed, maxDelayed: MAX_DELAYED_MESSAGES, maxHeld: MAX_HELD_MESSAGES };
+    const instruments = new Instruments(raft, { ...this.plugParts, deliver, proxy });
+    this.#instruments = instruments;
+    return {
+      storage: (storage) => instruments.storage(storage),
+      onStep: (inputs, effects) => instruments.onStep(inputs, effects),
+      onRegisterStep: instruments.onRegisterStep,
+      onEvent: (event) => instruments.onEvent(event),
+      onStop: (reason) => instruments.onStop(reason),
+    };
+  }
+
+  send(message: Message): void {
+    this.instruments.send(message);
+  }
+
+  onReceived(message: Message, stamp: Stamp | null): void {
+    this.instruments.received(message, stamp);
+  }
+
+  onLinks(linked: readonly MemberId[]): void {
+    this.instruments.trace?.onLinks(linked);
+  }
+
+  onRefused(what: 'frames' | 'messages', reason: string, _isFirst: boolean): void {
+    if (what === 'frames') this.instruments.trace?.onRefused('frame', null, reason);
+  }
+}
