@@ -18,6 +18,7 @@ const MUTANTS = ['tests/sim/known-bugs.test.ts'];
 const ISOLATED = [
   'tests/unit/{lab,signaling}/**/*.test.ts',
   'tests/unit/cluster/mesh/*.test.ts',
+  'tests/unit/cluster/outside-browser.test.ts',
   'tests/unit/cluster/supervisor/supervisor.test.ts',
   'tests/unit/node/{claim,link-table}.test.ts',
   'tests/unit/runtime/clock.test.ts',

@@ -17,8 +17,12 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
 
 /** Asked once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
-  if (typeof document === 'undefined')
-    return { kind: 'page', reason: 'A cluster can be opened in the page of a browser only.' };
+  if (!isBrowserPage())
+    return {
+      kind: 'page',
+      reason:
+        'A cluster can be opened in the page of a browser only. For tests in Node, jsdom or happy-dom, use tabraft/testing.',
+    };
   const { origin } = location;
   if (!isSecureContext)
     return {
@@ -34,6 +38,13 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
     kind: 'storage',
     reason: `This browser lets ${origin} store nothing: cookies and site data are blocked (${refusal}).`,
   };
+}
+
+/** jsdom and happy-dom have a document, too. They count as browsers only if a test has supplied all that a node needs. */
+function isBrowserPage(): boolean {
+  if (typeof document === 'undefined' || typeof isSecureContext === 'undefined') return false;
+  if (!/jsdom|HappyDOM/.test(navigator.userAgent)) return true;
+  return isSecureContext && FEATURES.every(([, isThere]) => isThere());
 }
 
 /** Without it, a page reaches the other tabs of its browser, but no other device. */
