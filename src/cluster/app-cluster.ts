@@ -9,7 +9,10 @@ import type { NetworkOptions } from './supervisor/node-handle.ts';
 import { Signpost } from './supervisor/signpost.ts';
 import { StandIns } from './supervisor/stand-ins.ts';
 import type { Cluster } from './types.ts';
+import { ChangeLog } from './change-log.ts';
 import { ClusterCalls } from './cluster-calls.ts';
+import { diagnose, type Diagnosis } from './diagnosis.ts';
+import { logNotice } from './logger.ts';
 import { FailedConnections } from './failed-connections.ts';
 import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
@@ -19,6 +22,7 @@ import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly network: NetworkOptions;
+  /** Gets the notices unless there is a `log`. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** Called before the tab starts. The test kits attach here. */
   onCreated?(cluster: Cluster<V>, tab: ClusterTab<AppHandle, NodeConfig, V>): void;
@@ -47,12 +51,16 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** The node restarts after the page was frozen or cached. One return brings several events. */
   #isComingBack = false;
   readonly #failedConnections: FailedConnections;
+  /** Null: the app has no logger. */
+  readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
   #startingAnew: Promise<void> | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
-  static async open<V>(setup: AppSetup<V>): Promise<Cluster<V>> {
+  static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
+    const { log } = given;
+    const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
     try {
       return await ClusterTab.open(setup, (tab: ClusterTab<AppHandle, NodeConfig, V>) =>
         new AppCluster(tab, setup).#start(),
@@ -68,6 +76,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     super(tab);
     this.#tab = tab;
     this.#setup = setup;
+    this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
     this.#signpost = new Signpost(setup);
     this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
@@ -115,6 +124,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   get status(): ClusterStatus {
     return this.#status;
+  }
+
+  async diagnose(): Promise<Diagnosis> {
+    return diagnose(this.#tab.supervisor.run, this.#setup, () => this.#status);
   }
 
   async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
@@ -268,9 +281,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   #setStatus(status: ClusterStatus): void {
-    if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
-    this.#status = status;
-    this.dispatchEvent(Object.assign(new Event('change'), { status }));
+    if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
+      this.#status = status;
+      this.dispatchEvent(Object.assign(new Event('change'), { status }));
+    }
+    this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
   }
 
   /** Throws where no node runs. */

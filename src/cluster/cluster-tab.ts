@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeNotice } from '../node/contract.ts';
+import type { Log } from './logger.ts';
 import type { ClusterKeys } from './mesh/secret.ts';
 import { lastSuccessor, type Catalog, type PageEvent, type Platform } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
@@ -25,6 +26,8 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly from?: Blob | undefined;
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
+  /** The app's logger. */
+  readonly log?: Log;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
   readonly memoryKey?: string;
   /** The user can restart a stopped node, so watches and lock requests wait for that. */

@@ -4,7 +4,7 @@ import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppSetup } from './app-cluster.ts';
 import { startWorker } from './browser/find-worker.ts';
-import { checkIceServers, IceServers, type AskForIceServers } from './mesh/ice-servers.ts';
+import { checkIceServers, IceServers } from './mesh/ice-servers.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
 import type { Platform } from './platform.ts';
 import { testHook } from './test-hook.ts';
@@ -15,7 +15,7 @@ import { browserPlatform } from './browser/platform.ts';
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
-  const iceServers = openIceServers(hook?.simulated ? [] : parsed.iceServers);
+  const iceServers = openIceServers(hook?.simulated ? { ...parsed, iceServers: [] } : parsed);
   await iceServers.renew();
   const { signalingUrl, voting } = parsed;
   const setup: AppSetup<V> = {
@@ -48,9 +48,15 @@ function tell({ level, text }: NodeNotice): void {
   if (level !== 'info') console.warn(`tabraft: ${text}`);
 }
 
-function openIceServers(source: RTCIceServer[] | AskForIceServers): IceServers {
+function openIceServers({
+  iceServers: source,
+  log,
+}: Pick<ParsedOptions<unknown>, 'iceServers' | 'log'>): IceServers {
+  // The reason may quote credentials, so a logger does not get it.
   const onFailure = (reason: string): void =>
-    tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
+    log
+      ? log('warn', 'The function iceServers gave no new servers.', { type: 'notice' })
+      : tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
   if (typeof source === 'function') return new IceServers([], source, onFailure);
   checkIceServers(source);
   return new IceServers(source, null, onFailure);

@@ -4,6 +4,7 @@ import { ClusterError } from './cluster-error.ts';
 import { BYTES, JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
 import type { NoSchemas, Schemas } from './data/schemas.ts';
 import type { WorkerSource } from './browser/find-worker.ts';
+import { parseLogger, type Log, type Logger } from './logger.ts';
 import { readIceServers, type AskForIceServers } from './mesh/ice-servers.ts';
 import { DAMAGED_LINK, parseFragment } from './mesh/fragment.ts';
 
@@ -36,6 +37,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   readonly quorum?: Quorum | undefined;
   /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
   readonly voters?: 3 | 5 | undefined;
+  /**
+   * Gets elections, membership, connections and retries: `console`, an object like it, or a function that takes each
+   * event. Absent: only warnings go to the console.
+   */
+  readonly logger?: Logger | undefined;
 }
 
 export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extends Omit<
@@ -57,9 +63,10 @@ export interface ParsedOptions<V> {
   readonly voting: VotingPolicy;
   readonly schemas?: Schemas;
   readonly from?: Blob;
+  readonly log?: Log;
 }
 
-const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters'];
+const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger'];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', ...COMMON],
@@ -78,7 +85,7 @@ export function parseOptions<V>(
     throw new TypeError(`${call}: expected an object of options`);
   const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
-  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters, schemas, from } =
+  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters, schemas, from, logger } =
     options as Partial<Record<string, unknown>>;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
@@ -94,6 +101,7 @@ export function parseOptions<V>(
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
     ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
     ...(from !== undefined && { from: from as Blob }),
+    ...(logger !== undefined && logger !== null && { log: parseLogger(logger) }),
   };
 }
 

@@ -15,6 +15,8 @@ export interface Platform {
   random(): number;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;
+  /** What the browser says of this site's storage. Absent: this platform does not say. */
+  siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Survives a reload of this tab. */
   readonly tabStorage: HintStorage;
   /** Shared by all tabs of this browser. */

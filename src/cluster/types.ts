@@ -2,6 +2,7 @@ import type { Consistency } from '../runtime/results.ts';
 import type { LockMode } from '../core/kv/locks.ts';
 import type { ClusterError } from './cluster-error.ts';
 import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './data/schemas.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import type { ClusterStatus } from './status.ts';
 
 export interface Entry<V> {
@@ -287,6 +288,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   /** The end of a link that lets other browsers into this cluster: `#c=…`. Everybody with the link can read and write all. */
   readonly invitation: string;
   readonly status: ClusterStatus;
+  /** This tab's state for a bug report. It takes a second at most and never rejects, also after `close`. */
+  diagnose(): Promise<Diagnosis>;
   /**
    * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
    * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.

@@ -9,7 +9,7 @@ export type AppKind = NodeKind<NetworkedReplica<unknown>, NodeStatus, NodeConfig
 /** An app's node has no faults, traces or registers. Only its page can stop or read it. */
 export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
-  gist: gistOf,
+  gist: (status) => [gistOf(status), status.resent],
   backups: {
     write: ({ core }, app, { inShortTasks }) => writeBackup(core.values, app, inShortTasks),
     read: readBackup,

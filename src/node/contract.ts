@@ -116,6 +116,10 @@ export interface NodeStatus {
   readonly voting?: VotingStatus;
   /** The cluster's level: its log may contain all that this level has. */
   readonly level: number;
+  /** The size of the replicated state. Absent: the node is the lab's. */
+  readonly stateBytes?: number;
+  /** How often the node has handed a command to a leader again. Absent: the node is the lab's. */
+  readonly resent?: number;
   /** How many inputs were refused or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
 }

@@ -83,6 +83,8 @@ export class NetworkedReplica<S = never> {
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
   #wasAway = false;
+  /** How often this node has handed a command to a leader again. */
+  #resent = 0;
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
   #room: QuotaState | null = null;
@@ -122,6 +124,8 @@ export class NetworkedReplica<S = never> {
       onRefused: (reason) => this.#refused('frames', reason),
     });
     const send = (message: Message): void => {
+      if (message.type === 'forwardRequest' && message.attempt > 1 && message.operation.kind === 'command')
+        this.#resent += 1;
       if (extension === null) this.#links.send(message, null);
       else extension.send(message);
     };
@@ -204,6 +208,7 @@ export class NetworkedReplica<S = never> {
       ...(this.#room !== null && { room: this.#room }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
+      ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.#resent }),
       level: levelInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
@@ -312,6 +317,9 @@ export class NetworkedReplica<S = never> {
   #onEvent(event: DriverEvent): void {
     if (event.kind === 'refused') this.#refused('messages', `${event.what}: ${event.reason}`);
     if (event.kind === 'overflow') this.count('overflows');
+    // A new leader hands its unanswered commands to itself, without a message.
+    if (event.kind === 'leader' && event.leader === this.parts.memberId)
+      this.#resent += this.core.raft.requests.where(({ attempts }) => attempts > 1).length;
   }
 
   /** Counts every refusal. The extension reports only the first, because a broken peer would flood the notices. */

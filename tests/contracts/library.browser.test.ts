@@ -1,6 +1,12 @@
 import { deleteDB } from 'idb';
 import { afterEach, describe, expect, test } from 'vitest';
-import { ClusterError, openCluster, type Cluster, type KeyChange } from '../../src/cluster/index.ts';
+import {
+  ClusterError,
+  openCluster,
+  type Cluster,
+  type KeyChange,
+  type LogEvent,
+} from '../../src/cluster/index.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { deriveKeys } from '../../src/cluster/mesh/secret.ts';
 import type { FaultRule } from '../../src/faults/rule.ts';
@@ -448,6 +454,26 @@ describe('what is missing', () => {
     expect(error.message).toMatch(
       /worker\.js of tabraft must be beside.*option "worker".*docs\/frameworks\.md/,
     );
+  });
+
+  test('the log and the diagnosis show links and storage, and no credentials', async () => {
+    const events: LogEvent[] = [];
+    const options = { app: appOf(), signaling: 'http://localhost:59999/MARKER?token=MARKER' };
+    const iceServers = () => Promise.reject(new Error('MARKER'));
+    const cluster = kept(
+      await openCluster({ ...options, iceServers, logger: (event) => events.push(event) }),
+    );
+    kept(await openCluster({ ...options, invitation: cluster.invitation }));
+    await expect.poll(async () => (await cluster.diagnose()).links[0]?.roundTripMs).toBeTypeOf('number');
+    const diagnosis = await cluster.diagnose();
+    expect(diagnosis).toMatchObject({ links: [{ state: 'connected', channel: 'local' }], gaps: [] });
+    expect(diagnosis.storage).toMatchObject({ kind: 'indexeddb', isPersistent: false });
+    expect(diagnosis.storage.quotaBytes).toBeGreaterThan(0);
+    expect(diagnosis.message).toContain('ws://localhost:59999 does not answer');
+    expect(events).toContainEqual(expect.objectContaining({ type: 'retry', of: 'signaling', count: 1 }));
+    expect(events).toContainEqual(expect.objectContaining({ type: 'connection', state: 'connected' }));
+    expect(events[0]).toMatchObject({ type: 'notice', level: 'warn' });
+    expect(JSON.stringify([events, diagnosis])).not.toContain('MARKER');
   });
 
   test('a signaling server that is not there: the status names it, and this browser goes on', async () => {

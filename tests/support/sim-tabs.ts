@@ -18,7 +18,7 @@ export function votersIn({ cluster }: OpenTab): string {
 export class SimTabs extends TabNetwork {
   invitation = '';
   /** Further options of `openCluster`. */
-  policy: Pick<ClusterOptions, 'quorum' | 'voters'> = {};
+  policy: Pick<ClusterOptions, 'quorum' | 'voters' | 'logger'> = {};
 
   sleep(ms: number): Promise<void> {
     return this.time.sleep(ms);

@@ -8,6 +8,7 @@ import {
   createCluster,
   openCluster,
   type Cluster,
+  type Diagnosis,
   type Json,
   type Phase,
 } from '../../src/cluster/index.ts';
@@ -73,4 +74,17 @@ export function codesAndEventsAreTyped(cluster: Cluster, error: unknown): boolea
   cluster.addEventListener('change', ({ status }) => expectTypeOf(status.phase).toEqualTypeOf<Phase>());
   expectTypeOf<'timeout'>().not.toExtend<ClusterError['code']>();
   return error instanceof ClusterError && error.code === 'conflict';
+}
+
+export async function loggersAndDiagnosesAreTyped(): Promise<void> {
+  const cluster = await openCluster({ app: 'a', logger: console });
+  expectTypeOf(await cluster.diagnose()).toEqualTypeOf<Diagnosis>();
+  await createCluster({
+    app: 'a',
+    logger: (event) => {
+      if (event.type === 'election') expectTypeOf(event.term).toEqualTypeOf<number>();
+    },
+  });
+  // @ts-expect-error An object needs all four levels.
+  await openCluster({ app: 'a', logger: { warn: () => undefined } });
 }

@@ -16,6 +16,10 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
     createSecret,
     deriveKeys,
     openCatalog: (app) => new ClusterCatalog(app),
+    siteStorage: async () => ({
+      ...(await navigator.storage.estimate()),
+      isPersistent: await navigator.storage.persisted(),
+    }),
     tabStorage: hintStorage(() => sessionStorage),
     browserStorage: hintStorage(() => localStorage),
     usedKeys,

@@ -30,6 +30,7 @@ import { validate, type Schemas, type Writable } from './schemas.ts';
 import { Watch, type Unpack } from './watch.ts';
 import { checkNames } from '../../config/option-names.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
+import type { Log } from '../logger.ts';
 import type { Platform } from '../platform.ts';
 import { consistencyOf, timeoutOf } from './call-options.ts';
 import { DataCalls } from './data-calls.ts';
@@ -38,6 +39,7 @@ import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 export interface DataDeps<V> {
   readonly codec: Codec<V>;
   readonly schemas?: Schemas;
+  readonly log?: Log;
   readonly config: NodeConfig;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;

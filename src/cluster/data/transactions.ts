@@ -70,6 +70,11 @@ export class Transactions<V> {
         const [attempt, startedAt] = [new Attempt(this.data, limit), clock.now()];
         const result = await attempt.run(callback);
         if (result !== null) return result;
+        this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
+          type: 'retry',
+          of: 'transaction',
+          count: conflicts + 1,
+        });
         lane ??= attempt.firstKey;
         const backoffMs = Math.min(MAX_BACKOFF_MS, (clock.now() - startedAt + 1) * 2 ** (conflicts + 1));
         await limit.race(sleep(clock, backoffMs * this.random()));

@@ -54,6 +54,8 @@ export interface PeerView {
   readonly page: string;
   readonly memberId: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
+  /** How many attempts to connect have failed in a row. Absent: none. */
+  readonly failures?: number;
   readonly link: Remote['link'];
   /** The page has announced itself within this browser. */
   readonly isLocal: boolean;
@@ -165,6 +167,7 @@ export class Mesh {
         page: remote.page,
         memberId: remote.memberId,
         state: remote.isConnected ? 'connected' : remote.hasFailed ? 'failed' : 'connecting',
+        failures: remote.failures,
         link: remote.link,
         isLocal: remote.isLocal,
         permission: remote.permission,

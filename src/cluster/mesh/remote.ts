@@ -116,6 +116,11 @@ export class Remote {
     return this.#connection !== null || this.#localLink !== null;
   }
 
+  /** How many attempts to connect have failed in a row. */
+  get failures(): number {
+    return this.#failures;
+  }
+
   get hasFailed(): boolean {
     return !this.isConnected && this.#failures > 0;
   }
@@ -295,6 +300,7 @@ export class Remote {
       }
       this.#failures += 1;
       this.#plan(this.#pauseMs());
+      if (!this.isConnected) this.context.onChange();
     }
   }
 

@@ -240,11 +240,12 @@ export class NodeHandle<
     return this.#mesh;
   }
 
-  /** Asks the node how it stands, without waiting for its next report. */
-  async refresh(): Promise<void> {
-    if (this.stoppedReason !== null) return;
+  /** Asks the node how it stands, without waiting for its next report. False: it has not answered. */
+  async refresh(): Promise<boolean> {
+    if (this.stoppedReason !== null) return false;
     const status = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.status().catch(nullIfGone));
     if (status !== null) this.#onStatus(status as S, []);
+    return status !== null;
   }
 
   /** The node's answer; null where none comes in time. */

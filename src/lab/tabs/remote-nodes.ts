@@ -21,7 +21,7 @@ export interface RemoteNodesDeps {
   pageOf(memberId: string): string | null;
   send(page: string, message: LabMessage): boolean;
   /** Asks this page's own node for its state, and tells all pages what is new. Gives up after a while. */
-  refresh(): Promise<void>;
+  refresh(): Promise<unknown>;
   /** The report about this page's own node. */
   report(): NodeReport;
   /** Calls this page's own `window.tabraft`. */

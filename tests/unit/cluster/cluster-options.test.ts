@@ -123,6 +123,8 @@ describe('options', () => {
       'quorum: expected "fixed" or "dynamic", received "all"',
     ],
     ['an even number of voters', { app: 'x', voters: 4 }, 'voters: expected 3 or 5, received 4'],
+    ['a level in place of a logger', { app: 'x', logger: 'debug' }, 'logger: expected a function'],
+    ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],
     ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
     ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
   ])('are refused by name: %s', (_what, options, problem) => {
