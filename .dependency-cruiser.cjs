@@ -52,12 +52,17 @@ module.exports = {
     only(
       'instruments',
       [CORE, '^src/(faults|node|runtime|storage|trace)/'],
-      'Plugs faults and traces into a node, for the lab and the simulator.',
+      'Plugs faults and traces into a node, for the lab, the simulator and the test kits.',
     ),
     only(
       'sim',
       [CORE, CONFIG, '^src/(check|cluster|faults|instruments|node|runtime|storage|trace|transport)/'],
       'The simulator knows none of its users.',
+    ),
+    only(
+      'testing',
+      [CORE, '^src/(check|cluster|config|faults|instruments|node|runtime|trace)/', '^src/sim/tabs/platform/'],
+      'The test kits of apps. They know neither the lab nor the tools.',
     ),
     only(
       'bindings',
@@ -102,7 +107,10 @@ module.exports = {
     {
       name: 'no-node-in-the-page',
       severity: 'error',
-      from: { path: ['^src/', PROTOCOL], pathNot: '^src/tools/' },
+      from: {
+        path: ['^src/', PROTOCOL],
+        pathNot: ['^src/tools/', '^src/testing/simulated/', '^src/testing/playwright/(index|evidence)\\.ts$'],
+      },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -46,13 +46,14 @@ export async function buildLibrary(outDir, { minifyAll = false } = {}) {
   await writeFile(join(outDir, 'licenses.md'), licences([...packages].sort()));
 }
 
-/** Makes a binding import the built library, so that an app has one copy of it. */
+/** Makes a binding or a test kit import the built library, so that an app has one copy of it. */
 export function builtLibrary() {
   return {
     name: 'built-library',
     resolveId: {
       order: 'pre',
-      handler: (source) => (source === '../cluster/index.ts' ? { id: 'tabraft', external: true } : null),
+      handler: (source) =>
+        source.endsWith('../cluster/index.ts') ? { id: 'tabraft', external: true } : null,
     },
   };
 }

@@ -26,6 +26,7 @@ const TYPED = {
   signaling: MODULES.signaling,
   vite: MODULES.vite,
 };
+const KITS = { testing: 'src/testing/index.ts', playwright: 'src/testing/playwright/index.ts' };
 /** The library's types use `Symbol.asyncDispose`, which TypeScript knows only with this reference. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
 
@@ -42,9 +43,15 @@ async function buildModules() {
   const { dts } = await import('rolldown-plugin-dts');
   const { buildLibrary, builtLibrary } = await import('./build-library.mjs');
   const outDir = join(ROOT, 'lib');
+  const { buildKits } = await import('./build-kits.mjs');
   rmSync(outDir, { recursive: true, force: true });
   const { dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
-  const external = [new RegExp(`^(?:${Object.keys(dependencies).join('|')})(?:/|$)`), /^node:/, 'react'];
+  const external = [
+    new RegExp(`^(?:${Object.keys(dependencies).join('|')})(?:/|$)`),
+    /^node:/,
+    'react',
+    '@playwright/test',
+  ];
 
   const write = async (modules, plugins) => {
     const sources = Object.entries(modules).map(([name, source]) => [name, join(ROOT, source)]);
@@ -57,7 +64,8 @@ async function buildModules() {
   };
   await write(MODULES, []);
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
-  await write(TYPED, [builtLibrary(), types]);
+  await write({ ...TYPED, ...KITS }, [builtLibrary(), types]);
+  await buildKits(outDir, external, {});
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
   await buildLibrary(outDir);

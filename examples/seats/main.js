@@ -1,4 +1,5 @@
 import { openCluster } from 'tabraft';
+import { buy } from './seats.js';
 
 const [guest, tabs, message, invitation, seats] = ['guest', 'cluster', 'message', 'invitation', 'seats'].map(
   (id) => document.getElementById(id),
@@ -19,7 +20,10 @@ invitation.href = cluster.invitation;
 for (let number = 1; number <= 24; number += 1) {
   const seat = document.createElement('button');
   seat.id = `seat/${number}`;
-  seat.addEventListener('click', () => buy(seat));
+  seat.addEventListener(
+    'click',
+    async () => (message.textContent = await buy(cluster, seat.id, guest.value)),
+  );
   seats.append(seat);
 }
 showStatus();
@@ -27,20 +31,6 @@ cluster.addEventListener('change', showStatus);
 cluster.live({ prefix: 'seat/' }).subscribe(({ entries }) => {
   for (const seat of seats.children) show(seat, entries.find(({ key }) => key === seat.id)?.value ?? null);
 });
-
-async function buy(seat) {
-  const name = seat.id.replace('/', ' ');
-  try {
-    const { applied } = await cluster.transact({
-      if: [{ key: seat.id, value: null }], // nobody has it
-      then: [{ put: seat.id, value: guest.value }],
-    });
-    message.textContent = applied ? `You have ${name}.` : `Somebody else has ${name}.`;
-  } catch (error) {
-    const isUnknown = error.outcome === 'unknown';
-    message.textContent = isUnknown ? `Did you get ${name}? Wait until it shows a name.` : error.message;
-  }
-}
 
 function show(seat, name) {
   seat.textContent = `${seat.id.replace('/', ' ')}\n${name ?? 'free'}`;

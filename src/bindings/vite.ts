@@ -11,7 +11,7 @@ export interface PluginOptions {
 export interface ViteServer {
   /** Null: Vite runs as the middleware of another server. */
   readonly httpServer: HttpServer | null;
-  readonly config: { readonly logger: { warn(message: string): void } };
+  readonly config: { readonly mode?: string; readonly logger: { warn(message: string): void } };
 }
 
 /** Fits `Plugin` of Vite 6, 7 and 8. */
@@ -27,7 +27,9 @@ export default function tabraft({ signaling = {} }: PluginOptions = {}): Tabraft
   const attach = ({ httpServer: server, config }: ViteServer): void => {
     if (signaling === false) return;
     if (server === null) {
-      config.logger.warn('tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server.');
+      // Vitest loads the app's configuration in this mode, and needs no signaling.
+      if (config.mode !== 'test')
+        config.logger.warn('tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server.');
       return;
     }
     const attached = createSignalingServer({ ...signaling, server });

@@ -12,8 +12,9 @@ class EndError extends DecodeError {
   }
 }
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+// They are created on first use, so that the library can be imported in Jest's jsdom, which lacks them.
+let encoder: InstanceType<typeof TextEncoder> | undefined;
+let decoder: InstanceType<typeof TextDecoder> | undefined;
 
 /**
  * An ASCII text up to this length is written and read byte by byte. That is faster than the general encoder and
@@ -44,7 +45,7 @@ export function utf8Bytes(text: string): number {
 
 function decodeText(bytes: Uint8Array): string {
   try {
-    return decoder.decode(bytes);
+    return (decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })).decode(bytes);
   } catch {
     throw new DecodeError('a text is not UTF-8');
   }
@@ -176,7 +177,10 @@ export class Writer {
     let rest = value;
     for (let room = 1; rest !== ''; room = MAX_UTF8_BYTES) {
       this.#reserve(room * rest.length);
-      const { read, written } = encoder.encodeInto(rest, this.#buffer.subarray(this.#end));
+      const { read, written } = (encoder ??= new TextEncoder()).encodeInto(
+        rest,
+        this.#buffer.subarray(this.#end),
+      );
       this.#end += written;
       rest = rest.slice(read);
     }

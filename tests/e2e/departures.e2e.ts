@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Page } from '@playwright/test';
+import type { BrowserContext, Page } from '@playwright/test';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from './support/app-site.ts';
 import { firefoxPath } from './support/firefox.ts';
 import { expect, MAIN } from './support/fixtures.ts';
@@ -144,10 +144,16 @@ test('a sibling stands in for a crashed and for a frozen tab, and deletes the co
 
 test('tabs of 630fe27 share a cluster with this release, and one tab takes over what three of them left', async ({
   context,
-  newPage,
+  otherBrowser,
   site,
 }) => {
   test.skip(!hasReleases(), 'this copy of the repository has no history');
+  // The old library has no hook for `tabraft/playwright`.
+  const newPage = async (browser?: BrowserContext) => {
+    const page = await (browser ?? (await otherBrowser())).newPage();
+    await page.goto(site.url);
+    return page as Page & Driven;
+  };
   await buildSecondLibrary(join(site.folder, 'old'));
   const OLD = { library: '/old/index.js' };
   const yesterday = await gather(

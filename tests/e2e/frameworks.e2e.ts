@@ -10,7 +10,8 @@ import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../scripts/install-package.mjs';
 import type plugin from '../../src/bindings/vite.ts';
 import { codeBlocksOf, placeExample } from './support/example-builds.ts';
-import { expect, ROOT, test } from './support/fixtures.ts';
+import { expect, ROOT } from './support/fixtures.ts';
+import { test } from './support/kit.ts';
 
 // The bindings, the game and the manual's code, in projects that have the package from its tarball.
 
@@ -43,12 +44,12 @@ async function recipeOf(heading: string): Promise<string> {
   return (await codeBlocksOf('frameworks.md')).find((block) => block.heading === heading)?.code ?? '';
 }
 
-test('three browsers play the game to its end while the host leaves', async ({ otherBrowser }) => {
+test('three browsers play the game to its end while the host leaves', async ({ tabraft }) => {
   const root = await placeExample(installed.fromTarball, 'game');
   await vite8.build({ ...QUIET, root });
   const server = await vite8.preview({ ...QUIET, root });
   const arrive = async (name: string, url: string) => {
-    const page = await visit(await otherBrowser(), url);
+    const page = await tabraft.openPerson(url, { name });
     await page.getByLabel('Your name').fill(name);
     return page;
   };
@@ -76,7 +77,7 @@ test('three browsers play the game to its end while the host leaves', async ({ o
   await play([spectator, 4], [guest, 3], [spectator, 4]);
   for (const page of [guest, spectator]) await expect(page.getByRole('status')).toHaveText('Red wins!');
 
-  const lobby = await visit(guest.context(), urlOf(server));
+  const lobby = await tabraft.openTab(guest, urlOf(server));
   await click(lobby, 'Delete');
   await expect(guest.getByRole('status')).toHaveText('This cluster was deleted from this browser.');
   await expect(lobby.getByRole('link')).toHaveCount(0);
@@ -224,7 +225,9 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
 
 test('the code blocks of the library’s manual have the right types, and the package exports each of its types', async () => {
   const root = await placeExample(installed.fromTarball, 'game');
-  const pages = await Promise.all(['library.md', 'library-reference.md', 'frameworks.md'].map(codeBlocksOf));
+  const pages = await Promise.all(
+    ['library.md', 'library-reference.md', 'frameworks.md', 'testing/your-app.md'].map(codeBlocksOf),
+  );
   const blocks = pages.flat().filter(({ language }) => /^[jt]sx?$/.test(language));
   expect(blocks.length).toBeGreaterThan(10);
   const files = blocks.map(({ heading }, at) => `${at}-${heading.replace(/\W/g, '-')}.tsx`);
@@ -252,7 +255,7 @@ test('the code blocks of the library’s manual have the right types, and the pa
   });
   expect(await check.catch((error: unknown) => error)).toMatchObject({ stdout: '', stderr: '' });
 
-  for (const entry of ['index', 'react', 'vite']) {
+  for (const entry of ['index', 'react', 'vite', 'testing', 'playwright']) {
     const types = await readFile(join(root, `node_modules/tabraft/lib/${entry}.d.ts`), 'utf8');
     const exported = /^export \{.*/m.exec(types)?.[0].split(/\W+/) ?? [];
     const declared = Array.from(types.matchAll(/^(?:interface|type) (\w+)/gm), ([, name = '']) => name);

@@ -8,7 +8,8 @@ import { createServer as createViteServer } from 'vite';
 import { installPackage } from '../../scripts/install-package.mjs';
 import type * as Signaling from '../../signaling/index.ts';
 import { BUILDS, placeExample } from './support/example-builds.ts';
-import { expect, test } from './support/fixtures.ts';
+import { expect } from './support/fixtures.ts';
+import { test } from './support/kit.ts';
 
 // The example in examples/seats, as a project of its own that has the package from its tarball.
 
@@ -68,6 +69,7 @@ async function openTabs(context: BrowserContext, url: string, count: number): Pr
 const addressOf = (server: Pick<Server, 'address'> | null): string =>
   `http://localhost:${(server?.address() as AddressInfo).port}/`;
 
+// These tests need the worker that the bundler has built, which `tabraft/playwright` would replace.
 for (const [bundler, build] of Object.entries(BUILDS)) {
   test(`built with ${bundler}, two tabs sell a seat once`, async ({ context, profile }) => {
     const out = join(profile, 'built');
@@ -81,15 +83,18 @@ for (const [bundler, build] of Object.entries(BUILDS)) {
 
 test('served from its sources by Vite, no seat is sold twice, and a killed tab stops nobody', async ({
   context,
+  tabraft,
 }) => {
   const server = await createViteServer({ root: project, logLevel: 'warn', server: { port: 0 } });
   await server.listen();
   const pages = await openTabs(context, addressOf(server.httpServer), 3);
   await sell(pages, [1, 2, 3]);
-  const [killed, ...others] = pages;
-  const crashed = killed?.waitForEvent('crash');
-  killed?.goto('chrome://crash').catch(() => undefined); // the navigation never ends
-  await crashed;
-  await sell(others, [4, 5, 6]);
+  const killed = await tabraft.leader();
+  await tabraft.crash(killed);
+  await sell(
+    pages.filter((page) => page !== killed),
+    [4, 5, 6],
+  );
+  await tabraft.verify();
   await server.close();
 });

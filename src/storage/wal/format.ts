@@ -36,7 +36,7 @@ export interface Source {
   read(at: number, length: number): Uint8Array;
 }
 
-const MAGIC = new TextEncoder().encode('tabraftL');
+const MAGIC = Uint8Array.from('tabraftL', (character) => character.charCodeAt(0));
 const MARKER = Uint8Array.of(0xf7, 0x72, 0x65, 0x63);
 const HEAD_FRAME_BYTES = 20;
 /** The size of the frame before each record's payload. */

@@ -23,6 +23,7 @@ import { sim } from './sim.ts';
 import { size } from './size.ts';
 import { soak } from './soak.ts';
 import { state } from './state.ts';
+import { testNetwork } from './test-network.ts';
 import { throughput } from './throughput.ts';
 import { trace } from './trace.ts';
 import { watch } from './watch.ts';
@@ -31,5 +32,5 @@ import { watch } from './watch.ts';
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
-  ...[core, keys, sim, check, size, soak, state, backup],
+  ...[core, keys, sim, testNetwork, check, size, soak, state, backup],
 ];

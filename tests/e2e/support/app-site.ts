@@ -10,8 +10,8 @@ import { buildLibrary } from '../../../scripts/build-library.mjs';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import type * as Library from '../../../src/cluster/index.ts';
 import type { Cluster, ClusterOptions, ClusterStatus } from '../../../src/cluster/index.ts';
-import { test as base } from './firefox.ts';
 import { expect } from './fixtures.ts';
+import { test as base } from './kit.ts';
 
 declare global {
   var appCluster: Cluster;
@@ -153,10 +153,11 @@ export const test = base.extend<
     },
     { scope: 'worker' },
   ],
-  /** Opens the site. Without `browser`, the tab belongs to another person. */
-  newPage: async ({ site, otherBrowser }, use) => {
+  /** Opens the site under `tabraft/playwright`, which checks the history. Without `browser`, the tab is another person's. */
+  newPage: async ({ site, tabraft }, use) => {
     await use(async (browser) => {
-      const page = await (browser ?? (await otherBrowser())).newPage();
+      if (browser === undefined) return tabraft.openPerson(site.url);
+      const page = await browser.newPage();
       await page.goto(site.url);
       return page;
     });

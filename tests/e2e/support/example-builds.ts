@@ -13,7 +13,17 @@ const resolveIn = (project: string, name: string): string =>
   createRequire(join(project, 'package.json')).resolve(name);
 
 /** The packages that an example finds beside tabraft. */
-const PACKAGES = ['vite', '@vitejs', '@types/react', 'react', 'react-dom', 'vue', 'svelte', 'lit', 'zod'];
+const PACKAGES = [
+  'vite',
+  '@vitejs',
+  '@types/react',
+  'react',
+  'react-dom',
+  'vue',
+  'svelte',
+  'lit',
+  'zod',
+].concat(['vitest', 'jsdom', '@testing-library', '@playwright', '.bin']);
 
 /**
  * Copies an example into a new project that has the installed package. Returns its folder. `reactFrom`: the project whose
@@ -88,7 +98,7 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
   /** The page imports the library's own file. */
   async 'no bundler'(project, out) {
     await copyPage(project, out);
-    await copyFile(join(project, 'main.js'), join(out, 'main.js'));
+    for (const file of ['main.js', 'seats.js']) await copyFile(join(project, file), join(out, file));
     await cp(join(project, 'node_modules/tabraft/lib'), join(out, 'tabraft'), { recursive: true });
     const page = join(out, 'index.html');
     const map = '<script type="importmap">{ "imports": { "tabraft": "./tabraft/index.js" } }</script>';

@@ -1,0 +1,25 @@
+// @vitest-environment jsdom
+import { fireEvent, render, within } from '@testing-library/react';
+import type { Json } from 'tabraft';
+import { ClusterProvider } from 'tabraft/react';
+import { createTestNetwork, type ClusterTab } from 'tabraft/testing';
+import { test } from 'vitest';
+import { Room } from './room.tsx';
+
+function show({ cluster }: ClusterTab<Json>, name: string) {
+  const room = <ClusterProvider cluster={cluster} children={<Room name={name} />} />;
+  return within(render(room).container);
+}
+
+test('a spectator takes over from a player whose tab has crashed', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
+  const [ada, bob] = [show(host, 'Ada'), show(guest, 'Bob')];
+  fireEvent.click(ada.getByText('Play Red'));
+  await network.until(() => bob.queryByText('Ada'));
+
+  await host.crash();
+  fireEvent.click(await network.until(() => bob.queryByText('Play Red')));
+  await network.until(() => bob.queryByText('Your turn.'));
+  await network.verify();
+});

@@ -1,0 +1,25 @@
+import { createTestNetwork, explore } from 'tabraft/testing';
+import { expect, test } from 'vitest';
+import { buy } from './seats.js';
+
+test('no seat is sold twice, whatever fails', async () => {
+  const scenario = async (network) => {
+    const tabs = await network.openTabs(3, { app: 'seats' });
+    for (const seat of ['seat/1', 'seat/2', 'seat/3']) {
+      const answers = await Promise.all(tabs.map(({ cluster, name }) => buy(cluster, seat, name)));
+      expect(answers.filter((answer) => answer.startsWith('You have')).length).toBeLessThan(2);
+    }
+  };
+  await explore(scenario, { seeds: 20 });
+});
+
+test('a guest who is cut off gets no seat', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [ada, bob, cleo] = await network.openTabs(3, { app: 'seats' });
+  await network.partition([ada], [bob, cleo]);
+  expect(await buy(ada.cluster, 'seat/1', 'Ada')).toContain('Did you get seat 1?');
+  expect(await buy(bob.cluster, 'seat/1', 'Bob')).toBe('You have seat 1.');
+  await network.heal();
+  expect((await ada.cluster.get('seat/1')).value).toBe('Bob');
+  await network.verify();
+});

@@ -1,0 +1,102 @@
+/**
+ * The messages between the three parts of a test kit. The conductor runs in the test. An agent runs in each page, and
+ * reaches the page's workers. All of them are plain data.
+ */
+
+import type { Instruction } from '../core/kv/instruction.ts';
+import type { KeyRange } from '../core/kv/range.ts';
+import type { FaultRule } from '../faults/rule.ts';
+import type { ItemView } from '../node/item-view.ts';
+import type { TraceChunk } from '../trace/store.ts';
+
+/** The faults in force. Their rules name tabs, because a member gets its name only once it has joined. */
+export interface FaultView {
+  /** A later view has a higher one. */
+  readonly version: number;
+  readonly rules: readonly FaultRule[];
+  /** The name of the tab that runs each member, by the member's id. */
+  readonly tabs: Readonly<Record<string, string>>;
+}
+
+/** What a node learns before it starts. `run` numbers the runs of its member, for the trace. */
+export interface Registration {
+  readonly run: number;
+  readonly view: FaultView;
+}
+
+export type Call =
+  | { readonly f: 'write'; readonly instructions: readonly Instruction[] }
+  | { readonly f: 'read'; readonly of: readonly string[] | KeyRange }
+  | { readonly f: 'acquire'; readonly name: string; readonly mode: string; readonly steal: boolean };
+
+export type Answer =
+  | { readonly outcome: 'failed' | 'unknown' }
+  | { readonly outcome: 'written'; readonly applied: boolean; readonly revision: number }
+  | { readonly outcome: 'read'; readonly items: readonly ItemView[] }
+  | { readonly outcome: 'granted'; readonly token: number };
+
+/** `id` numbers the calls of one page. `released`: the callback of a lock has ended while it still held the lock. */
+export type CallReport = { readonly id: number; readonly cluster: string; readonly atMs: number } & (
+  | { readonly type: 'call'; readonly call: Call }
+  | { readonly type: 'answer'; readonly answer: Answer }
+  | { readonly type: 'released' }
+);
+
+/** A key with which a cluster was founded. */
+export interface InitialItem extends ItemView {
+  readonly isEphemeral: boolean;
+}
+
+export type NodeReport =
+  /** The rule has applied to a message for the first time. */
+  | { readonly type: 'hit'; readonly rule: string }
+  | { readonly type: 'founded'; readonly cluster: string; readonly items: readonly InitialItem[] }
+  | { readonly type: 'trace'; readonly member: string; readonly chunk: TraceChunk };
+
+export type Report = CallReport | NodeReport;
+
+/** The way from a page or a worker to the conductor. */
+export interface Uplink {
+  /** Resolves once all other nodes know which tab runs this member. */
+  register(member: string): Promise<Registration>;
+  report(report: Report): void;
+}
+
+export type NodeAction = 'pause' | 'resume' | 'campaign';
+/** `crash` ends the worker, and `restart` starts a new one. */
+export type TabAction = NodeAction | 'crash' | 'restart';
+
+/** What an agent can do to the node of a worker. */
+export interface NodeControl {
+  setView(view: FaultView): unknown;
+  act(action: NodeAction): unknown;
+  /** Reports the rest of the trace. */
+  flush(): unknown;
+}
+
+/** One open cluster of a page. */
+export interface OpeningStatus {
+  readonly cluster: string;
+  readonly invitation: string;
+  readonly member: string | null;
+  readonly isReady: boolean;
+  /** The term in which this tab leads a quorum. Null: it does not. */
+  readonly leads: number | null;
+  readonly message: string | null;
+  /** The number of voters. 0: it is changing. */
+  readonly voters: number;
+  readonly maxVoters: number;
+  /** The ids of the members that this tab does not hear. */
+  readonly unreachable: readonly string[];
+}
+
+/** What the conductor can ask of an agent. */
+export interface AgentCalls {
+  setView(view: FaultView): Promise<void>;
+  act(action: TabAction): Promise<void>;
+  statuses(): Promise<OpeningStatus[]>;
+  /** Reads the keys, if the page has this cluster open and reaches a quorum. */
+  readBack(cluster: string, keys: readonly string[]): Promise<void>;
+  /** Resolves once all reports so far are sent. */
+  flush(): Promise<void>;
+}

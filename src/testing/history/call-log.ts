@@ -1,0 +1,67 @@
+import type { Answer, Call, CallReport, InitialItem } from '../contract.ts';
+
+/** When a page has reported something. `order` counts all reports, and keeps those of one page in order. */
+export interface Moment {
+  readonly atMs: number;
+  readonly order: number;
+  readonly page: number;
+}
+
+export interface RecordedCall {
+  readonly tab: string;
+  readonly call: Call;
+  readonly calledAt: Moment;
+  /** The clusters that may have got the call. A call can wait in its page while `startAnew` changes the cluster. */
+  clusters: readonly string[];
+  /** Null: there is no answer so far. */
+  ending: { readonly answer: Answer; readonly at: Moment } | null;
+  releasedAt: Moment | null;
+}
+
+/** The calls of all pages of a test. */
+export class CallLog {
+  /** The keys with which each cluster was founded. */
+  readonly founded = new Map<string, readonly InitialItem[]>();
+  readonly #calls = new Map<string, RecordedCall>();
+  #order = 0;
+
+  onFounded(cluster: string, items: readonly InitialItem[]): void {
+    if (!this.founded.has(cluster)) this.founded.set(cluster, items);
+  }
+
+  add(tab: string, page: number, report: CallReport): void {
+    const { id, cluster, atMs } = report;
+    const [name, at] = [`${page} ${id}`, { atMs, page, order: (this.#order += 1) }];
+    if (report.type === 'call') {
+      const { call } = report;
+      this.#calls.set(name, { tab, call, calledAt: at, clusters: [cluster], ending: null, releasedAt: null });
+      return;
+    }
+    const recorded = this.#calls.get(name);
+    if (recorded === undefined) throw new Error(`${tab} has reported the end of a call, but not its start.`);
+    if (report.type === 'released') {
+      recorded.releasedAt = at;
+      return;
+    }
+    const { answer } = report;
+    recorded.ending = { answer, at };
+    recorded.clusters =
+      answer.outcome === 'unknown' ? [...new Set([...recorded.clusters, cluster])] : [cluster];
+  }
+
+  /** The calls of each cluster that has any, in the order in which they were reported. */
+  byCluster(): Map<string, RecordedCall[]> {
+    const grouped = new Map<string, RecordedCall[]>();
+    for (const call of this.#calls.values())
+      for (const cluster of call.clusters) {
+        const calls = grouped.get(cluster) ?? [];
+        grouped.set(cluster, calls);
+        calls.push(call);
+      }
+    return grouped;
+  }
+}
+
+export function hasSucceeded({ ending }: RecordedCall): boolean {
+  return ending !== null && ending.answer.outcome !== 'failed' && ending.answer.outcome !== 'unknown';
+}

@@ -1,0 +1,61 @@
+import type { KeyRange } from '../../core/kv/range.ts';
+import type { InitialItem } from '../contract.ts';
+import type { RecordedCall } from './call-log.ts';
+
+/** What the calls of one cluster say about its keys. The checker's model needs this for ranges, prefixes and JSON. */
+export class KnownKeys {
+  /** Every key that may have existed, sorted. */
+  readonly all: readonly string[];
+  /** The keys that a call has set or deleted by name, without the ephemeral ones. */
+  readonly written: readonly string[];
+  readonly #comparedAsJson = new Set<string>();
+  readonly #withVersions = new Set<string>();
+  readonly #observed = new Set<string>();
+  readonly #ranges = new Map<string, KeyRange>();
+
+  constructor(calls: readonly RecordedCall[], initial: readonly InitialItem[]) {
+    const all = new Set(initial.map(({ key }) => key));
+    const written = new Set<string>();
+    for (const { call, ending } of calls) {
+      if (ending?.answer.outcome === 'read') for (const { key } of ending.answer.items) all.add(key);
+      if (call.f === 'read' && 'limit' in call.of) this.#ranges.set(JSON.stringify(call.of), call.of);
+      else if (call.f === 'read') for (const key of call.of as readonly string[]) this.#observed.add(key);
+      for (const { op, key } of call.f === 'write' ? call.instructions : []) {
+        if (op === 'SET' || op === 'OWN') all.add(key);
+        if (op === 'SET') written.add(key);
+        if (op === 'ASSERT_JSON') this.#comparedAsJson.add(key);
+        if (op === 'ASSERT_VERSION') this.#withVersions.add(key);
+        if (op.startsWith('ASSERT') && op !== 'ASSERT_LOCK') this.#observed.add(key);
+      }
+    }
+    this.all = [...all].sort();
+    this.written = [...written];
+  }
+
+  /** Whether a read or a condition could tell that the key is there. */
+  isObserved(key: string): boolean {
+    return this.#observed.has(key) || [...this.#ranges.values()].some((range) => isWithin(range, key));
+  }
+
+  hasVersions(key: string): boolean {
+    return this.#withVersions.has(key);
+  }
+
+  /** The checker compares strings. So values that are compared as JSON get their object keys sorted. */
+  valueOf(key: string, text: string): string {
+    if (!this.#comparedAsJson.has(key)) return text;
+    try {
+      return JSON.stringify(JSON.parse(text), (_, value: unknown) =>
+        typeof value !== 'object' || value === null || Array.isArray(value)
+          ? value
+          : Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1))),
+      );
+    } catch {
+      return text; // A string that is not JSON equals only itself.
+    }
+  }
+}
+
+export function isWithin({ from, to }: KeyRange, key: string): boolean {
+  return key >= from && (to === null || key < to);
+}

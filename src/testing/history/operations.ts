@@ -1,0 +1,168 @@
+import type { HistoryEvent } from '../../check/history.ts';
+import type { Asked } from '../../check/recorder.ts';
+import type { Condition, RequestedChange, Transaction } from '../../check/store/request.ts';
+import { originalName } from '../../cluster/extend.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
+import { boundsOfPrefix, type KeyRange } from '../../core/kv/range.ts';
+import type { ItemView } from '../../node/item-view.ts';
+import type { Call, InitialItem } from '../contract.ts';
+import type { Moment, RecordedCall } from './call-log.ts';
+import { isWithin, type KnownKeys } from './keys.ts';
+
+/** An operation in the checker's terms. */
+export interface TimedOperation {
+  readonly client: string;
+  readonly asked: Asked;
+  readonly calledAt: Moment;
+  /** Null: the outcome is unknown. */
+  readonly ending: {
+    readonly at: Moment;
+    readonly type: 'ok' | 'fail';
+    readonly answer?: Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
+  } | null;
+}
+
+const BEGINNING: Moment = { atMs: 0, order: 0, page: 0 };
+
+type CallOf<F> = Extract<Call, { readonly f: F }>;
+
+/** Translates the calls of one cluster. Where a page cannot know what happened, the operation has an unknown outcome. */
+export function operationsOfCalls(calls: readonly RecordedCall[], keys: KnownKeys): TimedOperation[] {
+  const stolen = new Set(calls.flatMap(({ call }) => (call.f === 'acquire' && call.steal ? call.name : [])));
+  return calls.flatMap((recorded) => {
+    const { call } = recorded;
+    if (call.f === 'write') return ofWrite(recorded, call, keys);
+    return call.f === 'read' ? ofRead(recorded, call, keys) : ofLock(recorded, call, stolen.has(call.name));
+  });
+}
+
+/** The writes that lead to the state with which a cluster was founded. */
+export function operationsOfFounding(items: readonly InitialItem[], keys: KnownKeys): TimedOperation[] {
+  const client = 'initial state';
+  const observed = items.filter(({ key }) => keys.isObserved(key)).sort((a, b) => a.revision - b.revision);
+  const write = (some: readonly InitialItem[], answer = {}): TimedOperation => ({
+    client,
+    asked: transact({ then: some.map(({ key, value }) => ({ put: key, value: keys.valueOf(key, value) })) }),
+    calledAt: BEGINNING,
+    ending: { at: BEGINNING, type: 'ok', answer },
+  });
+  // A key whose version is compared must have been set that often.
+  const earlier = observed.flatMap((item) =>
+    Array.from({ length: keys.hasVersions(item.key) ? item.version - 1 : 0 }, () => write([item])),
+  );
+  const byRevision = new Map<number, InitialItem[]>(observed.map(({ revision }) => [revision, []]));
+  for (const item of observed) byRevision.get(item.revision)?.push(item);
+  return [
+    ...earlier,
+    ...[...byRevision].map(([revision, some]) => write(some, { revision })),
+    ...observed.flatMap(({ key, revision, isEphemeral }) =>
+      isEphemeral ? expiry(client, { key, revision }, BEGINNING) : [],
+    ),
+  ];
+}
+
+function ofWrite(
+  recorded: RecordedCall,
+  { instructions }: CallOf<'write'>,
+  keys: KnownKeys,
+): TimedOperation[] {
+  const { tab: client, calledAt, ending } = recorded;
+  const write = { client, asked: transact(transactionOf(instructions, keys)), calledAt };
+  if (ending?.answer.outcome === 'failed') return [{ ...write, ending: { at: ending.at, type: 'fail' } }];
+  const written = ending?.answer.outcome === 'written' ? ending.answer : null;
+  const expiries = instructions.flatMap((instruction) => {
+    const { op, key } = instruction;
+    if (op !== 'OWN' || !keys.isObserved(key)) return [];
+    const value = keys.valueOf(key, instruction.val);
+    return expiry(client, written === null ? { key, value } : { key, revision: written.revision }, calledAt);
+  });
+  if (ending === null || written === null) return [{ ...write, ending: null }, ...expiries];
+  const { applied, revision } = written;
+  const answer = { revision, ...(!applied && { applied }) };
+  return [{ ...write, ending: { at: ending.at, type: 'ok', answer } }, ...expiries];
+}
+
+/** An ephemeral key may be deleted at any time after it was set. */
+function expiry(client: string, condition: Condition & { key: string }, calledAt: Moment): TimedOperation {
+  const asked = transact({ if: [condition], then: [{ delete: condition.key }] });
+  return { client: `${client}, expiry`, asked, calledAt, ending: null };
+}
+
+function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): Transaction {
+  const [conditions, then, otherwise]: [Condition[], RequestedChange[], RequestedChange[]] = [[], [], []];
+  let changes = then;
+  for (const instruction of instructions) {
+    const { op, key } = instruction;
+    const value =
+      'val' in instruction && instruction.val !== null ? keys.valueOf(key, instruction.val) : null;
+    if (op === 'ASSERT' || op === 'ASSERT_JSON') conditions.push({ key, value });
+    else if (op === 'ASSERT_REVISION') conditions.push({ key, revision: instruction.revision });
+    else if (op === 'ASSERT_VERSION') conditions.push({ key, version: instruction.version });
+    else if (op === 'ASSERT_LOCK') conditions.push({ lock: originalName(key), token: instruction.token });
+    else if (op === 'ELSE') changes = otherwise;
+    else if (op === 'SET' || op === 'OWN')
+      changes.push(value === null ? { delete: key } : { put: key, value });
+    else if (op === 'DELETE_PREFIX')
+      for (const known of keys.all) if (known.startsWith(key)) changes.push({ delete: known });
+  }
+  return { if: conditions, then, else: otherwise };
+}
+
+/** A read without an answer changes nothing, and is left out. */
+function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys): TimedOperation[] {
+  const { tab: client, calledAt, ending } = recorded;
+  if (ending?.answer.outcome !== 'read') return [];
+  const items = ending.answer.items.map((item) => ({ ...item, value: keys.valueOf(item.key, item.value) }));
+  const read = (asked: Asked, value?: HistoryEvent['value']): TimedOperation[] => [
+    {
+      client,
+      asked,
+      calledAt,
+      ending: { at: ending.at, type: 'ok', answer: value === undefined ? {} : { value } },
+    },
+  ];
+  if ('limit' in of && items.length < of.limit && boundsOfPrefix(of.from).to === of.to) {
+    const found = items.map(({ key, value, revision }) => ({
+      key,
+      value,
+      ...(revision > 0 && { revision }),
+    }));
+    return read({ f: 'entries', key: of.from, value: null }, found);
+  }
+  const covered = 'limit' in of ? coveredBy(of, items, keys) : of;
+  const [key] = covered;
+  if (key === undefined) return [];
+  if (covered.length === 1) return read({ f: 'get', key, value: null }, items[0]?.value ?? null);
+  // Other reads of several keys say the same as a transaction whose conditions hold.
+  const values = new Map(items.map((item) => [item.key, item.value]));
+  return read(transact({ if: covered.map((each) => ({ key: each, value: values.get(each) ?? null })) }));
+}
+
+/** A read that has reached its limit says nothing about the keys behind its last one. */
+function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKeys): string[] {
+  const last = items.length < range.limit ? undefined : items.at(-1)?.key;
+  const isReached = (key: string): boolean =>
+    last === undefined || (range.isReversed ? key >= last : key <= last);
+  return all.filter((key) => isWithin(range, key) && isReached(key));
+}
+
+/** `mayBeStolen`: a holder may lose the lock before it hears of that. */
+function ofLock(recorded: RecordedCall, call: CallOf<'acquire'>, mayBeStolen: boolean): TimedOperation[] {
+  const { tab: client, calledAt, ending } = recorded;
+  const { name: key, mode, steal } = call;
+  const value = { mode: mode === 'shared' ? mode : 'exclusive', ifAvailable: false, steal } as const;
+  const request = { client, asked: { f: 'acquire', key, value }, calledAt } as const;
+  // A grant that the page has not seen only makes others wait, unless it has ended their holds.
+  if (ending?.answer.outcome !== 'granted') return steal ? [{ ...request, ending: null }] : [];
+  const { token } = ending.answer;
+  const releasedAt = mayBeStolen ? null : recorded.releasedAt;
+  const asked = { f: releasedAt === null ? 'lose' : 'release', key, value: token } as const;
+  return [
+    { ...request, ending: { at: ending.at, type: 'ok', answer: { value: token } } },
+    { client: `${client}, lock`, asked, calledAt: releasedAt ?? calledAt, ending: null },
+  ];
+}
+
+function transact(parts: Partial<Transaction>): Asked {
+  return { f: 'transact', key: '', value: { if: [], then: [], else: [], ...parts } };
+}

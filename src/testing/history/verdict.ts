@@ -1,0 +1,43 @@
+import { explanationOf } from '../../check/explain.ts';
+import { operationsOf, type HistoryEvent } from '../../check/history.ts';
+import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
+import type { CallLog } from './call-log.ts';
+import { eventsOf } from './events.ts';
+import { KnownKeys } from './keys.ts';
+import { operationsOfCalls, operationsOfFounding } from './operations.ts';
+
+const CHECK_LIMIT_MS = 20_000;
+
+/** The history of one cluster, and what the checker says of it. */
+export interface CheckedHistory {
+  readonly events: readonly HistoryEvent[];
+  /** Null: the test has not seen the cluster being founded, so its initial state is not known. */
+  readonly result: CheckResult | null;
+}
+
+/** `errorMs`: how far the clocks of two pages may differ. `now` is a real clock, in milliseconds. */
+export function checkHistories(log: CallLog, errorMs: number, now: () => number): CheckedHistory[] {
+  return [...log.byCluster()].flatMap(([cluster, calls]): CheckedHistory[] => {
+    const initial = log.founded.get(cluster);
+    const keys = new KnownKeys(calls, initial ?? []);
+    const operations = operationsOfCalls(calls, keys);
+    if (!operations.some(({ ending }) => ending?.type === 'ok')) return [];
+    const events = eventsOf(operationsOfFounding(initial ?? [], keys), operations, errorMs);
+    if (initial === undefined) return [{ events, result: null }];
+    const parsed = operationsOf(events);
+    if (!parsed.ok) throw new Error(`Event ${parsed.line} of the recorded history: ${parsed.reason}.`);
+    return [{ events, result: checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now }) }];
+  });
+}
+
+/** Null: the history is linearizable. */
+export function problemOf({ result }: CheckedHistory): string | null {
+  if (result === null)
+    return 'The history cannot be checked: its cluster was founded outside of this test, so its initial state is not known.';
+  if (result.verdict === 'linearizable') return null;
+  const headline =
+    result.verdict === 'unknown'
+      ? `The checker found no verdict on ${result.operations} operations within its limits. Make fewer concurrent calls, or use more keys.`
+      : `The history of ${result.operations} operations is not linearizable.`;
+  return [headline, ...explanationOf(result)].join('\n');
+}

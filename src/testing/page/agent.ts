@@ -1,0 +1,100 @@
+import type { AppSetup } from '../../cluster/extend.ts';
+import type { Cluster } from '../../cluster/index.ts';
+import type { AgentCalls, FaultView, NodeControl, OpeningStatus, TabAction, Uplink } from '../contract.ts';
+import { recordCalls } from './record-calls.ts';
+
+export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
+
+interface Opening {
+  readonly cluster: Pick<Cluster, 'status' | 'invitation'>;
+  readonly tab: Pick<OpenedTab<unknown>, 'supervisor'>;
+  readonly data: Pick<OpenedTab<unknown>['data'], 'items'>;
+}
+
+/** Acts for the conductor in one page, until that page is unloaded. */
+export class PageAgent implements AgentCalls {
+  /** The workers that run, stand-ins included. */
+  readonly workers = new Set<NodeControl>();
+  #openings: Opening[] = [];
+  #lastCall = 0;
+
+  /** `now` is a clock in milliseconds that all pages share. */
+  constructor(
+    private readonly uplink: Uplink,
+    private readonly now: () => number,
+  ) {}
+
+  /** Records the calls of a cluster that is about to start. */
+  attach<V>(cluster: Cluster<V>, tab: OpenedTab<V>): void {
+    const { uplink } = this;
+    this.#openings = [...this.#open(), { cluster, tab, data: tab.data }];
+    recordCalls(tab.data, (call) => {
+      const id = (this.#lastCall += 1);
+      const stamp = () => ({ id, cluster: tab.supervisor.keys.clusterId, atMs: this.now() });
+      uplink.report({ ...stamp(), type: 'call', call });
+      return {
+        answer: (answer) => uplink.report({ ...stamp(), type: 'answer', answer }),
+        release: () => uplink.report({ ...stamp(), type: 'released' }),
+      };
+    });
+  }
+
+  async setView(view: FaultView): Promise<void> {
+    await Promise.all([...this.workers].map((worker) => worker.setView(view)));
+  }
+
+  async act(action: TabAction): Promise<void> {
+    if (action !== 'crash' && action !== 'restart') {
+      await Promise.all([...this.workers].map((worker) => worker.act(action)));
+      return;
+    }
+    await this.flush();
+    for (const { tab } of this.#open()) {
+      const { run } = tab.supervisor;
+      run?.terminate();
+      // The test wants this restart, so it does not use up the attempts of a node that keeps failing.
+      if (action === 'restart')
+        run?.stop({
+          reason: 'The test has ended the worker.',
+          canRestart: true,
+          isResolved: true,
+          advice: '',
+        });
+    }
+  }
+
+  statuses(): Promise<OpeningStatus[]> {
+    return Promise.resolve(this.#open().map(statusOf));
+  }
+
+  async readBack(clusterId: string, keys: readonly string[]): Promise<void> {
+    const readers = this.#open().filter(
+      ({ cluster, tab }) => cluster.status.hasQuorum && tab.supervisor.keys.clusterId === clusterId,
+    );
+    // A read that fails is recorded as such, and says nothing.
+    await Promise.allSettled(readers.flatMap(({ data }) => keys.map((key) => data.items([key], {}))));
+  }
+
+  async flush(): Promise<void> {
+    await Promise.all([...this.workers].map((worker) => worker.flush()));
+  }
+
+  #open(): Opening[] {
+    return this.#openings.filter(({ tab }) => !tab.supervisor.isClosed);
+  }
+}
+
+function statusOf({ cluster: { status, invitation }, tab: { supervisor } }: Opening): OpeningStatus {
+  const { term = 0, voting } = supervisor.run?.status ?? {};
+  return {
+    cluster: supervisor.keys.clusterId,
+    invitation,
+    member: supervisor.run?.memberId ?? null,
+    isReady: status.phase === 'ready',
+    leads: status.role === 'leader' && status.hasQuorum ? term : null,
+    message: status.message,
+    voters: voting?.isSettled === true ? (voting.electorates[0]?.length ?? 0) : 0,
+    maxVoters: voting?.policy.voters ?? 1,
+    unreachable: status.members.flatMap(({ id, reachable }) => (reachable ? [] : id)),
+  };
+}

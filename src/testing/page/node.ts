@@ -1,0 +1,85 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { findMember } from '../../core/raft/configuration.ts';
+import { configurationInForce } from '../../core/raft/state.ts';
+import { mixSeed } from '../../core/random.ts';
+import { InstrumentPlug } from '../../instruments/plug.ts';
+import { APP_NODE, type AppKind } from '../../node/app-node.ts';
+import { itemView } from '../../node/item-view.ts';
+import { NetworkedReplica } from '../../node/networked-replica.ts';
+import type { Replica } from '../../node/replica.ts';
+import type { HostedParts } from '../../node/worker-main.ts';
+import { Tracer } from '../../trace/tracer.ts';
+import type { FaultView, InitialItem, NodeAction, NodeControl, Uplink } from '../contract.ts';
+
+const ALL_KEYS = { from: '', to: null, limit: Number.MAX_SAFE_INTEGER, isReversed: false };
+
+/** An app's node with the lab's fault proxy and trace. One object serves one worker. */
+export class TestedNode implements NodeControl {
+  readonly kind: AppKind = { ...APP_NODE, start: (parts) => this.#start(parts) };
+  #view: FaultView = { version: -1, rules: [], tabs: {} };
+  #running: { readonly core: Replica; readonly plug: InstrumentPlug; readonly tracer: Tracer } | null = null;
+  readonly #hits = new Set<string>();
+
+  /** `now` is the clock of the trace, in milliseconds since 1970. */
+  constructor(
+    private readonly uplink: Uplink,
+    private readonly now: () => number,
+  ) {}
+
+  setView(view: FaultView): void {
+    if (view.version < this.#view.version) return;
+    this.#view = view;
+    this.#running?.plug.setRules(view.rules);
+  }
+
+  act(action: NodeAction): void {
+    if (this.#running === null) return;
+    const { driver, raft } = this.#running.core;
+    const isVoter = findMember(configurationInForce(raft).configuration, raft.id)?.kind === 'voter';
+    if (driver.stoppedReason === null && (action !== 'campaign' || isVoter)) driver[action]();
+  }
+
+  flush(): void {
+    this.#running?.tracer.log.flush();
+  }
+
+  async #start(parts: HostedParts<NodeConfig>): Promise<NetworkedReplica<unknown>> {
+    const { uplink, now } = this;
+    const { memberId: member, clusterId: cluster, platform } = parts;
+    const { run, view } = await uplink.register(member);
+    this.setView(view);
+    const tracer = new Tracer(
+      member,
+      {
+        run,
+        append: (chunk) => uplink.report({ type: 'trace', member, chunk }),
+        next: () => null,
+        close: () => undefined,
+      },
+      { now, after: (...timer) => platform.clock.after(...timer), onFailure: () => undefined },
+    );
+    const plug = new InstrumentPlug({
+      clock: platform.clock,
+      now,
+      tracer,
+      seed: 1,
+      proxySeed: mixSeed(run, member),
+      nameOf: (id) => this.#view.tabs[id] ?? null,
+      onHit: ({ id }) => {
+        if (!this.#hits.has(id)) uplink.report({ type: 'hit', rule: id });
+        this.#hits.add(id);
+      },
+    });
+    const node = await NetworkedReplica.start(parts, plug);
+    this.#running = { core: node.core, plug, tracer };
+    plug.setRules(this.#view.rules);
+    if (parts.isFounder) uplink.report({ type: 'founded', cluster, items: itemsOf(node.core) });
+    return node;
+  }
+}
+
+function itemsOf({ values }: Replica): InitialItem[] {
+  return values
+    .range(ALL_KEYS)
+    .map(([key, item]) => ({ ...itemView(key, item, true), isEphemeral: item.owner !== 0 }));
+}

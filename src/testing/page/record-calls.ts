@@ -1,0 +1,59 @@
+import type { SharedData } from '../../cluster/extend.ts';
+import type { Lock, LockOptions } from '../../cluster/index.ts';
+import type { WriteResult } from '../../runtime/results.ts';
+import type { Answer, Call } from '../contract.ts';
+
+/** Reports a call, and returns the functions that report its end. */
+export type BeginCall = (call: Call) => { answer(answer: Answer): void; release(): void };
+
+/**
+ * Records the writes, linearizable reads and locks of an opening. All public calls consist of these, also `update` and
+ * presence. Each call is reported before it leaves the page.
+ */
+export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
+  const { calls, locks } = data;
+  const [write, items, request] = [calls.write.bind(calls), data.items.bind(data), locks.request.bind(locks)];
+
+  calls.write = (instructions, ...rest) => {
+    const call = begin({ f: 'write', instructions });
+    return followed(write(instructions, ...rest), (result) =>
+      call.answer(result === null ? { outcome: 'unknown' } : answerOf(result)),
+    );
+  };
+
+  data.items = (of, options) => {
+    if (options?.consistency === 'local') return items(of, options);
+    const call = begin({ f: 'read', of });
+    return followed(items(of, options), (read) =>
+      call.answer(read === null ? { outcome: 'failed' } : { outcome: 'read', items: read }),
+    );
+  };
+
+  locks.request = (name, second, third) => {
+    const [options, callback] = third === undefined ? [{}, second] : [second, third];
+    if (typeof callback !== 'function') return request(name, second, third);
+    const { mode = 'exclusive', steal = false } = Object(options) as LockOptions;
+    const call = begin({ f: 'acquire', name: String(name), mode, steal });
+    return request(name, options, async (lock: Lock | null) => {
+      call.answer(lock === null ? { outcome: 'failed' } : { outcome: 'granted', token: lock.token });
+      try {
+        return await (callback as (lock: Lock | null) => unknown)(lock);
+      } finally {
+        if (lock?.signal.aborted === false) call.release();
+      }
+    });
+  };
+}
+
+/** Returns the same promise, so that recording changes no order. `onEnd` gets null if it rejects. */
+function followed<T>(work: Promise<T>, onEnd: (result: T | null) => void): Promise<T> {
+  work.then(onEnd, () => onEnd(null));
+  return work;
+}
+
+function answerOf(result: WriteResult): Answer {
+  if (result.outcome === 'ok') return { outcome: 'written', applied: true, revision: result.index };
+  if (result.code === 'assertion' && result.index !== undefined)
+    return { outcome: 'written', applied: false, revision: result.index };
+  return { outcome: result.outcome };
+}

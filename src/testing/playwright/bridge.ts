@@ -1,0 +1,29 @@
+import type { AgentCalls, NodeControl, Registration, Report } from '../contract.ts';
+
+/** The names and messages by which the test, its pages and their workers find each other. */
+
+/** The function of each page that Playwright leads to the test. */
+export const BINDING = '__tabraftReport';
+/** The page's `AgentCalls`. */
+export const AGENT = '__tabraftAgent';
+/** The test serves the instrumented worker here, on whatever origin asks for it. */
+export const WORKER_PATH = '/__tabraft__/worker.js';
+
+/** `document` differs for each load of each frame. A message with a `member` gets a `Registration`. */
+export type PageMessage = { readonly document: string } & (
+  { readonly reports: readonly Report[] } | { readonly member: string }
+);
+
+export interface Bridge {
+  [BINDING](message: PageMessage): Promise<Registration>;
+  [AGENT]?: AgentCalls;
+}
+
+/** A worker's message beside those of comlink. It shares their port, so it comes before the answer to a later `flush`. */
+export interface WorkerMessage {
+  readonly tabraftTest?: { readonly report: Report } | { readonly member: string };
+}
+
+export interface WorkerCalls {
+  readonly test: NodeControl & { onRegistered(registration: Registration): void };
+}

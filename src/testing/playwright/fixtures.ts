@@ -1,0 +1,42 @@
+import { test as base, type TestType } from '@playwright/test';
+import { attachEvidence } from './evidence.ts';
+import { Pages, type KitScripts } from './pages.ts';
+import type { TabraftFixtures } from './types.ts';
+
+/** A page that hangs must not keep the evidence of a failed test from being written. */
+const FLUSH_LIMIT_MS = 3000;
+/** The final reads and the checker do not count toward the test's own timeout. */
+const TEARDOWN_MS = 120_000;
+const MAX_SEED = 1_000_000;
+
+type Arguments = typeof base extends TestType<infer T, infer W> ? [T, W] : never;
+export type TabraftTest = TestType<Arguments[0] & TabraftFixtures, Arguments[1]>;
+
+/** `findScripts` is called for each test that uses the fixture. */
+export function createTest(findScripts: () => KitScripts | Promise<KitScripts>): TabraftTest {
+  return base.extend<TabraftFixtures>({
+    tabraft: [
+      async ({ browser, context }, use, info) => {
+        const pages = new Pages(browser, await findScripts(), Math.floor(Math.random() * MAX_SEED));
+        await pages.attach(context);
+        await use(pages);
+        let hasFailed = info.status === 'failed' || info.status === 'timedOut';
+        try {
+          if (hasFailed) {
+            const flushed = pages.stopNemeses().then(() => pages.session.flush());
+            await Promise.race([flushed, pages.session.deps.sleep(FLUSH_LIMIT_MS)]);
+          } else if (info.status === 'passed') {
+            hasFailed = true;
+            await pages.stopNemeses();
+            await pages.verify();
+            hasFailed = false;
+          }
+        } finally {
+          if (hasFailed) await attachEvidence(pages, info);
+          await pages.close();
+        }
+      },
+      { timeout: TEARDOWN_MS },
+    ],
+  });
+}

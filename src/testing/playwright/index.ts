@@ -1,0 +1,15 @@
+/** `tabraft/playwright`: docs/testing/your-app.md. */
+
+import { fileURLToPath } from 'node:url';
+import { createTest, type TabraftTest } from './fixtures.ts';
+
+/** scripts/build-kits.mjs puts these files beside the built module. */
+const beside = (name: string): string => fileURLToPath(new URL(`playwright/${name}`, import.meta.url));
+
+/** Playwright's `test`, with the fixture `tabraft`. */
+export const test: TabraftTest = createTest(() => ({ page: beside('page.js'), worker: beside('worker.js') }));
+
+export { expect } from '@playwright/test';
+export type { TabraftTest } from './fixtures.ts';
+export type * from './types.ts';
+export type * from '../types.ts';

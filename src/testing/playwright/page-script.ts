@@ -1,0 +1,69 @@
+import { wrap } from 'comlink';
+import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../cluster/extend.ts';
+import type { AgentCalls, NodeControl, Uplink } from '../contract.ts';
+import { PageAgent } from '../page/agent.ts';
+import { AGENT, BINDING, WORKER_PATH, type Bridge, type WorkerCalls, type WorkerMessage } from './bridge.ts';
+import { Outbox } from './outbox.ts';
+
+// Runs in each frame before the app's scripts.
+
+const bridge = globalThis as unknown as Bridge;
+const documentId = crypto.getRandomValues(new Uint32Array(2)).join();
+/** Taken now, because a test may fake the clock later. All pages of a machine read the same date. */
+const now = Date.now.bind(Date);
+const outbox = new Outbox((reports) => bridge[BINDING]({ document: documentId, reports }));
+const uplink: Uplink = {
+  register: (member) => bridge[BINDING]({ document: documentId, member }),
+  report: (report) => outbox.add(report),
+};
+const agent = new PageAgent(uplink, now);
+
+function startWorker(): NodeWorker {
+  const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
+  const { test } = wrap<WorkerCalls>(worker) as unknown as WorkerCalls;
+  const terminate = worker.terminate.bind(worker);
+  /** A worker that has ended never answers. */
+  const ended = new Promise<void>((resolve) => {
+    worker.terminate = () => {
+      terminate();
+      agent.workers.delete(control);
+      resolve();
+    };
+  });
+  const control: NodeControl = {
+    setView: (view) => Promise.race([test.setView(view), ended]),
+    act: (action) => Promise.race([test.act(action), ended]),
+    flush: () => Promise.race([test.flush(), ended]),
+  };
+  agent.workers.add(control);
+  worker.addEventListener('message', ({ data: { tabraftTest: message } }: MessageEvent<WorkerMessage>) => {
+    if (message === undefined) return;
+    if ('report' in message) uplink.report(message.report);
+    else void uplink.register(message.member).then((registration) => test.onRegistered(registration));
+  });
+  return watchWorker(
+    worker,
+    `tabraft/playwright serves it as ${WORKER_PATH}. A Content-Security-Policy must allow that.`,
+  );
+}
+
+const hook: TestHook = {
+  adjust: (setup) => ({
+    ...setup,
+    platform: { ...setup.platform, startWorker, createChannel: () => outbox.createChannel() },
+    onCreated: (cluster, tab) => agent.attach(cluster, tab),
+  }),
+};
+
+const calls: AgentCalls = {
+  setView: (view) => agent.setView(view),
+  act: (action) => agent.act(action),
+  statuses: () => agent.statuses(),
+  readBack: (cluster, keys) => agent.readBack(cluster, keys),
+  async flush() {
+    await agent.flush();
+    await outbox.flush();
+  },
+};
+
+Object.defineProperties(globalThis, { [TEST_HOOK]: { value: hook }, [AGENT]: { value: calls } });

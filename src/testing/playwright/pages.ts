@@ -1,0 +1,119 @@
+import type { Browser, BrowserContext, Page } from '@playwright/test';
+import { checkOptions, Conductor, countOf } from '../conductor.ts';
+import { Session } from '../session.ts';
+import { BINDING, WORKER_PATH, type PageMessage } from './bridge.ts';
+import { PageTab } from './page-tab.ts';
+import type { PageOptions, Tabraft } from './types.ts';
+
+/** `Date.now` counts whole milliseconds, and Firefox adds up to one more of jitter. */
+const CLOCK_ERROR_MS = 2;
+
+/** The built files that run in the browser. */
+export interface KitScripts {
+  readonly page: string;
+  readonly worker: string;
+}
+
+/** The pages of one test. */
+export class Pages extends Conductor<Page, PageTab> implements Tabraft {
+  readonly #attached = new Set<BrowserContext>();
+  /** The contexts that the test has not made itself. */
+  readonly #people: BrowserContext[] = [];
+
+  constructor(
+    private readonly browser: Browser,
+    private readonly scripts: KitScripts,
+    seed: number,
+  ) {
+    const now = (): number => performance.now();
+    const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs));
+    super(new Session({ seed, clockErrorMs: CLOCK_ERROR_MS, now, sleep, realNow: now }), ['reload']);
+  }
+
+  async attach(context: BrowserContext): Promise<void> {
+    if (this.#attached.has(context)) return;
+    this.#attached.add(context);
+    for (const page of context.pages()) this.#tabFor(page);
+    context.on('page', (page) => this.#tabFor(page));
+    await context.exposeBinding(BINDING, ({ page, frame }, message: PageMessage) =>
+      this.#tabFor(page).onMessage(frame, message),
+    );
+    await context.addInitScript({ path: this.scripts.page });
+    await context.route(`**${WORKER_PATH}`, (route) =>
+      route.fulfill({
+        path: this.scripts.worker,
+        contentType: 'text/javascript',
+        // A page that is cross-origin isolated starts no worker without this.
+        headers: { 'Cross-Origin-Embedder-Policy': 'require-corp' },
+      }),
+    );
+  }
+
+  async openPerson(url: string, options?: PageOptions): Promise<Page> {
+    const context = await this.browser.newContext();
+    this.#people.push(context);
+    await this.attach(context);
+    return this.#open(context, url, options);
+  }
+
+  async openTab(beside: Page, url?: string, options?: PageOptions): Promise<Page> {
+    this.tabOf(beside);
+    return this.#open(beside.context(), url ?? beside.url(), options);
+  }
+
+  async openPeople(count: number, url: string, link?: (invitation: string) => string): Promise<never> {
+    countOf('count', count, 1);
+    const first = await this.openPerson(url);
+    const invitation = await this.invitation(first);
+    const address = link?.(invitation) ?? url.replace(/#.*/, '') + invitation;
+    const pages = [first];
+    while (pages.length < count) {
+      const page = await this.openPerson(address);
+      pages.push(page);
+      if ((await this.invitation(page)) !== invitation)
+        throw new Error(
+          `openPeople: the page at ${address} has opened another cluster. Pass the app's own link.`,
+        );
+      await this.ready(pages);
+    }
+    return pages as never;
+  }
+
+  async invitation(page: Page): Promise<string> {
+    const tab = this.tabOf(page);
+    const find = async (): Promise<string | undefined> =>
+      (await this.session.statusesOf(tab)).at(-1)?.invitation;
+    return this.poll(`The page at ${page.url()} has opened no cluster`, [tab], find);
+  }
+
+  async crash(page: Page): Promise<void> {
+    this.tabOf(page);
+    await this.session.flush();
+    const devTools = await page.context().newCDPSession(page);
+    const crashed = page.waitForEvent('crash');
+    devTools.send('Page.crash').catch(() => undefined); // A page that has crashed does not answer.
+    await crashed;
+    await page.close();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#people.map((context) => context.close()));
+  }
+
+  async #open(context: BrowserContext, url: string, options: PageOptions = {}): Promise<Page> {
+    checkOptions('options', options, ['name']);
+    if (typeof url !== 'string') throw new TypeError('url: expected the address of a page');
+    const name = options.name === undefined ? undefined : this.session.nameFor(options.name);
+    const page = await context.newPage();
+    const tab = this.#tabFor(page);
+    tab.name = name ?? tab.name;
+    await page.goto(url);
+    return page;
+  }
+
+  #tabFor(page: Page): PageTab {
+    if (!this.handles.has(page))
+      this.add(page, new PageTab(this.session.nameFor(undefined), page, this.session));
+    return this.tabOf(page);
+  }
+}

@@ -1,0 +1,33 @@
+import { expose } from 'comlink';
+import { BROWSER_WORKER } from '../../node/browser-platform.ts';
+import { WorkerMain } from '../../node/worker-main.ts';
+import { wallClock } from '../../runtime/clock.ts';
+import type { Registration } from '../contract.ts';
+import { TestedNode } from '../page/node.ts';
+import type { WorkerCalls, WorkerMessage } from './bridge.ts';
+
+// The worker that replaces the app's own in a test. Its faults come from its page, never from a peer.
+
+const post = (tabraftTest: NonNullable<WorkerMessage['tabraftTest']>): void => postMessage({ tabraftTest });
+let onRegistered: (registration: Registration) => void = () => undefined;
+
+const node = new TestedNode(
+  {
+    register: (member) =>
+      new Promise((resolve) => {
+        onRegistered = resolve;
+        post({ member });
+      }),
+    report: (report) => post({ report }),
+  },
+  wallClock,
+);
+
+const test: WorkerCalls['test'] = {
+  onRegistered: (registration) => onRegistered(registration),
+  setView: (view) => node.setView(view),
+  act: (action) => node.act(action),
+  flush: () => node.flush(),
+};
+
+expose({ ...new WorkerMain(BROWSER_WORKER, node.kind, false).api, test });

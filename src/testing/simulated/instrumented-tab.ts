@@ -1,0 +1,92 @@
+import type { AppSetup } from '../../cluster/extend.ts';
+import type { Cluster, ClusterOptions } from '../../cluster/index.ts';
+import type { AppKind } from '../../node/app-node.ts';
+import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
+import type { TabNetwork } from '../../sim/tabs/platform/network.ts';
+import { SimTab } from '../../sim/tabs/platform/tab.ts';
+import type { Thread } from '../../sim/tabs/platform/thread.ts';
+import type { NodeControl, Uplink } from '../contract.ts';
+import { PageAgent, type OpenedTab } from '../page/agent.ts';
+import { TestedNode } from '../page/node.ts';
+import type { RunningTime } from './running-time.ts';
+
+/** The date of the trace at virtual time zero. */
+const EPOCH_MS = Date.UTC(2030, 0);
+
+export interface TabDeps {
+  readonly network: TabNetwork;
+  readonly running: RunningTime;
+  readonly name: string;
+  connect(): Uplink;
+}
+
+/** A simulated tab with an agent in each page that it loads, and with the fault proxy in each worker. */
+export class InstrumentedTab extends SimTab {
+  #loaded: { readonly page: Thread; readonly uplink: Uplink; readonly agent: PageAgent } | null = null;
+
+  constructor(
+    browser: SimBrowser,
+    private readonly deps: TabDeps,
+  ) {
+    const { time, links, options } = deps.network;
+    super(time, links, browser, options);
+  }
+
+  get agent(): PageAgent {
+    return this.#load().agent;
+  }
+
+  protected override adjust<V>(setup: AppSetup<V>, options: ClusterOptions): AppSetup<V> {
+    const { page, agent } = this.#load();
+    return {
+      ...super.adjust(setup, options),
+      onCreated: (cluster, tab) => {
+        agent.attach(cluster, tab);
+        this.#guard(page, cluster, tab);
+      },
+    };
+  }
+
+  protected override kindOf(worker: Thread): AppKind {
+    const { uplink, agent } = this.#load();
+    const node = new TestedNode(uplink, () => EPOCH_MS + this.time.now);
+    const control: NodeControl = {
+      setView: (view) => worker.run(() => node.setView(view)),
+      act: (action) => worker.run(() => node.act(action)),
+      flush: () => node.flush(),
+    };
+    agent.workers.add(control);
+    worker.onEnd(() => {
+      node.flush();
+      agent.workers.delete(control);
+    });
+    return node.kind;
+  }
+
+  protected override portDelay(sender: Thread): number {
+    if (sender === this.page) this.deps.running.onActivity();
+    return super.portDelay(sender);
+  }
+
+  #load(): { readonly page: Thread; readonly uplink: Uplink; readonly agent: PageAgent } {
+    const { page } = this;
+    if (this.#loaded?.page !== page) {
+      const uplink = this.deps.connect();
+      this.#loaded = { page, uplink, agent: new PageAgent(uplink, () => this.time.now) };
+    }
+    return this.#loaded;
+  }
+
+  /** Keeps the time running for a call's timeout. Only a test can call a page that has ended, and it would wait for ever. */
+  #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls } }: OpenedTab<V>): void {
+    const { running, name } = this.deps;
+    const call = calls.call.bind(calls);
+    const reason = `The page of ${name} has ended. Use the cluster that its new page has opened.`;
+    calls.call = (operation, timeoutMs) => {
+      if (!page.isAlive) return Promise.resolve({ outcome: 'failed', code: 'closed', reason });
+      running.onActivity(timeoutMs);
+      return call(operation, timeoutMs);
+    };
+    page.onEnd(() => (cluster.close = () => Promise.resolve()));
+  }
+}

@@ -1,0 +1,156 @@
+import { performance } from 'node:perf_hooks';
+import type { ClusterOptions } from '../../cluster/index.ts';
+import { createRandom, mixSeed, nextFraction, type Random } from '../../core/random.ts';
+import { SimBrowser } from '../../sim/tabs/platform/browser.ts';
+import { TabNetwork } from '../../sim/tabs/platform/network.ts';
+import type { Span } from '../../sim/tabs/platform/virtual-time.ts';
+import { checkOptions, Conductor, countOf } from '../conductor.ts';
+import { Session } from '../session.ts';
+import { completeGlobals } from './globals.ts';
+import { InstrumentedTab } from './instrumented-tab.ts';
+import { nextTask, RunningTime } from './running-time.ts';
+import { SimulatedTab } from './tab.ts';
+import type { NetworkOptions, TabOptions, TestBrowser, TestNetwork, TestTab } from './types.ts';
+
+const POLL_MS = 10;
+const UNTIL_MS = 60_000;
+const MAX_SEED = 2 ** 32 - 1;
+
+export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork {
+  readonly seed: number;
+  readonly running: RunningTime;
+  /** The number of `openTabs` calls in flight. */
+  forming = 0;
+  readonly #network: TabNetwork;
+  readonly #tabs: SimulatedTab[] = [];
+  /** Apart from that of the platform, so that a draw of the test changes no delay. */
+  readonly #random: Random;
+  #isClosed = false;
+
+  constructor(options: NetworkOptions) {
+    checkOptions('createTestNetwork', options, ['seed', 'latencyMs']);
+    completeGlobals();
+    const seed = countOf('seed', options.seed ?? 1);
+    if (seed > MAX_SEED) throw new TypeError(`seed: expected at most ${MAX_SEED}, received ${seed}`);
+    const latency = options.latencyMs === undefined ? {} : { networkMs: spanOf(options.latencyMs) };
+    const network = new TabNetwork({ seed, ...latency }, nextTask);
+    const running = new RunningTime(network.time);
+    const session = new Session({
+      seed,
+      clockErrorMs: 0,
+      now: () => network.time.now,
+      sleep: (delayMs) => this.#sleep(delayMs),
+      realNow: () => performance.now(),
+      onProgress: () => running.onProgress(),
+    });
+    super(session, ['freeze', 'thaw']);
+    this.seed = seed;
+    this.running = running;
+    this.#network = network;
+    this.#random = createRandom(mixSeed(seed, 'test'));
+  }
+
+  get now(): number {
+    return this.#network.time.now;
+  }
+
+  random(): number {
+    return nextFraction(this.#random);
+  }
+
+  openBrowser(): { openTab(options?: TabOptions): SimulatedTab } {
+    const { time, options } = this.#network;
+    const device = new SimBrowser(time, options.diskMs);
+    const browser = { openTab: (given?: TabOptions): SimulatedTab => this.#openTab(browser, device, given) };
+    return browser;
+  }
+
+  openTab(options?: TabOptions): SimulatedTab {
+    return this.openBrowser().openTab(options);
+  }
+
+  async openTabs(count: number, options: Pick<ClusterOptions, 'app' | 'invitation'>): Promise<never> {
+    const tabs: TestTab[] = [];
+    let { invitation } = Object(options) as typeof options;
+    this.forming += 1;
+    try {
+      while (tabs.length < countOf('count', count, 1)) {
+        const tab = this.openTab();
+        const open = async (): Promise<void> => {
+          const cluster = await tab.openCluster({ signaling: '/signaling', ...options, invitation });
+          ({ invitation } = cluster);
+          Object.assign(tab, { cluster });
+        };
+        tab.onReload = open;
+        await open();
+        tabs.push(tab);
+        // One after the other, so that the first tab is the member A and the leader.
+        await this.ready(tabs);
+      }
+    } finally {
+      this.forming -= 1;
+    }
+    return tabs as never;
+  }
+
+  override leader<T extends TestTab>(among?: readonly T[]): Promise<T> {
+    return super.leader(among) as Promise<T>;
+  }
+
+  async sleep(delayMs: number): Promise<void> {
+    if (!(delayMs >= 0 && Number.isFinite(delayMs)))
+      throw new TypeError(`sleep: expected a time in milliseconds, received ${String(delayMs)}`);
+    this.running.onProgress(delayMs);
+    await this.#sleep(delayMs);
+  }
+
+  async until<T>(
+    find: () => T,
+    options: { readonly timeoutMs?: number } = {},
+  ): Promise<NonNullable<Awaited<T>>> {
+    checkOptions('until', options, ['timeoutMs']);
+    const timeoutMs = countOf('timeoutMs', options.timeoutMs ?? UNTIL_MS);
+    const deadline = this.now + timeoutMs;
+    for (;;) {
+      const found = await find();
+      if (found) return found;
+      if (this.now >= deadline)
+        throw new Error(`Still waiting after ${timeoutMs} ms of virtual time for: ${String(find)}`);
+      await this.sleep(POLL_MS);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.running.close();
+    for (const tab of this.#tabs) tab.discard();
+  }
+
+  async #sleep(delayMs: number): Promise<void> {
+    this.#expectOpen();
+    this.running.onActivity(delayMs);
+    await this.#network.time.sleep(delayMs);
+  }
+
+  #expectOpen(): void {
+    if (this.#isClosed) throw new Error('This test network was closed.');
+  }
+
+  #openTab(browser: TestBrowser, device: SimBrowser, options: TabOptions = {}): SimulatedTab {
+    const { session, running } = this;
+    this.#expectOpen();
+    checkOptions('openTab', options, ['name']);
+    const name = session.nameFor(options.name);
+    const connect = (): ReturnType<Session['connect']> => session.connect(name);
+    const sim = new InstrumentedTab(device, { network: this.#network, running, name, connect });
+    const tab = new SimulatedTab(name, browser, sim, session);
+    this.#tabs.push(tab);
+    this.add(tab, tab.inSession());
+    return tab;
+  }
+}
+
+function spanOf(given: number | Span): Span {
+  const [min, max] = Array.isArray(given) ? (given as unknown[]) : [given, given];
+  return [countOf('latencyMs', min), countOf('latencyMs', max, Number(min))];
+}

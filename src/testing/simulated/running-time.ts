@@ -1,0 +1,57 @@
+import * as timers from 'node:timers';
+import type { VirtualTime } from '../../sim/tabs/platform/virtual-time.ts';
+
+/** Taken now, because a test may fake the timers later, and jsdom has none. */
+export const { setImmediate: nextTask } = timers;
+
+/** Time runs on for this long after a page has done something. An election and the end of a lease fit into it. */
+const AFTERMATH_MS = 30_000;
+/** Pages may retry for ever. Time stops when the test has done nothing for this long, and no call has succeeded. */
+const STALLED_MS = 600_000;
+
+/**
+ * Lets virtual time pass while the test waits, as fast as the CPU allows. It rests when the network is idle, so that a
+ * process can end without closing it. Whatever is scheduled then wakes it up.
+ */
+export class RunningTime {
+  /** Gets what a page or a worker has not caught. By default it is an uncaught exception, which test runners report. */
+  onError = (error: unknown): void => {
+    nextTask(() => {
+      throw error;
+    });
+  };
+  #idleAt = 0;
+  #stalledAt = 0;
+  #isRunning = false;
+  #isClosed = false;
+
+  constructor(private readonly time: VirtualTime) {
+    time.scheduler.onScheduled = () => {
+      if (!this.#isRunning) this.onProgress();
+    };
+  }
+
+  /** The test has done something, or one of its calls has succeeded. `forMs`: it waits for that long. */
+  onProgress(forMs = 0): void {
+    this.#stalledAt = Math.max(this.#stalledAt, this.time.now + forMs + STALLED_MS);
+    this.onActivity(forMs);
+  }
+
+  /** A page has done something, which may be a retry. */
+  onActivity(forMs = 0): void {
+    this.#idleAt = Math.max(this.#idleAt, this.time.now + forMs + AFTERMATH_MS);
+    if (!this.#isRunning && !this.#isClosed) void this.#run();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    const leftMs = (): number =>
+      this.#isClosed ? 0 : Math.min(this.#idleAt, this.#stalledAt) - this.time.now;
+    while (leftMs() > 0) await this.time.advance(leftMs(), () => this.#isClosed).catch(this.onError);
+    this.#isRunning = false;
+  }
+}

@@ -1,0 +1,123 @@
+import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
+import * as library from '../../cluster/index.ts';
+import type { Session, SessionTab } from '../session.ts';
+import type { InstrumentedTab } from './instrumented-tab.ts';
+import type { TestBrowser, TestTab } from './types.ts';
+
+/** Where `tabraft/react` keeps the clusters that a page has open. */
+const OPENINGS = Symbol.for('tabraft/openings');
+
+/** The tab that the app's own imports of `tabraft` use. */
+let current: SimulatedTab | null = null;
+
+/** What a test does with a simulated tab. */
+export class SimulatedTab implements TestTab {
+  readonly openCluster = this.#inPage(library.openCluster);
+  readonly createCluster = this.#inPage(library.createCluster);
+  readonly listClusters = this.#inPage(library.listClusters);
+  readonly deleteCluster = this.#inPage(library.deleteCluster);
+  /** Runs in each new page after a reload. */
+  onReload = (): Promise<unknown> => Promise.resolve();
+  #isOpen = true;
+  #resume: (() => void) | null = null;
+  #openings = new Map<string, unknown>();
+  readonly #sim: InstrumentedTab;
+  readonly #session: Session;
+
+  constructor(
+    readonly name: string,
+    readonly browser: TestBrowser,
+    sim: InstrumentedTab,
+    session: Session,
+  ) {
+    this.#sim = sim;
+    this.#session = session;
+  }
+
+  get warnings(): readonly string[] {
+    return this.#sim.notices;
+  }
+
+  inSession(): SessionTab {
+    return {
+      name: this.name,
+      browser: this.browser,
+      isOpen: () => this.#isOpen,
+      agents: () => (this.#isOpen ? [this.#sim.agent] : []),
+      actions: { freeze: () => this.freeze(), thaw: () => this.resume() },
+    };
+  }
+
+  makeCurrent(): void {
+    this.#expectOpen();
+    setCurrent(this, this.#sim.hook(), this.#openings);
+  }
+
+  async reload(): Promise<void> {
+    this.#endPage(true);
+    this.#openings = new Map();
+    if (current === this) this.makeCurrent();
+    await this.onReload();
+  }
+
+  close(): Promise<void> {
+    return this.#end(true);
+  }
+
+  crash(): Promise<void> {
+    return this.#end(false);
+  }
+
+  async freeze(): Promise<void> {
+    this.#expectOpen();
+    this.#resume ??= this.#sim.freeze();
+    await this.#session.publish();
+  }
+
+  async resume(): Promise<void> {
+    this.#resume?.();
+    this.#resume = null;
+    await this.#session.publish();
+  }
+
+  /** Ends the tab together with its network. */
+  discard(): void {
+    this.#isOpen = false;
+    this.#sim.close();
+    if (current === this) setCurrent(null);
+  }
+
+  async #end(saysGoodbye: boolean): Promise<void> {
+    if (!this.#isOpen) return;
+    this.#endPage(saysGoodbye);
+    this.discard();
+    await this.#session.publish();
+  }
+
+  #endPage(saysGoodbye: boolean): void {
+    this.#expectOpen();
+    this.#session.deps.onProgress?.();
+    this.#resume = null;
+    if (saysGoodbye) this.#sim.closeWithGoodbye();
+    else this.#sim.close();
+  }
+
+  #expectOpen(): void {
+    if (!this.#isOpen) throw new Error(`The tab "${this.name}" is closed. Open another one in its browser.`);
+  }
+
+  #inPage<F extends (options: never) => Promise<unknown>>(call: F): F {
+    const bound = async (options: never): Promise<unknown> => {
+      this.#expectOpen();
+      this.#session.deps.onProgress?.();
+      return this.#sim.inPage(() => call(options));
+    };
+    return bound as F;
+  }
+}
+
+function setCurrent(tab: SimulatedTab | null, hook?: TestHook, openings?: Map<string, unknown>): void {
+  current = tab;
+  Reflect.set(globalThis, TEST_HOOK, hook);
+  Reflect.set(globalThis, OPENINGS, openings);
+}

@@ -1,0 +1,106 @@
+import type {
+  Cluster,
+  ClusterOptions,
+  Codec,
+  createCluster,
+  deleteCluster,
+  Json,
+  listClusters,
+  NoSchemas,
+  openCluster,
+  Schemas,
+} from '../../cluster/index.ts';
+import type { Faults, Milliseconds, NemesisFault, Repeated } from '../types.ts';
+
+export interface NetworkOptions {
+  /** Decides all delays, ids and random faults. Absent: 1. */
+  readonly seed?: number;
+  /** The one-way delay between two tabs. Absent: 2 to 20. */
+  readonly latencyMs?: Milliseconds;
+}
+
+export interface ExploreOptions extends NetworkOptions {
+  /** How many seeds to run, from 1 on. Absent: 50. `seed`, or the variable `TABRAFT_SEED`, runs only one. */
+  readonly seeds?: number;
+  /** Absent: all kinds except `freeze`. */
+  readonly faults?: readonly Exclude<NemesisFault, 'reload'>[];
+}
+
+export type Scenario = (network: TestNetwork) => unknown;
+
+export interface Explored {
+  readonly seeds: number;
+  /** How many faults were injected, and how many operations were checked, in all seeds together. */
+  readonly faults: number;
+  readonly operations: number;
+}
+
+export interface TabOptions {
+  /** Names the tab in messages and histories. Absent: `tab 1`, `tab 2` and so on. */
+  readonly name?: string;
+}
+
+/** A browser on a device of its own. Its tabs share storage and Web Locks. */
+export interface TestBrowser {
+  openTab(options?: TabOptions): TestTab;
+}
+
+/** The calls in flight of a page that is reloaded, closed or crashed never settle, as in a browser. */
+export interface TestTab {
+  readonly name: string;
+  readonly browser: TestBrowser;
+  /** What the library would have written to this tab's console. */
+  readonly warnings: readonly string[];
+  readonly openCluster: typeof openCluster;
+  readonly createCluster: typeof createCluster;
+  readonly listClusters: typeof listClusters;
+  readonly deleteCluster: typeof deleteCluster;
+  /** From now on, the functions that the app imports from `tabraft` use this tab. */
+  makeCurrent(): void;
+  /** The page says goodbye, and a new one starts. It has the same storage, and no open cluster. */
+  reload(): Promise<void>;
+  /** The user closes the tab, so its page says goodbye. */
+  close(): Promise<void>;
+  /** The tab dies without a goodbye. */
+  crash(): Promise<void>;
+  /** The browser freezes the page until `resume`. */
+  freeze(): Promise<void>;
+  resume(): Promise<void>;
+}
+
+/** A tab of `openTabs`. Its `reload` opens the cluster again, and replaces `cluster`. */
+export interface ClusterTab<V = string, S extends Schemas = NoSchemas> extends TestTab {
+  readonly cluster: Cluster<V, S>;
+}
+
+export interface TestNetwork extends Faults<TestTab> {
+  readonly seed: number;
+  /** The virtual time in milliseconds. */
+  readonly now: number;
+  openBrowser(): TestBrowser;
+  /** Opens a tab in a new browser. */
+  openTab(options?: TabOptions): TestTab;
+  /** Opens one cluster in so many new browsers, and waits until they are `ready`. They have a signaling server. */
+  openTabs<N extends number, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<string, S> & { readonly codec?: undefined },
+  ): Promise<Repeated<ClusterTab<string, S>, N>>;
+  openTabs<N extends number, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<Uint8Array, S> & { readonly codec: 'bytes' },
+  ): Promise<Repeated<ClusterTab<Uint8Array, S>, N>>;
+  openTabs<N extends number, V = Json, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<V, S> & { readonly codec: 'json' | Codec<V> },
+  ): Promise<Repeated<ClusterTab<V, S>, N>>;
+  /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */
+  leader<T extends TestTab = TestTab>(among?: readonly T[]): Promise<T>;
+  /** Waits in virtual time. */
+  sleep(delayMs: number): Promise<void>;
+  /** Resolves with the first truthy result. Rejects after `timeoutMs` of virtual time, 60,000 unless set. */
+  until<T>(find: () => T, options?: { readonly timeoutMs?: number }): Promise<NonNullable<Awaited<T>>>;
+  /** A fraction from 0 to 1 that the seed decides, in place of `Math.random`. */
+  random(): number;
+  /** Ends all tabs and stops the time. A network that is idle stops by itself. */
+  close(): void;
+}
