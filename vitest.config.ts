@@ -13,7 +13,7 @@ const LONG = [
   'tests/unit/signaling/{fleet,redis,turn}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];
-const MUTANTS = ['tests/sim/known-bugs.test.ts'];
+const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
 const ISOLATED = [
   'tests/unit/{lab,signaling}/**/*.test.ts',

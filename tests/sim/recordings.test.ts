@@ -126,7 +126,7 @@ describe('what simulated nodes record', () => {
     for (const seed of [11, 12, 13]) expectSameEffects(await record({ seed, algorithm: 'abd' }));
   });
 
-  it('a recording of a node with a known bug replays to other effects', LIMIT, async () => {
+  it('a recording of a node with a mutant replays to other effects', LIMIT, async () => {
     const mutant = findMutant('forgets-vote');
     expect(mutant).not.toBeNull();
     const { files } = await record({ seed: 3, mutant });

@@ -27,7 +27,7 @@ describe('the simulator', () => {
     expect(hashes.size).toBe(3);
   });
 
-  it('a known bug breaks its invariant, and fewer faults suffice after shrinking', LIMIT, async () => {
+  it('a mutant breaks its invariant, and fewer faults suffice after shrinking', LIMIT, async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
       from: 19,
