@@ -1,6 +1,3 @@
-export declare const BROWSER_ARGS: string[];
-export declare const FIREFOX_PREFS: Record<string, string | number | boolean>;
+export { BROWSER_ARGS, findFirefox, findHeadlessShell, FIREFOX_PREFS } from './system-browsers.mjs';
 export declare function findBrowser(): string | undefined;
 export declare function findOrInstallBrowser(): string;
-export declare function findFirefox(): string | undefined;
-export declare function findHeadlessShell(): string | undefined;

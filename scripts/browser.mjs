@@ -4,97 +4,16 @@
 //   node scripts/browser.mjs firefox    the same for Firefox, which must be installed
 
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright';
+import { findChromium, findFirefox } from './system-browsers.mjs';
 
-/** Where a system has its browsers: commands in PATH, and files outside it. */
-const CHROMIUM = {
-  variable: 'CHROMIUM_PATH',
-  names: ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'chrome'],
-  paths: [
-    '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-    '/Applications/Chromium.app/Contents/MacOS/Chromium',
-    'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
-    'C:\\Program Files (x86)\\Google\\Chrome\\Application\\chrome.exe',
-  ],
-};
-const FIREFOX = {
-  variable: 'FIREFOX_PATH',
-  names: ['firefox', 'firefox-esr'],
-  paths: [
-    '/Applications/Firefox.app/Contents/MacOS/firefox',
-    'C:\\Program Files\\Mozilla Firefox\\firefox.exe',
-  ],
-};
+export { BROWSER_ARGS, findFirefox, findHeadlessShell, FIREFOX_PREFS } from './system-browsers.mjs';
 
-/** Chromium uses only the last `--disable-features`, so all features are listed together. */
-const DISABLED_FEATURES = [
-  // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
-  'WebRtcHideLocalIpsWithMdns',
-  // Pages of the browser itself, behind an invisible address bar. In each window they cost as much as one of our
-  // pages.
-  'WebUIOmniboxPopup',
-  'WebUIOmniboxAimPopup',
-  'WebUIOmniboxFullPopup',
-];
-
-/** The arguments of every test browser. The browser must not use a network on its own. */
-export const BROWSER_ARGS = [
-  '--no-sandbox',
-  `--disable-features=${DISABLED_FEATURES.join(',')}`,
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  '--no-first-run',
-];
-
-/**
- * The preferences of every Firefox under test. A Firefox that is driven by a program has already switched off all that
- * uses a network on its own.
- */
-export const FIREFOX_PREFS = {
-  // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
-  'media.peerconnection.ice.obfuscate_host_addresses': false,
-  'ui.prefersReducedMotion': 1,
-};
-
-/**
- * Returns the path of a Chromium: CHROMIUM_PATH, else Playwright's own, else the system's. Undefined if there is
- * none.
- */
+/** Returns the path of the Chromium for the tests. Undefined if there is none. */
 export function findBrowser() {
-  const own = chromium.executablePath();
-  return findNamed(CHROMIUM) ?? (isExecutable(own) ? own : findInSystem(CHROMIUM));
-}
-
-/**
- * The system's Chromium without the browser's own windows, which needs a seventh less CPU for a tab. Undefined if there is
- * none, or if CHROMIUM_PATH names the browser to test.
- */
-export function findHeadlessShell() {
-  if (findNamed(CHROMIUM) !== undefined) return undefined;
-  return findInSystem({ names: ['chromium-headless-shell'], paths: [] });
-}
-
-/** Returns the path of a Firefox as Mozilla ships it: FIREFOX_PATH, else the system's. Undefined if there is none. */
-export function findFirefox() {
-  return findNamed(FIREFOX) ?? findInSystem(FIREFOX);
-}
-
-function findNamed({ variable }) {
-  const named = process.env[variable];
-  if (named === undefined || named === '') return undefined;
-  // A missing browser in the variable is an error. Another browser would test something else than was asked for.
-  if (!isExecutable(named)) throw new Error(`${variable} is ${named}, which is not an executable file`);
-  return named;
-}
-
-function findInSystem({ names, paths }) {
-  const folders = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
-  const candidates = names.flatMap((name) => folders.map((folder) => join(folder, name)));
-  return [...candidates, ...paths].find(isExecutable);
+  return findChromium(chromium.executablePath());
 }
 
 /**
@@ -120,16 +39,6 @@ function findFirefoxOrThrow() {
   throw new Error(
     'No Firefox for the tests: install one (Debian: apt install firefox-esr) or set FIREFOX_PATH.',
   );
-}
-
-function isExecutable(path) {
-  if (!existsSync(path) || !statSync(path).isFile()) return false;
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false; // A missing permission means that the file is not executable.
-  }
 }
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {

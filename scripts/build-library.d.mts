@@ -1,1 +1,4 @@
-export function buildLibrary(outDir: string, options?: { minifyAll?: boolean }): Promise<void>;
+export function buildLibrary(
+  outDir: string,
+  options?: { minifyAll?: boolean; alsoBuiltIn?: readonly string[] },
+): Promise<void>;

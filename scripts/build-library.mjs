@@ -16,9 +16,12 @@ const FILES = [
   { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
 ];
 
-/** `minifyAll`: also minifies `index.js`, as an app's bundler does. */
-export async function buildLibrary(outDir, { minifyAll = false } = {}) {
-  const packages = new Set();
+/**
+ * `minifyAll`: also minifies `index.js`, as an app's bundler does. `alsoBuiltIn`: the source files of the other modules
+ * in `outDir`, for the list of licences.
+ */
+export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = [] } = {}) {
+  const packages = new Set(alsoBuiltIn.filter((id) => id.includes('node_modules')).map(packageOf));
   for (const { file, source, minify } of FILES) {
     const bundle = await rolldown({
       ...{ input: join(ROOT, source), platform: 'browser', checks: { pluginTimings: false } },
@@ -90,5 +93,5 @@ function licences(folders) {
     if (file === undefined) throw new Error(`${folder} has no licence`);
     return `## ${nameOf(folder)}\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n`;
   });
-  return ['# Licences of packages that index.js and worker.js contain\n', ...texts].join('\n');
+  return ['# Licences of packages that the files in this folder contain\n', ...texts].join('\n');
 }

@@ -12,12 +12,19 @@ import { rmSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build as buildPage, ROOT } from './setup.mjs';
+import { hasSideEffects } from './side-effects.mjs';
 
 /** The modules for Node. They share common code. */
 const MODULES = {
-  command: 'signaling/command.ts',
+  command: 'src/tools/cli/tabraft.ts',
   signaling: 'signaling/index.ts',
   vite: 'src/bindings/vite.ts',
+};
+const keepNames = { function: true, class: true };
+/** Shortens the code by a third. Line breaks and the names of functions and classes stay, for stack traces. */
+const COMPACT = {
+  comments: { legal: false, jsdoc: false, annotation: true },
+  minify: { compress: { keepNames }, mangle: { keepNames }, codegen: { removeWhitespace: false } },
 };
 /** The modules that programs import get types. Those of the library stand alone, and those of React import them. */
 const TYPED = {
@@ -42,6 +49,7 @@ async function buildModules() {
   const { rolldown } = await import('rolldown');
   const { dts } = await import('rolldown-plugin-dts');
   const { buildLibrary, builtLibrary } = await import('./build-library.mjs');
+  const { packageHome, writeTimeline } = await import('./build-tools.mjs');
   const outDir = join(ROOT, 'lib');
   const { buildKits } = await import('./build-kits.mjs');
   rmSync(outDir, { recursive: true, force: true });
@@ -53,20 +61,27 @@ async function buildModules() {
     '@playwright/test',
   ];
 
-  const write = async (modules, plugins) => {
+  const write = async (modules, plugins, options = {}) => {
     const sources = Object.entries(modules).map(([name, source]) => [name, join(ROOT, source)]);
     const bundle = await rolldown({
       ...{ input: Object.fromEntries(sources), platform: 'node', external, checks: { pluginTimings: false } },
       plugins,
+      treeshake: { moduleSideEffects: hasSideEffects },
     });
-    await bundle.write({ dir: outDir, format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' });
+    const { output } = await bundle.write({
+      dir: outDir,
+      format: 'esm',
+      chunkFileNames: 'shared/[name]-[hash].js',
+      ...options,
+    });
     await bundle.close();
+    return output.flatMap(({ moduleIds = [] }) => moduleIds);
   };
-  await write(MODULES, []);
+  const builtIn = [...(await write(MODULES, [packageHome()], COMPACT)), ...(await writeTimeline(outDir))];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
   await write({ ...TYPED, ...KITS }, [builtLibrary(), types]);
   await buildKits(outDir, external, {});
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
-  await buildLibrary(outDir);
+  await buildLibrary(outDir, { alsoBuiltIn: builtIn });
 }

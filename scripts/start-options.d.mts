@@ -20,6 +20,7 @@ export declare function commandLine(command: CommandName, options: string): stri
 export declare function runCommand(
   command: CommandName,
   start: (options: StartOptions) => Promise<void>,
+  subcommands?: readonly { readonly name: string; readonly about: string }[],
 ): Promise<void>;
 export declare function readStartOptions(
   args: readonly string[],

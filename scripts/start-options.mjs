@@ -25,7 +25,7 @@ const COMMANDS = {
 function installed(line) {
   return {
     line,
-    does: 'Serves the page, whose tabs form a cluster, and the signaling server on one port.',
+    does: 'Without a subcommand, it serves the page, whose tabs form a cluster, and the signaling server on one port.',
     config: 'the options of the cluster, as JSON (default: the built-in ones)',
     aboutConfig:
       'docs/configuration.md in the package lists the options of the cluster. An edit of FILE needs no restart.',
@@ -42,10 +42,21 @@ export function commandLine(command, options) {
   return `${COMMANDS[command].line} ${options}`;
 }
 
-function helpOf(command) {
+/** The usage line and the list of the subcommands. */
+function aboutSubcommands(command, subcommands) {
+  if (subcommands.length === 0) return '';
+  return `       ${commandLine(command, 'SUBCOMMAND [ARGUMENT...]')}
+
+Each subcommand has its own --help:
+
+${subcommands.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
+`;
+}
+
+function helpOf(command, subcommands) {
   const { does, config, aboutConfig } = COMMANDS[command];
   return `Usage: ${commandLine(command, '[OPTION...]')}
-
+${aboutSubcommands(command, subcommands)}
 ${does}
 
   --https         use HTTPS, with this machine's own certificate from .certificates/
@@ -71,8 +82,8 @@ SIGINT (Ctrl-C) and SIGTERM stop the server.
 Exit status: 0 the server was stopped; 1 it could not start; 2 an argument is invalid.`;
 }
 
-/** Calls `start` with the options, or prints the help. Reports invalid options. */
-export async function runCommand(command, start) {
+/** Calls `start` with the options, or prints the help, which lists `subcommands`. Reports invalid options. */
+export async function runCommand(command, start, subcommands = []) {
   let options;
   try {
     options = readStartOptions(process.argv.slice(2), process.env);
@@ -81,7 +92,7 @@ export async function runCommand(command, start) {
     process.exitCode = USAGE_STATUS;
     return;
   }
-  if (options.help) console.log(helpOf(command));
+  if (options.help) console.log(helpOf(command, subcommands));
   else await start(options);
 }
 

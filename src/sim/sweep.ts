@@ -11,6 +11,9 @@ import {
 } from './schedule.ts';
 import type { RunOptions, RunResult } from './result.ts';
 
+/** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
+type GoOn = boolean | Promise<boolean>;
+
 export interface SweepOptions {
   readonly from: number;
   readonly seeds: number;
@@ -19,7 +22,7 @@ export interface SweepOptions {
   readonly algorithm: Algorithm | null;
   readonly mutant: Mutant | null;
   /** Called after every seed. False ends the sweep. */
-  onSeed(done: number, result: RunResult): boolean;
+  onSeed(done: number, result: RunResult): GoOn;
 }
 
 export interface SweepResult {
@@ -105,7 +108,7 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
     addTo(faults, result.faults);
     addTo(coverage, result.coverage);
     if (result.violation !== null) failure = result;
-    if (!options.onSeed(total.seeds, result) || failure !== null) break;
+    if (!(await options.onSeed(total.seeds, result)) || failure !== null) break;
   }
   const seen = new Map([...faults, ...coverage]);
   return {
@@ -154,7 +157,7 @@ function shortcomings(
 export async function shrink(
   options: Omit<RunOptions, 'faults' | 'narrate'>,
   invariant: string,
-  onTry: (faults: number) => boolean,
+  onTry: (faults: number) => GoOn,
 ): Promise<readonly Fault[]> {
   let faults: readonly Fault[] = drawFaults(options.seed, options.algorithm);
   const fails = async (candidate: readonly Fault[]): Promise<boolean> =>
@@ -163,18 +166,19 @@ export async function shrink(
     let hasShrunk = false;
     for (let start = 0; start < faults.length; start += part) {
       const candidate = [...faults.slice(0, start), ...faults.slice(start + part)];
-      if (!(await fails(candidate))) continue;
-      faults = candidate;
-      hasShrunk = true;
-      start -= part;
-      if (!onTry(faults.length)) return faults;
+      if (await fails(candidate)) {
+        faults = candidate;
+        hasShrunk = true;
+        start -= part;
+      }
+      if (!(await onTry(faults.length))) return faults;
     }
     if (!hasShrunk) part = part === 1 ? 0 : Math.ceil(part / 2);
   }
   return faults;
 }
 
-// ── Known bugs ──────────────────────────────────────────────────────────────────────────────────
+// ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
 
 export interface MutantResult {
   readonly name: string;
@@ -193,13 +197,16 @@ export interface MutantOptions {
   /** The name of a single mutant to run. */
   readonly only?: string;
   readonly from: number;
-  onSweep(mutant: Mutant, sweep: number, seeds: number | null): boolean;
+  /** Called after every seed. False ends all sweeps, and the result leaves this mutant out. */
+  onSeed(mutant: Mutant, sweep: number, done: number): GoOn;
+  /** `seeds`: how many the sweep needed. Null: the mutant survived. */
+  onSweep(mutant: Mutant, sweep: number, seeds: number | null): void;
 }
 
 /** The distance between the first seeds of two sweeps. It is so large that they never overlap. */
 const STRIDE = 100_000;
 
-/** Adds each known bug in turn and counts the seeds until it is caught. */
+/** Runs each mutant in turn and counts the seeds until it is caught. */
 export async function sweepMutants(options: MutantOptions): Promise<MutantResult[]> {
   const results: MutantResult[] = [];
   for (const mutant of MUTANTS.filter((m) => options.only === undefined || m.name === options.only)) {
@@ -209,13 +216,18 @@ export async function sweepMutants(options: MutantOptions): Promise<MutantResult
       const from = options.from + count * STRIDE;
       const algorithm = algorithmOfMutant(mutant);
       const wanted = { from, seeds: options.maxSeeds, nodes: null, algorithm, mutant };
-      const found = await sweep({ ...wanted, onSeed: () => true });
+      const last = { goesOn: true };
+      const found = await sweep({
+        ...wanted,
+        onSeed: async (done) => (last.goesOn = await options.onSeed(mutant, count, done)),
+      });
+      if (!last.goesOn) return results;
       const caught = found.failure?.violation?.invariant;
       if (caught !== undefined) {
         seedsNeeded.push(found.seeds);
         catchers.set(caught, (catchers.get(caught) ?? 0) + 1);
       }
-      if (!options.onSweep(mutant, count, caught === undefined ? null : found.seeds)) return results;
+      options.onSweep(mutant, count, caught === undefined ? null : found.seeds);
     }
     results.push({ name: mutant.name, bug: mutant.bug, ...summary(seedsNeeded, catchers, options.sweeps) });
   }

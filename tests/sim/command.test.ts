@@ -1,5 +1,7 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { COMMAND_LIMIT_MS, runCommand } from '../e2e/support/command.ts';
+import { COMMAND_LIMIT_MS, commandLine, runCommand } from '../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
 
@@ -16,7 +18,7 @@ describe('npm run sim', () => {
   });
 
   it(
-    'a known bug gives status 1, the broken invariant and a command that repeats it',
+    'a mutant gives status 1, the broken invariant and a command that repeats it',
     // Two commands, one after the other.
     { timeout: 2 * COMMAND_LIMIT_MS },
     async () => {
@@ -29,6 +31,15 @@ describe('npm run sim', () => {
       expect(again.out).toContain('VIOLATED: committed is durable on a majority');
     },
   );
+
+  it('--mutants shows its progress, and SIGINT ends it with status 130', LIMIT, async () => {
+    const args = commandLine('sim', ['--mutants', '--max-seeds', '1', '--sweeps', '1']);
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const [first] = (await once(child.stderr, 'data')) as [Buffer];
+    child.kill('SIGINT');
+    expect(await once(child, 'exit')).toEqual([130, null]);
+    expect(first.toString()).toMatch(/\(1 of \d+\), sweep 1 of 1: /);
+  });
 
   it('--trace tells a run event by event', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--from', '4', '--trace']);

@@ -8,20 +8,22 @@ import { foreignOperation, isModelName, MODELS, type ModelName } from '../../che
 import { HistoryReader } from '../../check/read-history.ts';
 import { renderHtml } from '../../check/visualize.ts';
 import { messageOf } from '../../core/error-text.ts';
+import { HOME } from './home/checkout.ts';
+import { ProgressLine } from './output.ts';
 import { readPieces } from './read-text.ts';
-import { durationOf, exitStatusOf, UsageError } from './usage.ts';
+import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
 
-const HELP = `Usage: npm run check -- [--model kv|register|cas-register] [--time-limit 30s] [--html FILE] [--json] HISTORY...
+const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--time-limit 30s] [--html FILE] [--json]\nHISTORY...')}
 
-Checks whether the histories of clients are linearizable. A history is a file of events (docs/testing.md):
-JSON lines, one JSON array, or the EDN of Jepsen and Knossos. "-" is standard input.
+Checks whether the histories of clients are linearizable. A history is a file of events: JSON lines, one
+JSON array, or the EDN of Jepsen and Knossos. "-" is standard input. See ${HOME.doc('testing/checker.md')}.
 
   --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);
                      each key is a separate register (default: kv)
   --time-limit TIME  the time for each history, such as 500ms, 30s or 2m (default: 30s); when it is over,
                      the verdict is unknown
   --html FILE        write a page that shows the histories and the verdicts
-  --json             print one JSON object per file instead of text (with npm run -s, nothing else)
+  --json             print one JSON object per file instead of text${HOME.aboutJson}
   --help             print this text
 
 Exit status: 0 all histories are linearizable; 1 one is not; 2 a file cannot be read or has no
@@ -47,7 +49,7 @@ async function main(): Promise<number> {
       'time-limit': { type: 'string', default: '30s' },
       html: { type: 'string' },
       json: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) {
@@ -99,14 +101,39 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
     return null;
   }
   const began = performance.now();
-  const result = checkOperations(history.operations, { timeLimitMs, now: () => performance.now() });
+  const result = check(file, history.operations, timeLimitMs);
   return { file, result, ms: Math.round(performance.now() - began), chosen: history.chosen };
 }
 
 async function read(file: string): Promise<ParsedHistory> {
   const reader = new HistoryReader();
-  for await (const piece of readPieces(file)) if (!reader.add(piece)) break;
-  return reader.finish();
+  const progress = new ProgressLine();
+  let characters = 0;
+  try {
+    for await (const piece of readPieces(file)) {
+      if (!reader.add(piece)) break;
+      characters += piece.length;
+      progress.show(`${file}: ${(characters / 1e6).toFixed(1)} million characters read`);
+    }
+    return reader.finish();
+  } finally {
+    progress.clear();
+  }
+}
+
+function check(file: string, operations: readonly Operation[], timeLimitMs: number): CheckResult {
+  const progress = new ProgressLine();
+  const began = performance.now();
+  // The search never yields, so no timer can show its progress. It does read the clock often.
+  const now = (): number => {
+    const time = performance.now();
+    const spent = `${Math.floor((time - began) / 1000)} s of at most ${timeLimitMs / 1000} s`;
+    progress.show(`${file}: checking ${operations.length} operations, ${spent}`);
+    return time;
+  };
+  const result = checkOperations(operations, { timeLimitMs, now });
+  progress.clear();
+  return result;
 }
 
 function asText({ file, result, ms, chosen }: Judged): string {

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { TestReport } from '../../lab/api.ts';
 import { formatHistory } from '../../check/history.ts';
@@ -9,22 +9,24 @@ import { runTest } from '../../lab/consistency/runner.ts';
 import { findTest, TESTS } from '../../lab/consistency/tests/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
-import { findOrInstallBrowser } from '../../../scripts/browser.mjs';
-import { build, ROOT } from '../../../scripts/setup.mjs';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/services.ts';
+import { HOME } from './home/checkout.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
-import { durationOf, exitStatusOf, integerOf, UsageError } from './usage.ts';
+import { durationOf, exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
 
-const HELP = `Usage: npm run client -- [--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
-                             [--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]
+const USAGE = `[--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
+[--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]`;
+
+const HELP = `${usageOf('client', USAGE)}
 
 Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
-that they form. Without --url, it also builds the page and serves it.
+that they form. Without --url, it also serves the page. It needs Playwright and a Chromium: the one that
+CHROMIUM_PATH names, else Playwright's own, else the system's.
 
-  --url URL          the address of a running server (npm start)
+  --url URL          the address of a running server (${HOME.serverCommand})
   --tabs N           the number of tabs, from 1 to 9 (default: 3)
   --algorithm NAME   raft, abd or both (default: both)
   --test NAME        run only this test; may be repeated (default: all tests that N tabs can run):
@@ -34,23 +36,24 @@ ${TESTS.map(({ name, about }) => `                     ${name}:\n               
   --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
                      ${FAULTS.slice(0, 9).join(', ')},
                      ${FAULTS.slice(9).join(', ')}
-  --config FILE      the configuration of the server that it starts (default: config.json)
+  --config FILE      the configuration of the server that it starts (default: ${basename(HOME.configFile ?? 'the built-in one')})
   --log-dir DIR      the directory for histories and logs (default: logs)
-  --json             print one JSON object per test (with npm run -s, nothing else), and progress on
+  --json             print one JSON object per test${HOME.aboutJson}; the steps then go to
                      standard error
   --help             print this text
 
 Files in DIR:
-  history-ALGORITHM-TEST-SEED.jsonl  the history of a test, for npm run check
+  history-ALGORITHM-TEST-SEED.jsonl  the history of a test, for ${HOME.command('check')}
   NAME.log                           the console output of a node
-  NAME.trace.jsonl                   the events of a node, for npm run monitor
-  NAME.recording.jsonl               the last inputs of a node's cores, for npm run replay; only of nodes
-                                     that run at the end
+  NAME.trace.jsonl                   the events of a node, for ${HOME.command('monitor')}
+  NAME.recording.jsonl               the last inputs of a node's cores, for ${HOME.command('replay')};
+                                     only of nodes that run at the end
 Each run first removes the nodes' files of the run before.
 
-WebRTC needs a network interface besides loopback (docs/testing.md).
+WebRTC needs a network interface besides loopback (${HOME.doc('testing/consistency-tests.md')}).
 
-Exit status: 0 all tests passed; 1 a test failed, or the cluster did not form; 2 bad usage; 130 interrupted.`;
+Exit status: 0 all tests passed; 1 a test failed, the cluster did not form, or Playwright or the browser is
+missing; 2 bad usage; 130 interrupted.`;
 
 const ANSWER_TIMEOUT_MS = 10_000;
 
@@ -100,7 +103,7 @@ async function main(): Promise<number> {
       config: { type: 'string' },
       'log-dir': { type: 'string', default: 'logs' },
       json: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) {
@@ -163,8 +166,8 @@ function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
 
 async function run(options: Options): Promise<number> {
   const plan = planOf(options);
+  const executablePath = await HOME.browser();
   const log = new NodeLogs(options.logDir);
-  const executablePath = findOrInstallBrowser();
   let server: RunningServer | null = null;
   let cluster: DrivenCluster | null = null;
   try {
@@ -183,7 +186,7 @@ async function run(options: Options): Promise<number> {
     const reports: TestReport[] = [];
     for (const planned of plan) {
       if (interrupt.signal.aborted) break;
-      reports.push(await runOne(options, cluster, planned));
+      reports.push(await runOne(options, cluster, planned, `test ${reports.length + 1} of ${plan.length}`));
     }
     for (const { name, text } of await cluster.recordings()) log.writeRecording(name, text);
     if (!options.json) summarize(reports);
@@ -202,7 +205,7 @@ async function expectServer(url: string): Promise<void> {
     (error: unknown) => reasonOf(error),
   );
   if (problem !== null)
-    throw new Error(`There is no page at ${url}: ${problem}. Is the server running (npm start)?`);
+    throw new Error(`There is no page at ${url}: ${problem}. Is the server running (${HOME.serverCommand})?`);
 }
 
 /** The reason for a failed fetch, which is in its `cause`. */
@@ -211,13 +214,16 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? error.cause.message : error.message;
 }
 
-async function serve(configFile = join(ROOT, 'config.json')): Promise<RunningServer> {
-  console.error('Building the page …');
-  await build();
-  return startServer({ port: 0, host: null, distDir: join(ROOT, 'dist'), configFile });
+async function serve(configFile = HOME.configFile): Promise<RunningServer> {
+  return startServer({ port: 0, host: null, distDir: await HOME.page(), configFile });
 }
 
-async function runOne(options: Options, cluster: DrivenCluster, planned: Planned): Promise<TestReport> {
+async function runOne(
+  options: Options,
+  cluster: DrivenCluster,
+  planned: Planned,
+  place: string,
+): Promise<TestReport> {
   const { seed, durationMs, faults, json, logDir } = options;
   const { test, algorithm } = planned;
   const tell = json ? console.error : console.log;
@@ -234,7 +240,8 @@ async function runOne(options: Options, cluster: DrivenCluster, planned: Planned
         progress.clear();
         tell(`  ${text}`);
       },
-      onProgress: ({ fraction, text }) => progress.show(`  ${Math.round(100 * fraction)} %, ${text}`),
+      onProgress: ({ fraction, text }) =>
+        progress.show(`  ${place}: ${Math.round(100 * fraction)} %, ${text}`),
     },
   );
   progress.clear();
@@ -254,15 +261,15 @@ function repeating(
   { url, config, tabs, seed, durationMs, faults }: Options,
   { test, algorithm }: Planned,
 ): string {
-  return [
-    'npm run client --',
+  const args = [
     ...(url === undefined ? [] : [`--url ${url}`]),
     ...(config === undefined ? [] : [`--config ${config}`]),
     `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
       : []),
-  ].join(' ');
+  ];
+  return HOME.command('client', args.join(' '));
 }
 
 function summarize(reports: readonly TestReport[]): void {

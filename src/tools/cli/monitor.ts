@@ -2,23 +2,23 @@ import { statSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../core/error-text.ts';
 import { TRACE_FORMATS, traceFormat } from '../../trace/formats.ts';
+import { HOME } from './home/checkout.ts';
 import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.ts';
 import { describeReport } from './monitor-report.ts';
 import { AtomicFile, ProgressLine } from './output.ts';
 import { findTraceFiles } from './trace-files.ts';
 import { CORRECTED_EVENTS, TracePage } from './trace-page.ts';
-import { exitStatusOf, UsageError } from './usage.ts';
+import { exitStatusOf, UsageError, usageOf } from './usage.ts';
 
-const HELP = `Usage: npm run monitor -- [--log-dir DIR] [--output FILE] [--format text|jsonl|shiviz|html]
-                          [--json]
+const HELP = `${usageOf('monitor', '[--log-dir DIR] [--output FILE] [--format text|jsonl|shiviz|html] [--json]')}
 
 Merges the recorded events of a cluster's nodes into one trace. It orders them by causality, then by time,
 and corrects the differences between the nodes' clocks. It reports missing and damaged events, and the
-invariants of Raft that the trace violates.
+invariants of Raft that the trace violates. See ${HOME.doc('testing/traces.md')}.
 
   --log-dir DIR    the directory with NAME.trace.jsonl of each node and, if there is one, its NAME.log
-                   (default: logs); npm run client and npm run sim -- --record DIR write such files, and so
-                   does "Export" as jsonl in the page's timeline, under another name
+                   (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files,
+                   and so does "Export" as jsonl in the page's timeline, under another name
   --output FILE    the file for the merged trace (default: standard output)
   --format NAME    text: one line per event, with the nodes' log messages in between (default);
                    jsonl: one JSON line per event; shiviz: for ShiViz, with its default expression;
@@ -48,7 +48,7 @@ async function main(): Promise<number> {
       output: { type: 'string' },
       format: { type: 'string', default: 'text' },
       json: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) {
@@ -73,7 +73,7 @@ async function monitor(
   const files = findTraceFiles(directory);
   if (files.traces.length === 0)
     throw new UsageError(
-      `--log-dir: ${directory} has no NAME.trace.jsonl; npm run client leaves some, or export them from the page`,
+      `--log-dir: ${directory} has no NAME.trace.jsonl; ${HOME.command('client')} leaves some, or export them from the page`,
     );
   const target = output === null ? null : openOutput(output);
   const write = (text: string): void => {

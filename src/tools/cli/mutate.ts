@@ -8,7 +8,8 @@ import { exitStatusOf, integerOf, UsageError } from './usage.ts';
 const NAMES = Object.keys(AREAS);
 const HELP = `Usage: npm run mutate -- [--count 20] [--seed 1] [--only ID,ID] [--list] [AREA...]
 
-Makes random one-line edits, one at a time, and reports those that no check notices (docs/testing.md).
+Makes random one-line edits, one at a time, and reports those that no check notices
+(docs/testing/mutants.md).
 The working tree does not change. The areas are ${NAMES.join(', ')} (default: all).
 
   --count N     the size of the sample, over all given areas (default: 20)

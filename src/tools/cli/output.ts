@@ -81,9 +81,12 @@ export class AtomicFile {
   }
 }
 
-/** Shows progress. A terminal has one line that is overwritten. Other outputs get a new line every few seconds. */
+/**
+ * Shows progress on standard error. A terminal has one line that is overwritten. Other outputs get a new line every few
+ * seconds.
+ */
 export class ProgressLine {
-  #shownAt = 0;
+  #shownAt = performance.now();
 
   show(text: string): void {
     const now = performance.now();

@@ -7,15 +7,17 @@ import { toJson } from '../../trace/plain.ts';
 import type { RecordedRest } from '../../trace/recording.ts';
 import { parseRecording, Replay, type ParsedRecording, type ReplayedStep } from '../../trace/replay.ts';
 import { describeState, describeStep } from '../../trace/replay-text.ts';
+import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
-import { exitStatusOf, UsageError } from './usage.ts';
+import { exitStatusOf, UsageError, usageOf } from './usage.ts';
 
-const HELP = `Usage: npm run replay -- FILE... [--until STEP|RUN:COUNT] [--steps] [--json]
+const HELP = `${usageOf('replay', 'FILE... [--until STEP|RUN:COUNT] [--steps] [--json]')}
 
 Feeds the recorded inputs of a node's cores to the cores again, and compares the effects of every step
-with the recorded ones. FILE is a recording. npm run client writes them to logs, npm run sim -- --record DIR
-writes them to DIR, and tabraft.trace.recording() returns one in the page's console.
+with the recorded ones. FILE is a recording. ${HOME.command('client')} writes them to logs,
+${HOME.command('sim', '--record DIR')} writes them to DIR, and tabraft.trace.recording() returns one in the
+page's console. See ${HOME.doc('testing/traces.md')}.
 
   --until WHERE  stop after this step, or after the step of this event (run:count, as in the monitor's
                  output), and print the node's state there; needs exactly one FILE
@@ -57,7 +59,7 @@ function main(): Promise<number> {
       until: { type: 'string' },
       steps: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) {
@@ -186,7 +188,7 @@ function report(outcome: Outcome, replay: Replay, json: boolean): void {
     console.log(
       `${file} (${node}): ${what}: DIFFERENT from the recording in ${others.length} steps (${first} …)`,
     );
-    console.log(`  to see the first: npm run replay -- ${file} --until ${others[0]}`);
+    console.log(`  to see the first: ${HOME.command('replay', `${file} --until ${others[0]}`)}`);
   }
   if (stoppedAt !== null) {
     console.log(describeState(replay.state(), replay.nameOf));

@@ -17,7 +17,7 @@ widths of 390, 1280 and 1920 pixels, light and dark, and one each of the other v
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
 
-WebRTC needs a network interface besides loopback (docs/testing.md).
+WebRTC needs a network interface besides loopback (docs/testing/consistency-tests.md).
 Exit status: 0 success; 1 failure; 2 bad usage.`;
 
 const SIZES = [

@@ -14,15 +14,22 @@ import {
 } from '../../sim/sweep.ts';
 import { SimTraces } from '../../sim/traces.ts';
 import { nameOf } from '../../sim/world.ts';
-import { exitStatusOf, integerOf, UsageError } from './usage.ts';
+import { HOME } from './home/checkout.ts';
+import { ProgressLine } from './output.ts';
+import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 import type { RunResult } from '../../sim/result.ts';
 
-const HELP = `Usage: npm run sim -- [--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]
-       npm run sim -- [--trace] [--record DIR] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]
-       npm run sim -- --mutants [--sweeps N] [--max-seeds N] [--from N] [--json]
+const USAGE = usageOf(
+  'sim',
+  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]',
+  '[--trace] [--record DIR] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]',
+  '--mutants [--sweeps N] [--max-seeds N] [--from N] [--json]',
+);
+
+const HELP = `${USAGE}
 
 Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with
-its own faults. Raft's invariants are checked after every step.
+its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.
 
   --seeds N       the number of runs (default: 100)
   --from N        the first seed (default: 1)
@@ -30,21 +37,20 @@ its own faults. Raft's invariants are checked after every step.
   --algorithm A   what clients use: raft, abd (the registers), coordination (locks, sessions and watches) or
                   both (default: raft); with both, one seed in eight uses the registers, and one coordination;
                   tabs runs whole tabs, whose clients make the library's public calls
-  --mutant NAME   add a known bug; "--mutant list" prints all names
+  --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
-  --record DIR    run one seed and write what every node records: its events, for npm run monitor, and
-                  the inputs of its cores, for npm run replay
-  --mutants       add each known bug in turn and print how soon it is caught
-  --sweeps N      with --mutants: the number of sweeps for each bug, from different seeds (default: 5)
+  --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
+                  the inputs of its cores, for ${HOME.command('replay')}
+  --mutants       run each mutant in turn and print how soon it is caught
+  --sweeps N      with --mutants: the number of sweeps for each mutant, from different seeds (default: 5)
   --max-seeds N   with --mutants: the largest number of seeds in a sweep (default: 3000)
-  --json          print one JSON object instead of text (with npm run -s, nothing else)
+  --json          print one JSON object instead of text${HOME.aboutJson}
   --help          print this text
 
-Exit status: 0 success; 1 an invariant was violated, a known bug survived, or the sweep covered too
+Exit status: 0 success; 1 an invariant was violated, a mutant survived, or the sweep covered too
 little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it.`;
 
 const LAST_EVENTS = 40;
-const PROGRESS_MS = 2000;
 
 let isInterrupted = false;
 process.once('SIGINT', () => {
@@ -77,7 +83,7 @@ async function main(): Promise<number> {
         sweeps: text,
         'max-seeds': text,
       },
-      ...{ mutants: flag, trace: flag, json: flag, help: flag },
+      ...{ mutants: flag, trace: flag, json: flag, help: { ...flag, short: 'h' } },
     },
   });
   if (values.help) return print(HELP);
@@ -118,13 +124,19 @@ async function main(): Promise<number> {
   return watchSeed(settings, values.trace, values.record ?? null);
 }
 
-/** Null: all of them. The default for a known bug is the algorithm that it belongs to. */
+/** Null: all of them. The default for a mutant is the algorithm that it belongs to. */
 function readAlgorithm(text: string | undefined, mutant: Mutant | null): Algorithm | null {
   if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
   if (text === 'both') return null;
   const algorithm = ALGORITHMS.find((name) => name === text);
   if (algorithm !== undefined) return algorithm;
   throw new UsageError(`--algorithm: expected ${ALGORITHMS.join(', ')} or both, received "${text}"`);
+}
+
+/** Node handles SIGINT only in the event loop, and a run uses only microtasks. */
+async function mayGoOn(): Promise<boolean> {
+  await new Promise(setImmediate);
+  return !isInterrupted;
 }
 
 function print(text: string): number {
@@ -136,19 +148,17 @@ function print(text: string): number {
 
 async function runSweep({ json, ...settings }: Settings): Promise<number> {
   const began = performance.now();
-  let toldAt = began;
+  const progress = new ProgressLine();
   const result = await sweep({
     ...settings,
     onSeed: (done) => {
-      if (performance.now() - toldAt > PROGRESS_MS) {
-        toldAt = performance.now();
-        console.error(`${done} of ${settings.seeds} seeds`);
-      }
-      return !isInterrupted;
+      progress.show(`${done} of ${settings.seeds} seeds`);
+      return mayGoOn();
     },
   });
   const realMs = performance.now() - began;
-  const failure = result.failure === null ? null : await explain(settings, result.failure);
+  const failure = result.failure === null ? null : await explain(settings, result.failure, progress);
+  progress.clear();
   if (json) printJson(result, realMs, failure);
   else printSweep(result, realMs, failure);
   if (isInterrupted) return 130;
@@ -165,6 +175,7 @@ interface Explanation {
 async function explain(
   settings: Omit<Settings, 'json'>,
   { seed, violation }: RunResult,
+  progress: ProgressLine,
 ): Promise<Explanation> {
   const lines: string[] = [];
   const { nodes, mutant } = settings;
@@ -179,18 +190,17 @@ async function explain(
       if (lines.length > LAST_EVENTS) lines.shift();
     },
   });
-  const faults = await shrink(
-    { seed, nodes, mutant, algorithm },
-    violation?.invariant ?? '',
-    () => !isInterrupted,
-  );
+  const faults = await shrink({ seed, nodes, mutant, algorithm }, violation?.invariant ?? '', (left) => {
+    progress.show(`seed ${seed} fails; looking for fewer than ${left} faults that cause it`);
+    return mayGoOn();
+  });
   const options = [
     `--from ${seed} --seeds 1`,
     `--algorithm ${algorithm}`,
     ...(nodes === null ? [] : [`--nodes ${nodes}`]),
     ...(mutant === null ? [] : [`--mutant ${mutant.name}`]),
   ];
-  return { command: `npm run sim -- ${options.join(' ')}`, lastEvents: lines, faults };
+  return { command: HOME.command('sim', options.join(' ')), lastEvents: lines, faults };
 }
 
 function printSweep(result: SweepResult, realMs: number, failure: Explanation | null): void {
@@ -257,22 +267,30 @@ function writeFiles(
   console.log(`${files.length} files written to ${directory}`);
 }
 
-// ── Known bugs ──────────────────────────────────────────────────────────────────────────────────
+// ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
 
 async function runMutants(sweeps: number, maxSeeds: number, from: number, json: boolean): Promise<number> {
+  const progress = new ProgressLine();
+  const placeOf = (mutant: Mutant, count: number): string =>
+    `${mutant.name} (${MUTANTS.indexOf(mutant) + 1} of ${MUTANTS.length}), sweep ${count + 1} of ${sweeps}`;
   const results = await sweepMutants({
     sweeps,
     maxSeeds,
     from,
-    onSweep: ({ name }, count, seeds) => {
+    onSeed: (mutant, count, done) => {
+      progress.show(`${placeOf(mutant, count)}: ${done} of at most ${maxSeeds} seeds`);
+      return mayGoOn();
+    },
+    onSweep: (mutant, count, seeds) => {
       const outcome =
         seeds === null
           ? `survived ${maxSeeds} seeds`
           : `caught after ${seeds === 1 ? '1 seed' : `${seeds} seeds`}`;
-      console.error(`${name}, sweep ${count + 1} of ${sweeps}: ${outcome}`);
-      return !isInterrupted;
+      progress.clear();
+      console.error(`${placeOf(mutant, count)}: ${outcome}`);
     },
   });
+  progress.clear();
   if (json) console.log(JSON.stringify(results));
   else for (const result of results) console.log(row(result, sweeps));
   if (isInterrupted) return 130;

@@ -1,10 +1,7 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { build } from 'vite';
 import { formatEvent } from '../../trace/event.ts';
 import type { TraceFormat } from '../../trace/formats.ts';
+import { HOME } from './home/checkout.ts';
 
-const ROOT = join(import.meta.dirname, '../../..');
 /** A browser can hold and draw this many events without trouble. */
 const MAX_EVENTS = 100_000;
 
@@ -34,7 +31,7 @@ export class TracePage {
       this.#leftOut === 0
         ? ''
         : `\nThis page has the last ${this.#lines.length} of these events, and leaves out the ${this.#leftOut} before.`;
-    const style = await readFile(join(ROOT, 'src/lab/components/theme.css'), 'utf8');
+    const { script, style } = await HOME.timeline();
     return `<!doctype html>
 <html lang="en">
 <head>
@@ -53,7 +50,7 @@ ${style}
 ${embedded(this.#lines.join('\n'))}
 </script>
 <script>
-${(await bundle()).replaceAll('</script', '<\\/script')}
+${script.replaceAll('</script', '<\\/script')}
 </script>
 </body>
 </html>
@@ -70,29 +67,4 @@ ${(await bundle()).replaceAll('</script', '<\\/script')}
 /** Escapes JSON so that it cannot close the element that contains it. */
 function embedded(json: string): string {
   return json.replaceAll('<', '\\u003c');
-}
-
-/** Bundles the timeline of the lab's page into one script. */
-async function bundle(): Promise<string> {
-  const result = await build({
-    configFile: false,
-    root: ROOT,
-    logLevel: 'error',
-    // Vite leaves this value open in a library build. This page needs it set.
-    define: { 'process.env.NODE_ENV': '"production"' },
-    build: {
-      write: false,
-      target: 'es2022',
-      lib: {
-        entry: join(ROOT, 'src/lab/components/timeline/file.ts'),
-        formats: ['iife'],
-        name: 'tabraftTrace',
-      },
-    },
-  });
-  const outputs = Array.isArray(result) ? result.flatMap(({ output }) => output) : [];
-  const script = outputs.find((output) => output.type === 'chunk');
-  if (script === undefined)
-    throw new Error('The page’s script could not be built: run npm ci, and try again.');
-  return script.code;
 }

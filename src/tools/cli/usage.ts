@@ -1,5 +1,6 @@
 import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
 import { messageOf } from '../../core/error-text.ts';
+import { HOME } from './home/checkout.ts';
 
 export { UsageError };
 
@@ -25,6 +26,14 @@ export function durationOf(option: string, text: string, leastMs: number, mostMs
   );
 }
 
+/** The first lines of a tool's help. Each form lists arguments. After a line break, they go on below the first one. */
+export function usageOf(tool: string, ...forms: readonly string[]): string {
+  const start = 'Usage: ';
+  const indent = ' '.repeat(start.length + HOME.command(tool, '|').indexOf('|'));
+  const lines = forms.map((form) => HOME.command(tool, form.replaceAll('\n', `\n${indent}`)));
+  return start + lines.join(`\n${' '.repeat(start.length)}`);
+}
+
 // The reader of the output may close it early (`| head`).
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit();
@@ -36,7 +45,7 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
   try {
     return await main();
   } catch (error) {
-    if (reportUsageError(error, `npm run ${command} -- --help`)) return USAGE_STATUS;
+    if (reportUsageError(error, HOME.command(command, '--help'))) return USAGE_STATUS;
     console.error(messageOf(error));
     return 1;
   }

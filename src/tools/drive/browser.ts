@@ -1,8 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { chromium, errors, type Browser, type CDPSession, type Page } from 'playwright';
-import { BROWSER_ARGS } from '../../../scripts/browser.mjs';
+import type { Browser, CDPSession, Page } from 'playwright';
+import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
+import { loadPlaywright } from './playwright.ts';
 
 const START_TIMEOUT_MS = 60_000;
 const LOAD_TIMEOUT_MS = 60_000;
@@ -20,6 +21,7 @@ export class RealBrowser {
   ) {}
 
   static async launch(executablePath: string, profile: string): Promise<RealBrowser> {
+    const { chromium } = loadPlaywright();
     const portFile = join(profile, 'DevToolsActivePort');
     await rm(portFile, { force: true });
     const child = spawn(
@@ -120,9 +122,9 @@ export async function untilLoaded(page: Page): Promise<void> {
   try {
     await page.waitForFunction(hasStarted, null, { polling: 100, timeout: LOAD_TIMEOUT_MS });
   } catch (error) {
-    if (!(error instanceof errors.TimeoutError)) throw error;
+    if (!(error instanceof loadPlaywright().errors.TimeoutError)) throw error;
     throw new Error(
-      `${page.url()} has not become a page of tabraft within ${LOAD_TIMEOUT_MS / 1000} s: is it what npm start serves?`,
+      `${page.url()} has not become a page of tabraft within ${LOAD_TIMEOUT_MS / 1000} s: does tabraft’s server serve it?`,
       { cause: error },
     );
   }

@@ -61,12 +61,13 @@ export const runSource = (
 ): Promise<CommandResult> => runNode(['--import', 'tsx', file, ...args], env, '');
 
 /** The test runner's process is not blocked meanwhile, so that its time limits work. */
-async function runNode(
+export async function runNode(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
   input: string,
+  cwd = ROOT,
 ): Promise<CommandResult> {
-  const child = spawn(process.execPath, args, { cwd: ROOT, env });
+  const child = spawn(process.execPath, args, { cwd, env });
   const ended = new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', resolve);

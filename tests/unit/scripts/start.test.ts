@@ -73,13 +73,27 @@ describe('the options of npm start', () => {
 
 describe('the installed command', () => {
   const tabraft = (...args: string[]) =>
-    runSource('signaling/command.ts', args, { ...process.env, npm_command: 'exec' });
+    runSource('src/tools/cli/tabraft.ts', args, { ...process.env, npm_command: 'exec' });
 
   test('its help names what the person typed', async () => {
     const { status, out, err } = await tabraft('--help');
     expect([status, err]).toEqual([0, '']);
     expect(out).toMatch(/^Usage: npx tabraft \[OPTION\.\.\.\]\n/);
     expect(out).not.toContain('npm start');
+  });
+
+  test('its help lists the subcommands', async () => {
+    const { out } = await tabraft('--help');
+    const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
+    expect(names).toEqual(['check', 'sim', 'client', 'monitor', 'replay']);
+  });
+
+  test('an unknown subcommand ends it with exit code 2', async () => {
+    expect(await tabraft('simulate')).toEqual({
+      status: 2,
+      out: '',
+      err: 'Unknown subcommand "simulate": expected one of check, sim, client, monitor, replay\nSee npx tabraft --help\n',
+    });
   });
 
   test('a configuration that is not there ends it with exit code 1', async () => {
@@ -115,7 +129,7 @@ describe('with --log json, each line is an object', () => {
 
   test('if the server cannot start', async () => {
     const args = ['--log=json', '--port=0', '--config', 'missing.json'];
-    const { err } = await runSource('signaling/command.ts', args, process.env);
+    const { err } = await runSource('src/tools/cli/tabraft.ts', args, process.env);
     const message = expect.stringContaining('missing.json: cannot be read: ENOENT') as string;
     expect(parse(err)).toEqual([{ time, level: 'error', message }]);
   });

@@ -1,0 +1,1 @@
+export declare function buildTimeline(): Promise<{ script: string; style: string; moduleIds: string[] }>;

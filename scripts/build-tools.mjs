@@ -1,0 +1,25 @@
+// What the tools of src/tools/cli need to run from the installed package, where there are no sources and no Vite.
+
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buildTimeline } from './build-timeline.mjs';
+import { ROOT } from './setup.mjs';
+
+/** Makes the tools use the package's built files and commands instead of a checkout's. */
+export function packageHome() {
+  return {
+    name: 'package-home',
+    resolveId: {
+      order: 'pre',
+      handler: (source) =>
+        source === './home/checkout.ts' ? join(ROOT, 'src/tools/cli/home/package.ts') : null,
+    },
+  };
+}
+
+/** Writes the timeline for `tabraft monitor --format html`. Returns the files that it contains. */
+export async function writeTimeline(outDir) {
+  const { moduleIds, ...timeline } = await buildTimeline();
+  await writeFile(join(outDir, 'timeline.json'), JSON.stringify(timeline));
+  return moduleIds;
+}

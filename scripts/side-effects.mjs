@@ -1,0 +1,14 @@
+// Keeps the library's browser code out of the tools' bundles.
+
+import { relative } from 'node:path';
+import { ROOT } from './setup.mjs';
+
+const ONLY_EXPORTS = /^src\/(?:cluster|core|runtime|transport)\/|node_modules\/(?:simple-peer|idb)\//;
+
+/**
+ * Whether a bundle needs a module even if it uses none of its exports. The simulator and the timeline import the
+ * library's entries for a few names. Without this, each would also get WebRTC and IndexedDB code that never runs.
+ */
+export function hasSideEffects(id) {
+  return !ONLY_EXPORTS.test(relative(ROOT, id).replaceAll('\\', '/'));
+}

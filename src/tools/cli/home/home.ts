@@ -1,0 +1,27 @@
+/**
+ * Where a tool runs: in a checkout of the project, or in the installed package. The tools import the `HOME` of
+ * checkout.ts. scripts/build-tools.mjs replaces it with that of package.ts.
+ */
+export interface Home {
+  /** The command that runs a tool, such as `npx tabraft sim --seeds 3`. */
+  command(tool: string, args?: string): string;
+  /** The command that starts the server. */
+  readonly serverCommand: string;
+  /** Follows the help of `--json`, if the command needs more than that option to print only JSON. */
+  readonly aboutJson: string;
+  /** Where a reader finds a page of docs/. */
+  doc(page: string): string;
+  /** The configuration of a server that gets no `--config`. Null: the built-in one. */
+  readonly configFile: string | null;
+  /** Returns the directory of the built page. */
+  page(): Promise<string>;
+  /** Returns the path of a Chromium. Throws an error that says what to install. */
+  browser(): Promise<string>;
+  timeline(): Promise<Timeline>;
+}
+
+/** What a file needs to show a trace as the lab's timeline. */
+export interface Timeline {
+  readonly script: string;
+  readonly style: string;
+}

@@ -1,0 +1,37 @@
+import { readFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { findChromium } from '../../../../scripts/system-browsers.mjs';
+import { commandLine, installedCommand } from '../../../../scripts/start-options.mjs';
+import { loadPlaywright } from '../../drive/playwright.ts';
+import type { Home, Timeline } from './home.ts';
+
+/** The package finds itself by its name, because the build decides which file this code is in. */
+const ROOT = dirname(createRequire(import.meta.url).resolve('tabraft/package.json'));
+
+export const PAGE_DIR = join(ROOT, 'dist');
+
+const typed = (args = ''): string => commandLine(installedCommand(process.env), args).trimEnd();
+
+/** The installed package has everything built. It never downloads or installs anything. */
+export const HOME: Home = {
+  command: (tool, args = '') => typed(`${tool} ${args}`),
+  serverCommand: typed(),
+  aboutJson: '',
+  doc: (page) => `docs/${page} in the package`,
+  configFile: null,
+  page: () => Promise.resolve(PAGE_DIR),
+  browser: () => Promise.resolve().then(findBrowserOrThrow),
+  timeline: async () => JSON.parse(await readFile(join(ROOT, 'lib/timeline.json'), 'utf8')) as Timeline,
+};
+
+function findBrowserOrThrow(): string {
+  const { chromium, installBrowser } = loadPlaywright();
+  const found = findChromium(chromium.executablePath());
+  if (found !== undefined) return found;
+  throw new Error(
+    `No Chromium found. Install Playwright's own:
+  ${installBrowser}
+Or install Chrome or Chromium (Debian: apt install chromium), or set CHROMIUM_PATH to one.`,
+  );
+}

@@ -1,0 +1,73 @@
+#!/usr/bin/env node
+import { resolve } from 'node:path';
+import { commandLine, installedCommand, runCommand } from '../../../scripts/start-options.mjs';
+import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
+import { PAGE_DIR } from './home/package.ts';
+
+// The `tabraft` command of the installed package: it runs a tool, or else the server. scripts/build-package.mjs builds
+// lib/command.js from it.
+
+interface Tool {
+  readonly name: string;
+  readonly about: string;
+  /** Loads the tool's module, which reads `process.argv`, runs, and sets the exit code. */
+  readonly run: () => Promise<unknown>;
+}
+
+const TOOLS: readonly Tool[] = [
+  {
+    name: 'check',
+    about: 'check whether histories of clients are linearizable',
+    run: () => import('./check.ts'),
+  },
+  {
+    name: 'sim',
+    about: 'run clusters with simulated time, network, disks and faults',
+    run: () => import('./sim.ts'),
+  },
+  {
+    name: 'client',
+    about: 'run consistency tests on a cluster of real tabs; needs Playwright and a Chromium',
+    run: () => import('./client.ts'),
+  },
+  {
+    name: 'monitor',
+    about: "merge the traces of a cluster's nodes, and check Raft's invariants",
+    run: () => import('./monitor.ts'),
+  },
+  {
+    name: 'replay',
+    about: "run a node's recorded inputs again, and compare the effects",
+    run: () => import('./replay.ts'),
+  },
+];
+
+const command = installedCommand(process.env);
+const first = process.argv[2];
+if (first === undefined || first.startsWith('-')) await runServer();
+else await runTool(first);
+
+async function runServer(): Promise<void> {
+  await runCommand(
+    command,
+    async (options) => {
+      const { serve } = await import('../../../signaling/main.ts');
+      await serve({ ...options, command, distDir: PAGE_DIR, certificatesDir: resolve('.certificates') });
+    },
+    TOOLS,
+  );
+}
+
+async function runTool(name: string): Promise<void> {
+  const tool = TOOLS.find((one) => one.name === name);
+  if (tool === undefined) {
+    const names = TOOLS.map((one) => one.name).join(', ');
+    const error = new UsageError(`Unknown subcommand "${name}": expected one of ${names}`);
+    reportUsageError(error, commandLine(command, '--help'));
+    process.exitCode = USAGE_STATUS;
+    return;
+  }
+  // The tool gets the same arguments as from its npm script.
+  process.argv.splice(2, 1);
+  await tool.run();
+}

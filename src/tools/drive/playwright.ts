@@ -1,0 +1,60 @@
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import type * as PlaywrightApi from 'playwright';
+
+export interface Playwright extends Pick<typeof PlaywrightApi, 'chromium' | 'errors'> {
+  /** The command with which this Playwright downloads its Chromium. */
+  readonly installBrowser: string;
+}
+
+/** The packages that have Playwright's API, each with its command. */
+const PACKAGES = [
+  { name: 'playwright', bin: 'playwright' },
+  { name: '@playwright/test', bin: 'playwright' },
+  { name: 'playwright-core', bin: 'playwright-core' },
+] as const;
+
+/** Playwright 1.60 added `noDefaults`, with which hidden tabs stay hidden. */
+const LEAST_MINOR = 60;
+
+const MISSING = `Playwright is not installed. Real tabs need it and a Chromium:
+  npm install --save-dev @playwright/test
+  npx playwright install chromium
+The second command is not needed if the system has Chrome or Chromium, or if CHROMIUM_PATH names one.`;
+
+/**
+ * Loads the user's Playwright, which the package does not install. Throws an error that says what to install.
+ *
+ * It also looks in the current directory, because `npx` may run the package from its cache, outside the user's project.
+ */
+export function loadPlaywright(): Playwright {
+  for (const from of [import.meta.url, resolve('package.json')]) {
+    const require = createRequire(from);
+    const found = PACKAGES.find(({ name }) => isInstalled(name, require));
+    if (found === undefined) continue;
+    expectRecent(found.name, require);
+    const { chromium, errors } = require(found.name) as typeof PlaywrightApi;
+    return { chromium, errors, installBrowser: `npx ${found.bin} install chromium` };
+  }
+  throw new Error(MISSING);
+}
+
+function expectRecent(name: string, require: NodeJS.Require): void {
+  const { version } = require(`${name}/package.json`) as { version: string };
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major > 1 || minor >= LEAST_MINOR) return;
+  // `@playwright/test` brings `playwright` with it, so the user may have installed either.
+  const own = name === 'playwright' && isInstalled('@playwright/test', require) ? '@playwright/test' : name;
+  throw new Error(`Real tabs need Playwright 1.${LEAST_MINOR} or newer. This is ${version}:
+  npm install --save-dev ${own}@latest`);
+}
+
+function isInstalled(name: string, require: NodeJS.Require): boolean {
+  try {
+    require.resolve(name);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') return false;
+    throw error;
+  }
+}
