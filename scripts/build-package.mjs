@@ -26,14 +26,15 @@ const COMPACT = {
   comments: { legal: false, jsdoc: false, annotation: true },
   minify: { compress: { keepNames }, mangle: { keepNames }, codegen: { removeWhitespace: false } },
 };
-/** The modules that programs import get types. Those of the library stand alone, and those of React import them. */
+/** The modules that programs import get types. Those of the library stand alone, and those of React and the kits import them. */
 const TYPED = {
   index: 'src/cluster/index.ts',
   react: 'src/bindings/react.ts',
   signaling: MODULES.signaling,
   vite: MODULES.vite,
+  testing: 'src/testing/index.ts',
+  playwright: 'src/testing/playwright/index.ts',
 };
-const KITS = { testing: 'src/testing/index.ts', playwright: 'src/testing/playwright/index.ts' };
 /** The library's types use `Symbol.asyncDispose`, which TypeScript knows only with this reference. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
 
@@ -50,8 +51,8 @@ async function buildModules() {
   const { dts } = await import('rolldown-plugin-dts');
   const { buildLibrary, builtLibrary } = await import('./build-library.mjs');
   const { packageHome, writeTimeline } = await import('./build-tools.mjs');
-  const outDir = join(ROOT, 'lib');
   const { buildKits } = await import('./build-kits.mjs');
+  const outDir = join(ROOT, 'lib');
   rmSync(outDir, { recursive: true, force: true });
   const { dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
   const external = [
@@ -79,8 +80,8 @@ async function buildModules() {
   };
   const builtIn = [...(await write(MODULES, [packageHome()], COMPACT)), ...(await writeTimeline(outDir))];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
-  await write({ ...TYPED, ...KITS }, [builtLibrary(), types]);
-  await buildKits(outDir, external, {});
+  await write(TYPED, [builtLibrary(), types]);
+  await buildKits(outDir, external, COMPACT);
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
   await buildLibrary(outDir, { alsoBuiltIn: builtIn });

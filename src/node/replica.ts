@@ -43,7 +43,7 @@ export interface NodeParts {
   readonly send: (message: Message) => void;
   /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
   readonly registers?: RegisterPart;
-  /** Replaces safety rules. Tests use this to add known bugs and to see that the checks catch them. */
+  /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly lockRules?: LockRules;
   /** Has the state of the stored snapshot already, if that is in pieces. Absent: a new state. */

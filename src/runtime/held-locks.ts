@@ -19,7 +19,7 @@ export const OUT_OF_TOUCH = lost(
 );
 const STOLEN = lost('Somebody else has taken the lock.');
 
-/** Tests replace a rule by a known bug. */
+/** Tests replace a rule by a mutant. */
 export const LOCK_RULES = {
   /**
    * Whether a request in the queue is given back, because no client of this node knows it. It was given up on its way, or

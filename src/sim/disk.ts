@@ -24,7 +24,7 @@ export interface DiskOptions {
   readonly seed: number;
   /** The time for one piece. Absent: so long that faults often meet a snapshot. */
   readonly pieceMs?: readonly [number, number];
-  /** A known bug may change what a process knows of the pieces on its disk. */
+  /** A mutant may change what a process knows of the pieces on its disk. */
   readonly createPieces?: () => Pieces;
   /** A batch broke the contract of a store, or the store broke it. */
   onBreach(error: unknown): void;

@@ -20,7 +20,7 @@ const DAMAGED_BYTE = 10;
 
 export interface SimLogOptions {
   readonly seed: number;
-  /** A known bug may change what the files do. */
+  /** A mutant may change what the files do. */
   readonly files: (files: LogFiles) => LogFiles;
 }
 

@@ -13,7 +13,7 @@ export class SimPieces {
   /** What the running process knows of them. */
   #known: Pieces;
 
-  /** A known bug may change what the process knows. */
+  /** A mutant may change what the process knows. */
   constructor(private readonly create: () => Pieces = () => new Pieces()) {
     this.#known = create();
   }

@@ -77,7 +77,7 @@ test('both algorithms are linearizable while every fault strikes, and the trace 
   await expectGoodTrace(profile);
 });
 
-test('the same nemesis catches a known bug of each algorithm', async ({ profile }) => {
+test('the same nemesis catches a mutant of each algorithm', async ({ profile }) => {
   test.setTimeout(180_000 + MAX_RUNS * 60_000);
   await buildMutants({ raft: 'applies-twice', abd: 'abd-one-reply' }, profile);
   const server = new TestServer(undefined, profile);

@@ -3,7 +3,7 @@ import { handoverQuorumOf, majorityOf } from './epochs.ts';
 import type { RegisterMessage } from './message.ts';
 import { compareTags, type Found, type ReplicaState, type Tag } from './register.ts';
 
-/** The rules that make the registers correct. Only the simulator's known bugs replace them. */
+/** The rules that make the registers correct. Only the simulator's mutants replace them. */
 export interface RegisterRules {
   /** How many replicas must answer. Any two majorities share a replica. */
   quorum(replicas: readonly MemberId[]): number;

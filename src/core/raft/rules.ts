@@ -27,7 +27,7 @@ export interface ReadRounds {
 
 /**
  * The safety rules of Raft, each a pure function of plain values. A reader finds Figure 2 here, and a test can
- * replace a rule by a known bug. Sections are those of the extended paper, unless the comment names the dissertation.
+ * replace a rule by a mutant. Sections are those of the extended paper, unless the comment names the dissertation.
  */
 export const RULES = {
   // ── Elections ─────────────────────────────────────────────────────────────────────────────────

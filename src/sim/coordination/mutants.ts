@@ -6,7 +6,7 @@ import type { LockRules } from '../../runtime/held-locks.ts';
 import { resultOf } from '../../runtime/session.ts';
 import type { AssembledParts } from '../assembled-parts.ts';
 
-/** What a known bug can change of locks, sessions and watches. */
+/** What a mutant can change of locks, sessions and watches. */
 export interface CoordinationMutant {
   readonly name: string;
   /** The bug, and where it was found. */

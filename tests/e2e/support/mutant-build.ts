@@ -16,7 +16,7 @@ function replaceRules(): Plugin {
   };
 }
 
-/** Builds the page with known bugs of the simulator in its nodes, at most one for each algorithm. No shipped page has them. */
+/** Builds the page with mutants of the simulator in its nodes, at most one for each algorithm. No shipped page has them. */
 export async function buildMutants(
   mutants: Readonly<Partial<Record<Algorithm, string>>>,
   outDir: string,

@@ -5,7 +5,7 @@ import { SessionMachine, type InnerMachine } from '../../../src/core/session/mac
 import { findMutant, type Mutant } from '../../../src/sim/mutants.ts';
 import type { Algorithm } from '../../../src/sim/schedule.ts';
 
-/** The names of known bugs, at most one for each algorithm. The build defines them. */
+/** The names of mutants, at most one for each algorithm. The build defines them. */
 declare const MUTANTS: Readonly<Partial<Record<Algorithm, string>>>;
 
 const raftMutant = find(MUTANTS.raft);
@@ -18,7 +18,7 @@ function find(name: string | undefined): Mutant | null {
   return mutant;
 }
 
-/** In place of src/instruments/rules.ts: the known bugs instead of the rules that they break. */
+/** In place of src/instruments/rules.ts: the mutants instead of the rules that they break. */
 export const raftRules = (raft: () => Raft): Partial<Rules> => raftMutant?.rules?.(raft) ?? {};
 export const createMachine = (inner: InnerMachine): SessionMachine =>
   raftMutant?.machine?.(inner) ?? new SessionMachine(inner);
