@@ -61,7 +61,8 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/lab/components/**/*.ts'],
+    files: ['src/lab/{shell,common,diagram,learn,use,inspect,invite,classroom,simulated}/**/*.ts'],
+    ignores: ['src/lab/*/texts/**', 'src/lab/classroom/{follower,link,messages,page,signature,teacher}.ts'],
     plugins: { lab: { rules: { 'texts-apart': textsApart } } },
     rules: { 'lab/texts-apart': 'error' },
   },

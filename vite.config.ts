@@ -47,7 +47,7 @@ function shortStyles(): Plugin {
     name: 'tabraft-styles',
     apply: 'build',
     transform: {
-      filter: { id: /\/src\/lab\/components\/|\/@awesome\.me\//, code: 'css`' },
+      filter: { id: /\/src\/lab\/|\/@awesome\.me\//, code: 'css`' },
       handler: (code) => ({ code: code.replace(/\bcss`[^`]*`/g, shorten), map: null }),
     },
   };
@@ -68,13 +68,13 @@ function noEmptyFiles(): Plugin {
   };
 }
 
-/** The folder of a translation, for the build to take in place of src/lab/texts. */
+/** The folder of a translation, for the build to take in place of the lab's `texts` folders. */
 const texts = process.env['TEXTS'];
 
 export default defineConfig({
   // The build may be served beneath any path.
   base: './',
-  resolve: { alias: texts ? [{ find: /^(\.\.\/)+texts(?=\/)/, replacement: resolve(texts) }] : [] },
+  resolve: { alias: texts ? [{ find: /^(\.\.?\/)+(\w+\/)?texts(?=\/)/, replacement: resolve(texts) }] : [] },
   plugins: [signalingPlugin(), shortStyles(), noEmptyFiles(), keepFormerBuilds(), offlineBuild()],
   build: {
     target: 'es2022',

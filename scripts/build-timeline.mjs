@@ -19,7 +19,7 @@ export async function buildTimeline() {
       target: 'es2022',
       rolldownOptions: { treeshake: { moduleSideEffects: hasSideEffects } },
       lib: {
-        entry: join(ROOT, 'src/lab/components/timeline/file.ts'),
+        entry: join(ROOT, 'src/lab/inspect/timeline/file.ts'),
         formats: ['iife'],
         name: 'tabraftTrace',
       },
@@ -29,6 +29,6 @@ export async function buildTimeline() {
   const chunk = outputs.find((output) => output.type === 'chunk');
   if (chunk === undefined)
     throw new Error('The page’s script could not be built: run npm ci, and try again.');
-  const style = await readFile(join(ROOT, 'src/lab/components/theme.css'), 'utf8');
+  const style = await readFile(join(ROOT, 'src/lab/shell/theme.css'), 'utf8');
   return { script: chunk.code, style, moduleIds: chunk.moduleIds };
 }

@@ -10,14 +10,16 @@ const WORD = /\b(?!tabraft\b)\w*[a-z]{2}/;
 const SENTENCE = /^[A-Z][^ ]* [a-z]/;
 
 /**
- * An ESLint rule: the texts of a component stand in src/lab/texts, where somebody can translate them. It finds every
+ * An ESLint rule: the texts of a component stand in the `texts` folder of its feature, where somebody can translate them. It finds every
  * text in a template, and whole sentences elsewhere, except those of errors.
  */
 export const textsApart = {
   meta: {
     type: 'suggestion',
     schema: [],
-    messages: { inline: 'Move "{{text}}" to the texts of this component, in src/lab/texts.' },
+    messages: {
+      inline: 'Move "{{text}}" to the texts of this component, in the folder texts of its feature.',
+    },
   },
   create(context) {
     const report = (node, text) =>

@@ -13,19 +13,19 @@ import type { NodeNotice } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
-import { takeFounding } from './class/founding.ts';
-import type { Classroom } from './class/teacher.ts';
+import { takeFounding } from './classroom/founding.ts';
+import type { Classroom } from './classroom/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
 import { Tests } from './consistency/page-tests.ts';
-import { Keeping } from './keeping.ts';
+import { Keeping } from './persistence.ts';
 import { LabHandle, NO_NODE } from './lab-handle.ts';
-import { Lessons } from './lessons/player.ts';
+import { Lessons } from './learn/lessons/player.ts';
 import type { StatesExcerpt } from './node/contract.ts';
 import { NoticeLog } from './notice-log.ts';
 import type { OfflineCopy } from './offline/offline-copy.ts';
 import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
-import { OwnSight } from './tabs/sight.ts';
+import { OwnSight } from './tabs/visibility.ts';
 import type { LessonAct, PageController, PageView } from './view.ts';
 import { takeWorker } from './node-worker.ts';
 
@@ -125,7 +125,7 @@ export class LabController implements PageController {
   }
 
   async openClass(onChange: () => void): Promise<Classroom> {
-    const loaded = await import('./class/teacher.ts');
+    const loaded = await import('./classroom/teacher.ts');
     return loaded.Teacher.open({ config: this.config, signalingUrl: this.signalingUrl }, onChange);
   }
 

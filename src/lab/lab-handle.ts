@@ -15,7 +15,7 @@ import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
 import { createIceServers } from './ice-servers.ts';
 import { describeDevice } from './tabs/device.ts';
-import type { Sight } from './tabs/sight.ts';
+import type { Sight } from './tabs/visibility.ts';
 import { FaultGossip } from './tabs/fault-gossip.ts';
 import { LiveFeed } from './tabs/live.ts';
 import {

@@ -1,13 +1,13 @@
 import type { PageConfig } from '../config/schema.ts';
 import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/extend.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol.ts';
-import { classLinkIn } from './class/link.ts';
+import { classLinkIn } from './classroom/link.ts';
 import { LabController } from './controller.ts';
 import { loadConfig } from './load-config.ts';
 import { prepareWorker } from './node-worker.ts';
 import { OfflineCopy } from './offline/offline-copy.ts';
 import { fatalOf, StartError } from './start-error.ts';
-import './components/app.ts';
+import './shell/app.ts';
 import type { Tabraft } from './api.ts';
 
 declare global {
@@ -84,7 +84,7 @@ async function follow(link: Fragment): Promise<void> {
   const app = document.querySelector('tabraft-app');
   if (app === null) throw new Error('index.html has no <tabraft-app>');
   try {
-    const [{ followClass }, config] = await Promise.all([import('./class/page.ts'), loadConfig()]);
+    const [{ followClass }, config] = await Promise.all([import('./classroom/page.ts'), loadConfig()]);
     await followClass(link, config, signalingUrl(config), app);
   } catch (error) {
     app.fatal = fatalOf(error);

@@ -1,5 +1,5 @@
 import { messageOf } from '../core/error-text.ts';
-import type { Fatal } from './components/fatal-error.ts';
+import type { Fatal } from './shell/fatal-error.ts';
 
 /** The page cannot start. It has a title, and a line for each problem. */
 export class StartError extends Error {

@@ -1,11 +1,11 @@
-import type { FaultRule, LinkCounters, Status, Tabraft, TestReport, Algorithm } from './api.ts';
+import type { FaultRule, LinkCounters, LogEntryView, Status, Tabraft, TestReport, Algorithm } from './api.ts';
 import { whyNotStartAnew, type Pairing } from '../cluster/extend.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/trace-invariants.ts';
 import type { TraceEvent } from '../trace/event.ts';
-import type { Classroom } from './class/teacher.ts';
-import type { KeepingView } from './keeping.ts';
+import type { Classroom } from './classroom/teacher.ts';
+import type { KeepingView } from './persistence.ts';
 import type { LiveRole } from './node/live-role.ts';
 import type { NodeDetail, StatesExcerpt } from './node/contract.ts';
 
@@ -168,6 +168,20 @@ export interface LiveView {
   readonly skipped: number;
   /** What these events prove about Raft's promises. */
   readonly verdicts: readonly TraceVerdict[];
+  /** The newest log entries whose content this page knows. Index and term identify an entry in every log. */
+  readonly entries?: readonly LogEntryView[];
+  /** Absent: no invariant is violated. */
+  readonly marks?: Marks;
+}
+
+/** What the diagram points out when an invariant is violated. */
+export interface Marks {
+  /** The names of the members that are involved. */
+  readonly members: readonly string[];
+  /** The index of the entry in question. Null: it is about no entry. */
+  readonly index: number | null;
+  /** The term whose votes are in question. Null: it is about no vote. */
+  readonly term: number | null;
 }
 
 /** The page is a function of this object. Each change creates another one. */

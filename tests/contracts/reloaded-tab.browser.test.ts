@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import '../../src/lab/components/app.ts';
-import type { App } from '../../src/lab/components/app.ts';
-import { GoToEvent } from '../../src/lab/components/header.ts';
+import '../../src/lab/shell/app.ts';
+import type { App } from '../../src/lab/shell/app.ts';
+import { GoToEvent } from '../../src/lab/shell/header.ts';
 import '../ui/all-views.ts';
 import { FakeController, readyView } from '../ui/fake-controller.ts';
 

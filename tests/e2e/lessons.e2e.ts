@@ -1,5 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
-import { LESSONS } from '../../src/lab/lessons/catalog.ts';
+import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
 import { agreedLeader, expect, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import type { Present } from '../../src/lab/components/present.ts';
+import type { Present } from '../../src/lab/classroom/present.ts';
 import { agreedLeader, expect, openCluster, test } from './support/fixtures.ts';
 
 /** The smallest text of the picture, as large as it is drawn, in CSS pixels. */

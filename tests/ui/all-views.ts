@@ -1,8 +1,8 @@
 /** All that the page loads when somebody opens its views. */
-import '../../src/lab/components/banner-list.ts';
-import '../../src/lab/components/follow.ts';
-import '../../src/lab/components/inspect.ts';
-import '../../src/lab/components/invite.ts';
-import '../../src/lab/components/later.ts';
-import '../../src/lab/components/learn.ts';
-import '../../src/lab/components/use.ts';
+import '../../src/lab/shell/banner-list.ts';
+import '../../src/lab/classroom/follow.ts';
+import '../../src/lab/inspect/inspect.ts';
+import '../../src/lab/invite/invite.ts';
+import '../../src/lab/shell/later.ts';
+import '../../src/lab/learn/learn.ts';
+import '../../src/lab/use/use.ts';

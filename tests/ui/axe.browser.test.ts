@@ -3,14 +3,14 @@ import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { TraceInvariants } from '../../src/check/trace-invariants.ts';
 import { formatEvent, RUN_LENGTH } from '../../src/trace/event.ts';
-import '../../src/lab/components/app.ts';
+import '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import type { App } from '../../src/lab/components/app.ts';
-import '../../src/lab/components/theme.css';
-import { questionOf, sceneOf } from '../../src/lab/class/scene.ts';
-import { chooseTheme } from '../../src/lab/components/theme.ts';
-import { RevealEvent } from '../../src/lab/components/reveal.ts';
-import '../../src/lab/components/timeline/file.ts';
+import type { App } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import { questionOf, sceneOf } from '../../src/lab/classroom/scene.ts';
+import { chooseTheme } from '../../src/lab/shell/theme.ts';
+import { RevealEvent } from '../../src/lab/common/reveal.ts';
+import '../../src/lab/inspect/timeline/file.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
@@ -367,7 +367,7 @@ describe.each([
 });
 
 test('the states show every component', async () => {
-  const sources = import.meta.glob<string>('../../src/lab/components/**/*.ts', {
+  const sources = import.meta.glob<string>('../../src/lab/**/*.ts', {
     query: '?raw',
     import: 'default',
     eager: true,

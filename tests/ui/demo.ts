@@ -1,6 +1,6 @@
 /** The page without a cluster, in the state that `?state=` names; `&busy` lets its numbers run. */
 import type { Status } from '../../src/lab/api.ts';
-import '../../src/lab/components/app.ts';
+import '../../src/lab/shell/app.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import {

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { LESSONS } from '../../src/lab/lessons/catalog.ts';
-import '../../src/lab/components/app.ts';
-import type { App } from '../../src/lab/components/app.ts';
+import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
+import '../../src/lab/shell/app.ts';
+import type { App } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import '../../src/lab/components/theme.css';
+import '../../src/lab/shell/theme.css';
 import type { LessonMoment } from '../../src/lab/view.ts';
 import { FakeController, lessonView, liveNode, member, readyView } from './fake-controller.ts';
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import '../../src/lab/components/notice-list.ts';
-import type { NoticeList } from '../../src/lab/components/notice-list.ts';
-import '../../src/lab/components/theme.css';
+import '../../src/lab/inspect/notice-list.ts';
+import type { NoticeList } from '../../src/lab/inspect/notice-list.ts';
+import '../../src/lab/shell/theme.css';
 import { notice } from './fake-controller.ts';
 import { countShifts, untilPainted } from './painting.ts';
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { CodeProblem, Entered, ShownCode } from '../../src/cluster/mesh/pairing.ts';
-import '../../src/lab/components/app.ts';
-import type { App } from '../../src/lab/components/app.ts';
+import '../../src/lab/shell/app.ts';
+import type { App } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import '../../src/lab/components/theme.css';
+import '../../src/lab/shell/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
 
 let app: App;

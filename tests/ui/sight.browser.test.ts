@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { isAsleep, OwnSight } from '../../src/lab/tabs/sight.ts';
+import { isAsleep, OwnSight } from '../../src/lab/tabs/visibility.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -6,7 +6,7 @@ import type { LinkTraffic, NodeAction } from '../api.ts';
 import type { LogSummary, NodeDetail } from '../node/contract.ts';
 import type { LiveRole } from '../node/live-role.ts';
 import { MAX_TIME_MS } from '../../trace/fields.ts';
-import { SIGHTS } from './sight.ts';
+import { SIGHTS } from './visibility.ts';
 
 /**
  * What the lab's pages say to each other, besides what all pages of a cluster do: fault rules, reports about their

@@ -3,7 +3,7 @@ import { messageOf } from '../../core/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallAnswer, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';
-import { isAsleep, type Sight } from './sight.ts';
+import { isAsleep, type Sight } from './visibility.ts';
 import type { LabStatus } from '../node/contract.ts';
 import { NO_TRAFFIC } from '../node/traffic.ts';
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import type { ParsedHistory } from '../../check/history.ts';
+import type { Operation, ParsedHistory } from '../../check/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';

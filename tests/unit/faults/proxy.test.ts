@@ -6,7 +6,7 @@ import type { Message } from '../../../src/core/message.ts';
 import { RULE_PREFIX } from '../../../src/lab/consistency/tests/catalog.ts';
 import { parseFaultRule } from '../../../src/config/schema.ts';
 import { createRandom } from '../../../src/core/random.ts';
-import { LESSON_RULE_PREFIX } from '../../../src/lab/lessons/rule-prefix.ts';
+import { LESSON_RULE_PREFIX } from '../../../src/lab/learn/lessons/rule-prefix.ts';
 import { MessageProxy } from '../../../src/faults/proxy.ts';
 import { PRESETS, presetRules } from '../../../src/faults/presets.ts';
 import { concerns, judge, linkState, type Route } from '../../../src/faults/rules.ts';

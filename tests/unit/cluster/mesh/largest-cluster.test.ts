@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Announcer, introducedBy } from '../../../../src/cluster/mesh/announcer.ts';
 import { MAX_PAGES, parseControl } from '../../../../src/cluster/mesh/messages.ts';
 import { MAX_MEMBERS } from '../../../../src/core/raft/log-entry.ts';
-import { parseToFollower } from '../../../../src/lab/class/messages.ts';
+import { parseToFollower } from '../../../../src/lab/classroom/messages.ts';
 import { NO_TRAFFIC } from '../../../../src/lab/node/traffic.ts';
 import { parseLabMessage } from '../../../../src/lab/tabs/messages.ts';
 

@@ -1,0 +1,40 @@
+import type { ReactiveControllerHost } from 'lit';
+import { questionOf, sceneOf, type Question } from './scene.ts';
+import type { Classroom, ClassView } from './teacher.ts';
+import type { PageController, PageView } from '../view.ts';
+
+/** Shows this page to a class. It is loaded when somebody opens one. */
+export class ClassHost {
+  /** The last question of the lesson. */
+  #question: Question | null = null;
+
+  private constructor(private readonly classroom: Classroom) {}
+
+  static async open(controller: PageController, host: ReactiveControllerHost): Promise<ClassHost> {
+    return new ClassHost(await controller.openClass(() => host.requestUpdate()));
+  }
+
+  get view(): ClassView {
+    return this.classroom.view;
+  }
+
+  /** How often each option of the last question was chosen. Null: none was asked. */
+  get tally(): readonly number[] | null {
+    return this.#question && this.classroom.tally(this.#question.id, this.#question.options.length);
+  }
+
+  close(): void {
+    this.classroom.close();
+  }
+
+  formGroups(): number {
+    return this.classroom.formGroups();
+  }
+
+  /** Call it with each view. `at`: the screen of the lesson that shows. */
+  show(view: PageView, at: number): void {
+    if (view.lesson !== null) this.#question = questionOf(view.lesson) ?? this.#question;
+    const tally = this.tally ?? [];
+    this.classroom.show(sceneOf(view, at, this.#question && { ...this.#question, tally }));
+  }
+}

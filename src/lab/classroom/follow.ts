@@ -1,0 +1,137 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import type { Trouble } from './follower.ts';
+import type { Scene } from './messages.ts';
+import type { Picture } from '../view.ts';
+import * as text from './texts/follow.ts';
+import { controls } from '../common/controls.ts';
+import '../shell/library.ts';
+import '../diagram/ring/ring.ts';
+
+/** The follower has chosen an answer. */
+export class AnswerEvent extends CustomEvent<{ readonly question: string; readonly option: number }> {
+  constructor(question: string, option: number) {
+    super('tabraft-answer', { detail: { question, option } });
+  }
+}
+
+/** The page of somebody who follows a class: the teacher's picture and sentence, and the question to answer. */
+@customElement('tabraft-follow')
+export class Follow extends LitElement {
+  /** Null: the teacher's page has not been heard yet. */
+  @property({ attribute: false }) scene: Scene | null = null;
+  @property({ attribute: false }) answer: { readonly question: string; readonly option: number } | null =
+    null;
+  /** Whether the teacher's page is connected now. */
+  @property({ attribute: false }) isHeard = false;
+  /** Why the signaling server does not lead to the class. */
+  @property({ attribute: false }) trouble: Trouble | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        --accent: var(--calm);
+        --on-accent: var(--surface);
+      }
+      main {
+        max-inline-size: 34rem;
+        margin-inline: auto;
+        padding: var(--gap-4);
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-4);
+      }
+      h1 {
+        margin: 0;
+        font: 650 0.9375rem/1 var(--mono);
+      }
+      .text {
+        font-size: 1.25rem;
+        line-height: 1.45;
+        overflow-wrap: anywhere;
+      }
+      .answers {
+        display: grid;
+        justify-items: start;
+        gap: var(--gap-2);
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { scene } = this;
+    return html`<main>
+      <h1>tabraft</h1>
+      ${this.isHeard ? nothing : html`<p role="status">${this.#lookingFor(scene)}</p>`}
+      ${scene === null ? nothing : html`<tabraft-ring .isFixed=${true} .view=${pictureOf(scene)}></tabraft-ring>`}
+      ${scene?.lesson ? this.#lesson(scene.lesson) : nothing}
+      ${scene !== null && scene.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
+    </main>`;
+  }
+
+  #lookingFor(scene: Scene | null): string {
+    if (this.trouble !== null) return text.troubles[this.trouble];
+    return scene === null ? text.looking : text.teacherGone;
+  }
+
+  #lesson({ title, step, steps, text: sentence, question }: NonNullable<Scene['lesson']>): unknown {
+    return html`<section aria-labelledby="title">
+      <header>
+        <h2 id="title">${title}</h2>
+        <span class="small soft number">${text.step(step, steps)}</span>
+      </header>
+      <p class="text" role="status" aria-label=${text.lesson} aria-atomic="true">${sentence}</p>
+      ${question === null ? nothing : question.tally === null ? this.#question(question) : tallyOf(question, this.answer)}
+    </section>`;
+  }
+
+  #question({ id, options }: NonNullable<NonNullable<Scene['lesson']>['question']>): unknown {
+    const chosen = this.answer?.question === id ? this.answer.option : null;
+    return html`<div class="answers" role="group" aria-label=${text.answers}>
+        ${options.map(
+          (option, at) =>
+            html`<wa-button
+              variant=${at === chosen ? 'brand' : 'neutral'}
+              appearance=${at === chosen ? 'accent' : 'outlined'}
+              @click=${() => this.dispatchEvent(new AnswerEvent(id, at))}
+              >${option}${at === chosen ? html`<span class="hidden-text">${text.yourAnswer}</span>` : nothing}</wa-button
+            >`,
+        )}
+      </div>
+      <p class="small soft">${chosen === null ? text.choose : text.mayChange}</p>`;
+  }
+}
+
+/** How the class has answered. */
+function tallyOf(
+  { id, options, tally }: NonNullable<NonNullable<Scene['lesson']>['question']>,
+  answer: Follow['answer'],
+): unknown {
+  return html`<ul class="small" aria-label=${text.answersOfClass}>
+    ${options.map(
+      (option, at) =>
+        html`<li>
+          ${text.tally(option, tally?.[at] ?? 0, answer?.question === id && answer.option === at)}
+        </li>`,
+    )}
+  </ul>`;
+}
+
+function pictureOf({ leader, members, nodes, rules, live }: Scene): Picture {
+  return {
+    status: { leader, members },
+    nodes,
+    rules,
+    live: { nodes: live.map((node) => ({ ...node, at: 0, seq: 0 })), events: [], skipped: 0, verdicts: [] },
+  };
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-follow': Follow;
+  }
+  interface HTMLElementEventMap {
+    'tabraft-answer': AnswerEvent;
+  }
+}

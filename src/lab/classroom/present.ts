@@ -1,0 +1,244 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, query, state } from 'lit/decorators.js';
+import { messageOf } from '../../core/error-text.ts';
+import { screensOf } from '../learn/lessons/screens.ts';
+import { pageTime } from '../page-time.ts';
+import * as text from './texts/present.ts';
+import type { ClassView } from './teacher.ts';
+import type { PageView } from '../view.ts';
+import { ActionEvent, type Action } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import type { OperationRecord } from '../use/operation.ts';
+import type { Moments } from '../common/playback/moments.ts';
+import type { Playback } from '../common/playback/playback.ts';
+import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';
+import '../diagram/ring/ring.ts';
+
+const KEY = 'presented';
+/** How long the answer to a write is the sentence on the screen. */
+const ANSWER_MS = 8000;
+/** The size of the picture before it is enlarged, in CSS pixels. Up to three members need less room. */
+const PICTURE = { width: 560, height: 450 };
+const PICTURE_OF_FEW = { width: 480, height: 370 };
+
+interface Deed {
+  readonly key: string;
+  readonly label: string;
+  readonly act: () => void;
+}
+
+/** Fills the screen with the picture and one sentence, for a room that looks at a projector. */
+@customElement('tabraft-present')
+export class Present extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) playback: Playback | null = null;
+  @property({ attribute: false }) moments: Moments | null = null;
+  /** The last operation of this page. */
+  @property({ attribute: false }) latest: OperationRecord | null = null;
+  /** Those who follow this page. Null: there is no class. */
+  @property({ attribute: false }) classroom: ClassView | null = null;
+  @state() private code: QrCode | null = null;
+  @state() private isCodeShown = false;
+  @state() private problem: string | null = null;
+  @state() private room = { width: 0, height: 0 };
+  @query('dialog') private readonly dialog!: HTMLDialogElement;
+  @query('.picture') private readonly picture!: HTMLElement | null;
+  #written = 0;
+  readonly #resized = new ResizeObserver(([entry]) => {
+    if (entry !== undefined) this.room = entry.contentRect;
+  });
+
+  static override readonly styles = [
+    controls,
+    css`
+      dialog {
+        inline-size: 100vw;
+        block-size: 100dvh;
+        max-inline-size: none;
+        max-block-size: none;
+        margin: 0;
+        padding: 1.5vmin 2vmin;
+        border: 0;
+        background: var(--ground);
+        color: var(--ink);
+        overflow: hidden;
+      }
+      dialog[open] {
+        display: grid;
+        grid-template-rows: auto minmax(0, 1fr) auto;
+      }
+      dialog:focus-visible {
+        outline: none;
+      }
+      .sentence {
+        min-block-size: 2.4em;
+        font-size: clamp(1.25rem, 2.3vw, 4rem);
+        line-height: 1.2;
+        text-align: center;
+        text-wrap: balance;
+      }
+      .picture {
+        display: grid;
+        place-items: center;
+        overflow: hidden;
+      }
+      .code {
+        block-size: 100%;
+        aspect-ratio: 1;
+      }
+      .keys {
+        display: flex;
+        flex-wrap: wrap;
+        justify-content: center;
+        gap: 0.4em 1em;
+        font-size: clamp(0.8125rem, 1.46vw, 2.4rem);
+      }
+      .keys button {
+        min-block-size: 1.75rem;
+        border: 0;
+        border-radius: var(--radius-small);
+        background: none;
+        color: var(--ink-soft);
+        font: inherit;
+        cursor: pointer;
+      }
+      kbd {
+        padding: 0 0.35em;
+        border: 1px solid var(--line-strong);
+        border-radius: var(--radius-small);
+        color: var(--ink);
+        font: 650 0.9em var(--mono);
+      }
+    `,
+  ];
+
+  readonly #deeds: readonly Deed[] = [
+    { key: ' ', label: text.deeds.freeze, act: () => this.#freeze() },
+    { key: 'c', label: text.deeds.write, act: () => this.#write() },
+    { key: 'k', label: text.deeds.kill, act: () => this.#kill() },
+    { key: 'a', label: text.deeds.splitVote, act: () => this.#ask({ kind: 'split-vote' }) },
+    { key: 'h', label: text.deeds.heal, act: () => this.#ask({ kind: 'clear-all-rules' }) },
+    { key: 'q', label: text.deeds.code, act: () => this.#toggleCode() },
+    { key: 'Escape', label: text.deeds.end, act: () => this.dialog.close() },
+  ];
+
+  override firstUpdated(): void {
+    this.dialog.showModal();
+    this.dialog.focus();
+    if (this.picture !== null) this.#resized.observe(this.picture);
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#resized.disconnect();
+  }
+
+  override render(): unknown {
+    const { view, code, classroom } = this;
+    if (view === null) return nothing;
+    const scan = text.scan(classroom?.followers ?? 0);
+    return html`<dialog
+      tabindex="-1"
+      aria-label=${text.presentation}
+      @keydown=${this.#onKey}
+      @close=${() => this.dispatchEvent(new Event('close'))}
+    >
+      <p class="sentence" role="status" aria-label=${text.whatHappens}>
+        ${this.problem ?? (this.isCodeShown ? scan : sentenceOf(view, this.latest))}
+      </p>
+      <div class="picture">
+        ${
+          !this.isCodeShown || code === null
+            ? html`<tabraft-ring
+                presenting
+                style="zoom: ${this.#zoom(view)}"
+                .view=${view}
+                .playback=${this.playback}
+                .moments=${this.moments}
+              ></tabraft-ring>`
+            : html`<div class="code">${pictureOf(code, text.codeOf(classroom?.link ?? ''))}</div>`
+        }
+      </div>
+      <div class="keys">
+        ${this.#deeds.map(
+          ({ key, label, act }) =>
+            html`<button @click=${act}><kbd>${text.keys[key] ?? key.toUpperCase()}</kbd> ${label}</button>`,
+        )}
+      </div>
+    </dialog>`;
+  }
+
+  #zoom({ status }: PageView): number {
+    const { width, height } = this.room;
+    const picture = status.members.length <= 3 ? PICTURE_OF_FEW : PICTURE;
+    return Math.max(0.6, Math.min(width / picture.width, height / picture.height));
+  }
+
+  readonly #onKey = (event: KeyboardEvent): void => {
+    if (event.ctrlKey || event.metaKey || event.altKey || event.repeat) return;
+    const [target] = event.composedPath();
+    // A button takes the space bar for itself, and the dialog the Escape key.
+    const isTaken = event.key === 'Escape' || (event.key === ' ' && target instanceof HTMLButtonElement);
+    const deed = isTaken ? undefined : this.#deeds.find(({ key }) => key === event.key.toLowerCase());
+    if (deed === undefined) return;
+    event.preventDefault();
+    deed.act();
+  };
+
+  #freeze(): void {
+    if (this.playback?.mode === 'live') this.playback.pause();
+    else this.playback?.live();
+  }
+
+  #write(): void {
+    this.#written += 1;
+    const value = String(this.#written);
+    this.#ask({ kind: 'operation', operation: { kind: 'put', algorithm: 'raft', key: KEY, value } });
+  }
+
+  #kill(): void {
+    const leader = this.view?.status.leader ?? null;
+    if (leader !== null) this.#ask({ kind: 'crash', name: leader });
+  }
+
+  /** Shows the link of the class as a QR code. If there is no class, this opens one. */
+  #toggleCode(): void {
+    this.isCodeShown = !this.isCodeShown;
+    if (this.classroom === null) this.#ask({ kind: 'open-class' });
+  }
+
+  override willUpdate(changed: Map<PropertyKey, unknown>): void {
+    const before = changed.get('classroom') as ClassView | null | undefined;
+    if (this.classroom !== null && this.classroom.link !== before?.link && this.code === null)
+      void this.#draw(this.classroom.link);
+  }
+
+  async #draw(link: string): Promise<void> {
+    try {
+      this.code = await drawQrCode(link);
+    } catch (error) {
+      this.problem = text.notDrawn(messageOf(error));
+    }
+  }
+
+  #ask(action: Action): void {
+    this.dispatchEvent(new ActionEvent(action));
+  }
+}
+
+/** What the room has to know now: the sentence of the lesson, the answer to the last write, or who leads. */
+function sentenceOf(view: PageView, latest: OperationRecord | null): string {
+  const { lesson, status } = view;
+  if (lesson !== null && lesson.now.kind !== 'over') return screensOf(lesson).at(-1)?.text ?? '';
+  if (latest?.result === null) return text.writing;
+  if (latest !== null && latest.startedAt + latest.result.durationMs + ANSWER_MS > pageTime())
+    return text.answers[latest.result.outcome.outcome];
+  if (status.leader === null) return text.noLeader;
+  return text.leads(status.leader);
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-present': Present;
+  }
+}

@@ -1,0 +1,87 @@
+import type { FaultRule, MemberStatus } from '../../api.ts';
+import type { LiveRole } from '../../node/live-role.ts';
+import type { TraceEvent } from '../../../trace/event.ts';
+import { firstAt } from '../../../trace/first-at.ts';
+import type { FirstRoles, LaneRole } from '../../inspect/timeline/model.ts';
+import type { LiveNode, PageView, Picture } from '../../view.ts';
+import { stateAfter } from './state-after.ts';
+
+/** The state of the cluster, as this page knew it. */
+export interface Moment {
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly members: readonly MemberStatus[];
+  readonly rules: readonly FaultRule[];
+  readonly states: PageView['nodes'];
+  readonly nodes: readonly LiveNode[];
+  readonly leader: string | null;
+}
+
+/** Moments that are closer together are merged. */
+const LEAST_MS = 100;
+/** Enough for more than five minutes. */
+const MAX_MOMENTS = 4000;
+/** A moment has no older report of a node that runs. */
+const MAX_AGE_MS = 3000;
+
+export function momentOf({ status, rules, nodes, live }: Picture, at: number): Moment {
+  return { at, members: status.members, rules, states: nodes, nodes: live.nodes, leader: status.leader };
+}
+
+/** What the page has shown, for people who look back. The newest moment is the current state. */
+export class Moments {
+  readonly #moments: Moment[] = [];
+  readonly #firstRoles = new Map<string, LaneRole>();
+
+  add(moment: Moment): void {
+    for (const { memberId, role } of moment.nodes)
+      if (!this.#firstRoles.has(memberId)) this.#firstRoles.set(memberId, laneRole(role));
+    const before = this.#moments.at(-2);
+    if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
+    this.#moments.push(moment);
+    if (this.#moments.length > MAX_MOMENTS) this.#moments.shift();
+  }
+
+  get first(): number | null {
+    return this.#moments[0]?.at ?? null;
+  }
+
+  get firstRoles(): FirstRoles {
+    return this.#firstRoles;
+  }
+
+  get last(): Moment | null {
+    return this.#moments.at(-1) ?? null;
+  }
+
+  /** The newest moment that is no later than `at`, or else the oldest one. */
+  before(at: number): Moment | null {
+    const place = firstAt(this.#moments, (moment) => moment.at, at + 1e-6);
+    return this.#moments[Math.max(0, place - 1)] ?? null;
+  }
+
+  /** The state at `at`. It follows from the reports of the nodes, and from their events since. */
+  at(at: number, events: readonly TraceEvent[]): Moment | null {
+    const moment = this.before(at);
+    if (moment === null) return null;
+    const nodes = new Map(moment.nodes.map((node) => [node.memberId, node]));
+    const nameOf = (memberId: string): string | null =>
+      moment.members.find(({ id }) => id === memberId)?.name ?? null;
+    const begin = firstAt(events, ({ time }) => time, moment.at - MAX_AGE_MS);
+    for (let place = begin; place < events.length; place += 1) {
+      const event = events[place];
+      if (event === undefined || event.time > at) break;
+      const node = nodes.get(event.node);
+      // The report of the node has the event already.
+      if (node === undefined || event.seq <= node.seq) continue;
+      const next = stateAfter(node, event, nameOf);
+      if (next !== null) nodes.set(event.node, next);
+    }
+    return { ...moment, nodes: [...nodes.values()] };
+  }
+}
+
+function laneRole(role: LiveRole): LaneRole {
+  if (role === 'joining') return 'unknown';
+  return role;
+}

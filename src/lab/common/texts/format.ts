@@ -1,0 +1,41 @@
+import { deviceTime } from '../../page-time.ts';
+
+const INTEGER = new Intl.NumberFormat('en');
+export const SHOWN_CHARACTERS = 160;
+
+/** In place of a value: there is none. */
+export const absent = 'absent';
+
+export function formatCount(count: number): string {
+  return INTEGER.format(count);
+}
+
+export function formatMs(ms: number): string {
+  if (ms >= 1000) return `${(ms / 1000).toFixed(2)} s`;
+  return `${ms.toFixed(ms < 100 ? 1 : 0)} ms`;
+}
+
+/** The time of day for a moment of the page's clock, on a 24-hour clock. */
+export function formatTime(timeMs: number): string {
+  return new Date(deviceTime(timeMs)).toLocaleTimeString('en-GB');
+}
+
+/**
+ * A value in quotes, visibly shortened if it is long. `absent`: there is none. `length`: the length of the whole
+ * value, if `value` is only its start.
+ */
+export function formatValue(value: string | null, length = value?.length ?? 0): string {
+  if (value === null) return absent;
+  if (length <= SHOWN_CHARACTERS) return `"${value}"`;
+  return `"${value.slice(0, SHOWN_CHARACTERS)}…" (${formatCount(length)} characters)`;
+}
+
+/** `3 voters`, `1 voter`. */
+export function plural(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Adds the full stop if it is missing. */
+export function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,2 +1,0 @@
-/** The view Learn, which is loaded after the page has appeared. */
-import './lessons/lessons.ts';

@@ -1,0 +1,100 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { ActionEvent } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import type { Moments } from '../common/playback/moments.ts';
+import type { Playback } from '../common/playback/playback.ts';
+import './ring/ring.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import type { PageView } from '../view.ts';
+import * as actions from '../common/texts/actions.ts';
+import * as text from './texts/cluster.ts';
+
+/** The picture of the cluster, the way back to health, and all else about the members, folded. */
+@customElement('tabraft-cluster')
+export class Cluster extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) playback: Playback | null = null;
+  @property({ attribute: false }) moments: Moments | null = null;
+  readonly #memory = new TabMemory(this, 'cluster', () => ({ isOpen: this.isOpen }));
+  @state() private isOpen: boolean = this.#memory.before.isOpen ?? false;
+
+  static override readonly styles = [
+    controls,
+    css`
+      /* Nothing moves when it is loaded. */
+      tabraft-playback-bar:not(:defined) {
+        display: block;
+        min-block-size: 6.4rem;
+      }
+      tabraft-members {
+        padding-block-start: var(--gap-4);
+      }
+      @media (max-width: 40rem) {
+        /* The picture must leave room for what stands below it. */
+        section:not([data-open]) tabraft-playback-bar {
+          display: none;
+        }
+        section {
+          padding: var(--gap-2) var(--gap-3);
+          gap: var(--gap-2);
+        }
+      }
+    `,
+  ];
+
+  /** On a small screen, the page must not hold on to a picture that is as long as this. */
+  override updated(): void {
+    this.toggleAttribute('unfolded', this.isOpen);
+  }
+
+  override render(): unknown {
+    const { view } = this;
+    if (view === null) return null;
+    return html`
+      <section aria-labelledby="heading" ?data-open=${this.isOpen}>
+        <header>
+          <h2 id="heading" class="hidden-text">${text.cluster}</h2>
+          <slot name="own"></slot>
+          ${
+            isBroken(view)
+              ? html`<wa-button
+                  variant="brand"
+                  size="s"
+                  @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }))}
+                  >${actions.heal}</wa-button
+                >`
+              : nothing
+          }
+        </header>
+        <tabraft-ring .view=${view} .playback=${this.playback} .moments=${this.moments}></tabraft-ring>
+        <tabraft-playback-bar
+          .playback=${this.playback}
+          .events=${view.live.events}
+          .first=${this.moments?.first ?? null}
+        ></tabraft-playback-bar>
+        <details .open=${this.isOpen} @toggle=${this.#onToggle}>
+          <summary>${text.members}</summary>
+          ${this.isOpen ? html`<tabraft-members .view=${view}></tabraft-members>` : nothing}
+        </details>
+      </section>
+    `;
+  }
+
+  readonly #onToggle = (event: Event): void => {
+    this.isOpen = (event.currentTarget as HTMLDetailsElement).open;
+  };
+}
+
+/** Whether there is something to heal. A lesson heals what it has broken itself. */
+function isBroken({ rules, nodes }: PageView): boolean {
+  if (rules.some(isOfLesson)) return rules.some((rule) => !isOfLesson(rule));
+  return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-cluster': Cluster;
+  }
+}

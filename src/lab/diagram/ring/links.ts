@@ -1,0 +1,42 @@
+import type { FaultRule } from '../../api.ts';
+import { linkState } from '../../../faults/rules.ts';
+import { isAway, stateOf } from '../../view.ts';
+import type { Moment } from '../../common/playback/moments.ts';
+import type { Place } from './places.ts';
+
+/** A line between two members. */
+export interface DrawnLink {
+  readonly ends: readonly [string, string];
+  readonly a: Place;
+  readonly b: Place;
+  readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
+}
+
+/**
+ * All links between members that are drawn large. A small one has the link to the leader, from which it gets its entries,
+ * and those to other voters that rules disturb.
+ */
+export function drawnLinks(
+  { members, states, rules, leader }: Moment,
+  places: readonly Place[],
+): readonly DrawnLink[] {
+  const away = new Set(members.filter(({ name }) => isAway(stateOf(states, name))).map(({ name }) => name));
+  return members.flatMap((one, at) =>
+    members.slice(at + 1).flatMap((other, offset): DrawnLink[] => {
+      const [a, b] = [places[at], places[at + 1 + offset]];
+      if (a === undefined || b === undefined || (a.isSmall && b.isSmall)) return [];
+      const ends = [one.name, other.name] as const;
+      const state = ends.some((name) => away.has(name)) ? 'absent' : stateBetween(rules, ...ends);
+      const isLess = (a.isSmall || b.isSmall) && (state === 'open' || state === 'absent');
+      return isLess && !ends.some((name) => name === leader) ? [] : [{ ends, a, b, state }];
+    }),
+  );
+}
+
+/** The worse of both directions. */
+function stateBetween(rules: readonly FaultRule[], one: string, other: string): DrawnLink['state'] {
+  if (rules.length === 0) return 'open';
+  const states = [linkState(rules, one, other).state, linkState(rules, other, one).state];
+  if (states.includes('cut')) return 'cut';
+  return states.every((state) => state === 'open') ? 'open' : 'disturbed';
+}

@@ -1,0 +1,18 @@
+import type { FaultRule } from '../../../api.ts';
+import { linkState, type LinkState } from '../../../../faults/rules.ts';
+
+const STATES: Readonly<Record<LinkState, string>> = {
+  open: 'works',
+  cut: 'is cut',
+  holding: 'holds messages back',
+  lossy: 'loses messages',
+  slow: 'is slow',
+  shuffled: 'mixes messages up',
+};
+
+/** What the rules do to a link, in one sentence for both directions. */
+export function linkText(rules: readonly FaultRule[], one: string, other: string): string {
+  const [there, back] = [linkState(rules, one, other).state, linkState(rules, other, one).state];
+  if (there === back) return `The link between ${one} and ${other} ${STATES[there]}`;
+  return `From ${one} to ${other} the link ${STATES[there]}, and back it ${STATES[back]}`;
+}

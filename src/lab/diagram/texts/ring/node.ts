@@ -1,0 +1,14 @@
+import type { Role } from '../../../api.ts';
+import { roles } from '../../../common/texts/roles.ts';
+
+export const notHeard = 'Not heard';
+export const asleep = 'Asleep';
+
+export function paused(role: Role): string {
+  return `${roles[role]}, paused`;
+}
+
+/** `votedFor`: null if the member has not voted in this term. */
+export function vote(term: number, votedFor: string | null): string {
+  return `term ${term}, ${votedFor === null ? 'no vote' : `voted ${votedFor}`}`;
+}

@@ -1,0 +1,27 @@
+import type { FlightKind } from '../../ring/flights.ts';
+import { formatCount } from '../../../common/texts/format.ts';
+
+export const nobody = 'At that moment this tab knew of no member.';
+export const hint = 'Choose a tab or a link to break it.';
+
+/** Each kind of message has its own shape as well as its own colour. */
+export const flights: Readonly<Record<FlightKind, string>> = {
+  vote: '■ vote',
+  append: '▲ append',
+  heartbeat: '● heartbeat',
+  snapshot: '◆ snapshot',
+  other: '+ other',
+};
+
+/** `untold`: the nodes did not tell of so many. */
+export function drawn(count: number, more: number, untold: number): string {
+  return `${count} messages drawn, ${more} more under way, ${leftOut(untold)}`;
+}
+
+export function noneDrawn(count: number, untold: number): string {
+  return `${count} messages under way, none drawn, ${leftOut(untold)}`;
+}
+
+function leftOut(untold: number): string {
+  return `${formatCount(untold)} left out by the nodes`;
+}

@@ -1,0 +1,11 @@
+/** The view Inspect, which is loaded when it is opened. */
+import '@awesome.me/webawesome/dist/components/input/input.js';
+import '@awesome.me/webawesome/dist/components/progress-bar/progress-bar.js';
+import './curves/curves.ts';
+import './faults/faults.ts';
+import './logs/logs.ts';
+import './notice-list.ts';
+import './promises.ts';
+import './search.ts';
+import './tests/tests.ts';
+import './timeline/section.ts';

@@ -1,0 +1,29 @@
+import { html, type TemplateResult } from 'lit';
+import type { Instruction, LogEntryView } from '../../api.ts';
+import { formatValue } from '../../common/texts/format.ts';
+import * as text from '../texts/logs/entry.ts';
+
+/** Reads an entry of this tab's log. Null: the log does not have it. */
+export type ReadEntry = (index: number) => Promise<LogEntryView | null>;
+
+/** Instructions of a transaction that are shown. */
+const SHOWN_ROWS = 8;
+const SHOWN_CHARACTERS = 600;
+
+/** The contents of an entry, in words. */
+export function entryContent({ kind, data }: LogEntryView): TemplateResult {
+  if (kind === 'noop') return html`<p>${text.noop}</p>`;
+  if (kind === 'transaction' && Array.isArray(data)) return transaction(data as Instruction[]);
+  const json = JSON.stringify(data);
+  const shown = json.length > SHOWN_CHARACTERS ? `${json.slice(0, SHOWN_CHARACTERS)}…` : json;
+  return html`<p>${kind} <span class="mono">${shown}</span></p>`;
+}
+
+function transaction(rows: readonly Instruction[]): TemplateResult {
+  return html`
+    ${rows
+      .slice(0, SHOWN_ROWS)
+      .map(({ op, key, val }) => html`<p class="mono">${op} ${formatValue(key)} ${formatValue(val)}</p>`)}
+    ${rows.length > SHOWN_ROWS ? html`<p class="soft">${text.moreRows(rows.length - SHOWN_ROWS)}</p>` : null}
+  `;
+}

@@ -1,0 +1,161 @@
+import { LitElement, css, html, type TemplateResult } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import type { LogEntryView } from '../../api.ts';
+import { messageOf } from '../../../core/error-text.ts';
+import { controls } from '../../common/controls.ts';
+import { label } from '../../common/label.ts';
+import type { PageView } from '../../view.ts';
+import { entryContent, type ReadEntry } from './entry.ts';
+import { cellAt, lastIndexOf, logRows, type Cell, type LogRow } from './grid.ts';
+import './log-grid.ts';
+import type { OpenEntryEvent } from './log-grid.ts';
+import { cellStyles } from './styles.ts';
+import { cellText } from '../texts/logs/grid.ts';
+import * as text from '../texts/logs/logs.ts';
+import * as views from '../../shell/texts/views.ts';
+
+type Reading =
+  | { readonly kind: 'running' }
+  | { readonly kind: 'read'; readonly entry: LogEntryView | null }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+interface Opened {
+  readonly memberId: string;
+  readonly name: string;
+  readonly index: number;
+  readonly cell: Cell;
+  /** An entry of this tab's own log. */
+  readonly reading: Reading;
+}
+
+/** Every member's log, entry by entry. */
+@customElement('tabraft-logs')
+export class Logs extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** Reads an entry of this tab's own log. */
+  @property({ attribute: false }) read: ReadEntry | null = null;
+  @state() private isFollowing = true;
+  @state() private opened: Opened | null = null;
+
+  static override readonly styles = [
+    controls,
+    cellStyles,
+    css`
+      .legend {
+        display: flex;
+        flex-wrap: wrap;
+        gap: var(--gap-1) var(--gap-4);
+      }
+      .legend li {
+        display: flex;
+        align-items: center;
+        gap: var(--gap-2);
+      }
+      .legend i {
+        --term: 1;
+        inline-size: 1.2rem;
+        block-size: 1.2rem;
+        font-size: 0.6875rem;
+      }
+      /* Room for an entry of a few rows, so that opening one moves nothing. */
+      .opened {
+        display: grid;
+        gap: var(--gap-1);
+        align-content: start;
+        min-block-size: 5.5rem;
+        overflow-wrap: anywhere;
+      }
+    `,
+  ];
+
+  override render(): TemplateResult | null {
+    const { view } = this;
+    if (view === null) return null;
+    const rows = logRows(view.status.members, view.live.nodes);
+    return html`
+      <section aria-labelledby="heading">
+        <header>
+          <h2 id="heading">${views.logs}</h2>
+          <span class="small soft">${text.about}</span>
+        </header>
+        ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows)}
+        <ul class="legend small soft" aria-label=${text.legend}>
+          ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}
+          <li>${text.numbers}</li>
+        </ul>
+        <div class="opened small" aria-live="polite">${this.#details(rows)}</div>
+      </section>
+    `;
+  }
+
+  #grid(rows: readonly LogRow[]): TemplateResult {
+    return html`
+      <div class="row">
+        <wa-button
+          variant=${this.isFollowing ? 'brand' : 'neutral'}
+          appearance=${this.isFollowing ? 'accent' : 'outlined'}
+          size="s"
+          @click=${() => (this.isFollowing = true)}
+          >${label(text.newest, this.isFollowing ? text.followOn : text.follow)}</wa-button
+        >
+        <span class="small soft number">${text.newestEntry(lastIndexOf(rows))}</span>
+      </div>
+      <tabraft-log-grid
+        .rows=${rows}
+        .following=${this.isFollowing}
+        @tabraft-following=${({ detail }: CustomEvent<boolean>) => (this.isFollowing = detail)}
+        @tabraft-open-entry=${this.#open}
+      ></tabraft-log-grid>
+    `;
+  }
+
+  readonly #open = async ({ detail: { row, index } }: OpenEntryEvent): Promise<void> => {
+    const { id: memberId, name, log } = row;
+    const opened: Opened = { memberId, name, index, cell: cellAt(log, index), reading: { kind: 'running' } };
+    this.opened = opened;
+    const reading = await this.#readEntry(index);
+    // The reader may have opened another entry meanwhile.
+    if (this.opened === opened) this.opened = { ...opened, reading };
+  };
+
+  async #readEntry(index: number): Promise<Reading> {
+    try {
+      return { kind: 'read', entry: (await this.read?.(index)) ?? null };
+    } catch (error) {
+      return { kind: 'failed', reason: messageOf(error) };
+    }
+  }
+
+  #details(rows: readonly LogRow[]): TemplateResult {
+    const { opened } = this;
+    if (opened === null) return html`<p class="soft">${text.choose}</p>`;
+    const { memberId, name, index, cell, reading } = opened;
+    const log = rows.find(({ id }) => id === memberId)?.log ?? null;
+    const now = log === null ? cell : cellAt(log, index);
+    return html`
+      <p><strong>${cellText(name, index, now)}</strong></p>
+      ${cell.term !== null && now.term !== null && now.term !== cell.term ? html`<p class="doubt">${text.replaced(cell.term)}</p>` : null}
+      ${contentOf(cell, reading)}
+    `;
+  }
+}
+
+/**
+ * The contents of an entry. Only this tab's log can be read, but an entry of the same index and term is the same in
+ * every log (§5.3).
+ */
+function contentOf({ kind, term }: Cell, reading: Reading): TemplateResult {
+  if (kind === 'none') return html`<p class="soft">${text.noEntry}</p>`;
+  if (reading.kind === 'running') return html`<p class="soft">${text.reading}</p>`;
+  if (reading.kind === 'failed') return html`<p class="bad">${text.failed(reading.reason)}</p>`;
+  const { entry } = reading;
+  if (entry === null) return html`<p class="soft">${text.notHeld}</p>`;
+  if (term !== null && entry.term !== term) return html`<p class="soft">${text.otherHeld(entry.term)}</p>`;
+  return entryContent(entry);
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-logs': Logs;
+  }
+}

@@ -1,0 +1,114 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { TRACE_INVARIANTS, type EventReference, type TraceVerdict } from '../../check/trace-invariants.ts';
+import { countOf, runOf } from '../../trace/event.ts';
+import { controls } from '../common/controls.ts';
+import { formatTime } from '../common/texts/format.ts';
+import { icon } from '../common/icons.ts';
+import { RevealEvent } from '../common/reveal.ts';
+import type { LiveView, TestView } from '../view.ts';
+import * as text from './texts/promises.ts';
+import * as views from '../shell/texts/views.ts';
+
+const MARKS = { holds: 'ok', violated: 'failed', unknown: 'unknown' } as const;
+const TONES = { holds: 'good', violated: 'bad', unknown: 'calm' } as const;
+
+type Verdict = TraceVerdict['verdict'];
+
+/** Raft's promises, and whether the events of all nodes so far keep them. */
+@customElement('tabraft-promises')
+export class Promises extends LitElement {
+  @property({ attribute: false }) live: LiveView | null = null;
+  /** The last test, with the checker's verdict. */
+  @property({ attribute: false }) test: TestView | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      li {
+        display: grid;
+        grid-template-columns: 6.2rem minmax(0, 1fr);
+        gap: 0 var(--gap-3);
+        padding-block: 0.25rem;
+      }
+      li + li {
+        border-block-start: 1px solid var(--line);
+      }
+      .count {
+        display: inline-block;
+        min-inline-size: 12ch;
+      }
+      .events {
+        margin: 0;
+        font: 0.8125rem/1.4 var(--mono);
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { live } = this;
+    if (live === null) return nothing;
+    const told = new Set(live.events.map(({ node }) => node)).size;
+    return html`
+      <section aria-labelledby="heading">
+        <header>
+          <h2 id="heading">${views.promises}</h2>
+          <span class="small soft">${text.judgedBy(told)}</span>
+        </header>
+        <ul>
+          ${live.verdicts.map((verdict) => promiseRow(verdict))} ${this.#checkerRow()}
+        </ul>
+      </section>
+    `;
+  }
+
+  /** The checker's verdict on what the clients of the last consistency test saw. */
+  #checkerRow(): unknown {
+    const judged = this.test?.report?.verdict ?? null;
+    const verdict =
+      judged === 'linearizable' ? 'holds' : judged === null || judged === 'unknown' ? 'unknown' : 'violated';
+    const detail = judged === null ? text.runTest : text.ofTest(this.test?.name ?? '');
+    return row(verdict, text.linearizability, text.oneOrder, detail, nothing);
+  }
+}
+
+function promiseRow({ invariant, verdict, checked, violations }: TraceVerdict): unknown {
+  const { name, section, about } = TRACE_INVARIANTS[invariant];
+  const detail = checked === 0 ? text.nothingYet : text.checked(checked);
+  const broken = violations.map(
+    ({ text: violation, events }) =>
+      html`<p>${violation}</p>
+        ${events.map((event) => eventButton(event))}`,
+  );
+  return row(verdict, name, `${about} (${section})`, detail, broken);
+}
+
+function row(verdict: Verdict, name: string, about: string, detail: string, broken: unknown): unknown {
+  return html`<li>
+    <span class="mark ${TONES[verdict]}">${icon(MARKS[verdict])}${verdict}</span>
+    <div>
+      <strong>${name}</strong> <span class="small soft number count">${detail}</span>
+      <div class="small soft">${about}</div>
+      ${broken}
+    </div>
+  </li>`;
+}
+
+function eventButton(event: EventReference): unknown {
+  const reveal = ({ currentTarget }: Event): void => {
+    currentTarget?.dispatchEvent(new RevealEvent({ node: event.node, seq: event.seq }));
+  };
+  return html`<wa-button class="events" appearance="plain" size="s" @click=${reveal}
+    >${placeOf(event)}<span class="hidden-text">${text.showInTimeline}</span></wa-button
+  >`;
+}
+
+function placeOf({ name, node, seq, time }: EventReference): string {
+  return text.event(formatTime(time), name ?? node, `${runOf(seq)}:${countOf(seq)}`);
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-promises': Promises;
+  }
+}

@@ -1,0 +1,240 @@
+import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { unsafeHTML } from 'lit/directives/unsafe-html.js';
+import type { Operation } from '../../../check/history.ts';
+import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
+import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
+import type { Story } from '../../../trace/story/telling.ts';
+import * as text from '../texts/history-picture.ts';
+import { controls } from '../../common/controls.ts';
+import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
+import { timeLabel } from '../timeline/scale.ts';
+
+const MARKS = { linearizable: '✓', 'not linearizable': '✗', unknown: '?' } as const;
+interface Chosen {
+  readonly operation: Operation;
+  readonly why: string;
+}
+
+/** Draws what the checker found about each key: operations as bars, and the order that explains them as a line. */
+@customElement('tabraft-history-picture')
+export class HistoryPicture extends LitElement {
+  @property({ attribute: false }) check: CheckResult | null = null;
+  /** Whether the nodes have recorded what became of an operation. Registers have no log that could tell. */
+  @property({ attribute: false }) isTold = true;
+  /** When the clock of the history was at zero, by the page's clock. So its times are those of the timeline. */
+  @property({ type: Number }) begin = 0;
+  @state() private key: string | null = null;
+  @state() private order = 0;
+  /** Why the bar beneath the pointer is where it is. */
+  @state() private pointed: string | null = null;
+  @state() private chosen: Chosen | null = null;
+  /** All tabs are asked what they have recorded. That can take seconds. */
+  @state() private isAsking = false;
+  @state() private story: Story | null = null;
+
+  static override readonly styles = [
+    controls,
+    unsafeCSS(PICTURE_STYLE),
+    css`
+      :host {
+        --ground: var(--surface);
+        --text: var(--ink);
+        --soft: var(--ink-soft);
+        --placed: light-dark(#dbe9fb, #1e3a5f);
+        --open: light-dark(#eceff3, #2b3037);
+        --info: light-dark(#f6ecd2, #4a3d1a);
+        --error: light-dark(#f9d3d3, #5c2020);
+        --mark: var(--calm);
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-2);
+      }
+      .field {
+        flex: 1 1 12rem;
+      }
+      .picture {
+        background: var(--sunken);
+        overscroll-behavior-x: contain;
+      }
+      .why {
+        min-block-size: 3em;
+        overflow-wrap: anywhere;
+      }
+    `,
+  ];
+
+  override willUpdate(changed: PropertyValues): void {
+    if (!changed.has('check')) return;
+    // Show a key with a problem first.
+    this.key = (this.#keys.find(({ verdict }) => verdict !== 'linearizable') ?? this.#keys[0])?.key ?? null;
+    this.order = 0;
+    this.#forget();
+  }
+
+  override updated(changed: PropertyValues): void {
+    if (!['check', 'key', 'order'].some((name) => changed.has(name))) return;
+    const first = this.renderRoot.querySelector<SVGElement>('[data-error]') ?? this.#bars[0];
+    // All bars together are one stop for the keyboard.
+    for (const bar of this.#bars) bar.setAttribute('tabindex', bar === first ? '0' : '-1');
+    const picture = this.renderRoot.querySelector('.picture');
+    const rect = first?.querySelector('rect');
+    if (picture && rect) picture.scrollLeft = rect.x.baseVal.value - picture.clientWidth / 2;
+  }
+
+  override render(): unknown {
+    const shown = this.#shown;
+    if (shown === undefined) return html`<p class="small soft">${text.nothing}</p>`;
+    const orders = ordersOf(shown);
+    return html`
+      <div class="row">
+        <label class="field">
+          <span class="label">${text.key}</span>
+          <select aria-label=${text.keyShown} @change=${this.#chooseKey}>
+            ${this.#keys.map(
+              ({ key, verdict, operations }) =>
+                html`<option value=${key} ?selected=${key === this.key}>
+                  ${MARKS[verdict]} ${text.counted(key, operations.length)}
+                </option>`,
+            )}
+          </select>
+        </label>
+        ${orders.length < 2 ? '' : this.#renderOrders(orders.length)}
+      </div>
+      <div
+        class="picture"
+        @pointerover=${({ target }: Event) => (this.pointed = barOf(target)?.dataset['why'] ?? null)}
+        @pointerleave=${() => (this.pointed = null)}
+        @focusin=${this.#choose}
+        @click=${this.#choose}
+        @keydown=${this.#move}
+      >
+        ${unsafeHTML(drawKey(shown, orders[this.order] ?? [], (time) => timeLabel(this.begin + time / 1e6, 1)))}
+      </div>
+      <p class="why small" role="status" aria-label=${text.pointedAt}>
+        ${this.pointed ?? this.chosen?.why ?? html`<span class="soft">${text.hint}</span>`}
+      </p>
+      <div class="row">
+        <wa-button
+          appearance="outlined"
+          size="s"
+          @click=${() => this.dispatchEvent(new SearchForEvent(shown.key))}
+          >${text.recorded}</wa-button
+        >
+        <wa-button
+          appearance="outlined"
+          size="s"
+          ?disabled=${!this.#isOpen || this.isAsking}
+          @click=${this.#ask}
+          >${text.why}</wa-button
+        >
+      </div>
+      ${this.isAsking ? html`<p class="small soft" role="status">${text.asking}</p>` : nothing}
+      ${this.story === null ? nothing : this.#renderStory(this.story)}
+    `;
+  }
+
+  #renderOrders(count: number): unknown {
+    return html`<label class="field">
+      <span class="label">${text.orders}</span>
+      <select
+        aria-label=${text.orderShown}
+        @change=${({ target }: Event) => (this.order = Number((target as HTMLSelectElement).value))}
+      >
+        ${Array.from(
+          { length: count },
+          (_, at) => html`<option value=${at} ?selected=${at === this.order}>${text.order(at + 1)}</option>`,
+        )}
+      </select>
+    </label>`;
+  }
+
+  get #shown(): KeyResult | undefined {
+    return this.#keys.find(({ key }) => key === this.key);
+  }
+
+  get #keys(): readonly KeyResult[] {
+    return this.check?.keys ?? [];
+  }
+
+  get #bars(): readonly SVGElement[] {
+    return [...this.renderRoot.querySelectorAll<SVGElement>('.bar')];
+  }
+
+  readonly #chooseKey = ({ target }: Event): void => {
+    this.key = (target as HTMLSelectElement).value;
+    this.order = 0;
+    this.#forget();
+  };
+
+  readonly #choose = ({ target }: Event): void => {
+    const bar = barOf(target);
+    const { operation: id = '', why = '' } = bar?.dataset ?? {};
+    const operation = this.#shown?.operations.find((one) => String(one.id) === id);
+    if (operation === undefined || operation === this.chosen?.operation) return;
+    this.#forget();
+    this.chosen = { operation, why };
+  };
+
+  #forget(): void {
+    this.chosen = null;
+    this.isAsking = false;
+    this.story = null;
+  }
+
+  /** The operation may have happened, and its story can be told. */
+  get #isOpen(): boolean {
+    const operation = this.chosen?.operation;
+    return this.isTold && operation?.outcome === 'info' && operation.f !== 'get';
+  }
+
+  readonly #ask = (): void => {
+    const operation = this.chosen?.operation;
+    if (operation === undefined) return;
+    const answer = (story: Story | null): void => {
+      if (this.chosen?.operation !== operation) return;
+      this.isAsking = false;
+      this.story = story;
+    };
+    this.isAsking = true;
+    this.dispatchEvent(new WhyEvent({ operation, answer }));
+  };
+
+  #renderStory({ sentences, event }: Story): unknown {
+    return html`<p class="small" role="status" aria-label=${text.story}>${sentences.join(' ')}</p>
+      ${
+        event === null
+          ? ''
+          : html`<div class="row">
+              <wa-button
+                appearance="outlined"
+                size="s"
+                @click=${() => this.dispatchEvent(new RevealEvent(event))}
+                >${text.showInTimeline}</wa-button
+              >
+            </div>`
+      }`;
+  }
+
+  readonly #move = (event: KeyboardEvent): void => {
+    const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+    const bars = this.#bars;
+    const at = bars.findIndex((bar) => bar.matches(':focus'));
+    const next = step === undefined || at < 0 ? undefined : bars[at + step];
+    if (next === undefined) return;
+    event.preventDefault();
+    bars[at]?.setAttribute('tabindex', '-1');
+    next.setAttribute('tabindex', '0');
+    next.focus();
+  };
+}
+
+function barOf(target: EventTarget | null): SVGElement | null {
+  return target instanceof Element ? target.closest<SVGElement>('.bar') : null;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-history-picture': HistoryPicture;
+  }
+}

@@ -1,0 +1,31 @@
+import { html, type TemplateResult } from 'lit';
+import type { LinkCounters } from '../../api.ts';
+import { formatCount } from '../../common/texts/format.ts';
+
+export const noLinks = 'There are no links yet: open another tab.';
+export const links = 'Links between members';
+export const fromTo = 'from ↓ to →';
+
+/** `rules`: the ids of those that make this `state`. */
+export function link(from: string, to: string, state: string, rules: readonly string[]): string {
+  return `${from} to ${to}: ${state}${rules.length === 0 ? '' : ` by ${rules.join(', ')}`}`;
+}
+
+/** `counters`: undefined if no tab has reported any. */
+export function details(
+  from: string,
+  to: string,
+  state: string,
+  rules: readonly string[],
+  counters: LinkCounters | undefined,
+): TemplateResult {
+  const counts = Object.entries(counters ?? {})
+    .filter((entry): entry is [string, number] => typeof entry[1] === 'number')
+    .filter(([what, count]) => count > 0 || what === 'sent' || what === 'delivered')
+    .map(([what, count]) => `${formatCount(count)} ${what}`)
+    .join(', ');
+  const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
+  // One text node: otherwise its end would count as moved when a number grows.
+  return html`<strong>${from} to ${to}</strong
+    >${`: ${state}${by}. ${counts}. Both tabs report what they have counted, once in a while.`}`;
+}

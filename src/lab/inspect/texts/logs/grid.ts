@@ -1,0 +1,19 @@
+import type { CellKind } from '../../logs/grid.ts';
+
+const KINDS: Readonly<Record<CellKind, string>> = {
+  none: 'no entry',
+  compacted: 'in the snapshot',
+  applied: 'applied',
+  committed: 'committed, not applied yet',
+  stored: 'not committed',
+  volatile: 'not durable yet',
+};
+
+/** `term`: null if there is no entry, or its term is not known. */
+export function cellText(
+  name: string,
+  index: number,
+  { kind, term }: { readonly kind: CellKind; readonly term: number | null },
+): string {
+  return `${name}, entry ${index}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
+}

@@ -1,0 +1,21 @@
+import { formatCount } from '../../../common/texts/format.ts';
+import { roles } from '../../../common/texts/roles.ts';
+import type { Role } from '../../../api.ts';
+
+export const logs = 'Logs of all members';
+export const silent = 'has told nothing: no tab of it is heard';
+export const match = 'match';
+export const next = 'next';
+
+export function role(now: Role, term: number | null): string {
+  return `${roles[now]}, term ${term}`;
+}
+
+export function progress(committed: number, applied: number): string {
+  return `committed ${formatCount(committed)} · applied ${formatCount(applied)}`;
+}
+
+/** What the leader knows of a member: the last entry that it has, and the next one that it gets. */
+export function known(matchIndex: number, nextIndex: number): string {
+  return `${match} ${formatCount(matchIndex)} · ${next} ${formatCount(nextIndex)}`;
+}

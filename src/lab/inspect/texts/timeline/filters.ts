@@ -1,0 +1,7 @@
+export { events } from '../../../shell/texts/views.ts';
+
+export const members = 'Members';
+
+export function filter(leftOut: number): string {
+  return `Filter${leftOut === 0 ? '' : `, ${leftOut} left out`}`;
+}

@@ -1,0 +1,43 @@
+import type { Landmark } from '../../timeline/groups.ts';
+export { timeline } from '../../../shell/texts/views.ts';
+
+export const zoomIn = 'Zoom in';
+export const zoomOut = 'Zoom out';
+export const earlier = 'Earlier';
+export const later = 'Later';
+export const all = 'All';
+export const follow = 'Follow';
+export const followOn = 'Follow, on';
+
+export const diagram = 'space-time diagram';
+export const nothingYet = 'Nothing is recorded yet.';
+export const choose =
+  'Choose an event, to see what led to it and what may follow from it. Drag with the shift key to mark a range.';
+
+export const whereSent = 'Where it was sent';
+export const showMoment = 'Show this moment';
+export const rangeFrom = 'Range from here';
+export const rangeTo = 'Range to here';
+export const letGo = 'Let go';
+
+export const format = 'Format';
+export const exportShown = 'Export what is shown';
+export const exportRange = 'Export the range';
+export const clearRange = 'Clear range';
+
+export function diagramOf(members: readonly string[]): string {
+  return `Space-time diagram of ${members.join(', ') || 'no nodes yet'}. Arrow keys go from event to event, plus and minus zoom, brackets mark a range.`;
+}
+
+/** `skipped`: how many messages there was no room for. */
+export function drawn(from: string, length: string, messages: number, skipped: number): string {
+  return `${from} and ${length} from there · ${messages} messages drawn${skipped > 0 ? `, ${skipped} more not` : ''}`;
+}
+
+export function previous(landmark: Landmark): string {
+  return `Previous ${landmark}`;
+}
+
+export function next(landmark: Landmark): string {
+  return `Next ${landmark}`;
+}

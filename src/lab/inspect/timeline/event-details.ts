@@ -1,0 +1,59 @@
+import { html, nothing } from 'lit';
+import { describeTraceEvent, type NameOf } from '../../../trace/describe.ts';
+import { countOf, runOf, type TraceEvent } from '../../../trace/event.ts';
+import { storyOfResult } from '../../../trace/story/story.ts';
+import type { Story } from '../../../trace/story/telling.ts';
+import './event-entry.ts';
+import type { ReadEntry } from '../logs/entry.ts';
+import { relationTo } from './groups.ts';
+import { timeLabel } from './scale.ts';
+import * as text from '../texts/timeline/event-details.ts';
+
+/** The chosen event in words, with its entry in the log, and the events on which it depends. */
+export function eventDetails(
+  chosen: TraceEvent,
+  events: readonly TraceEvent[],
+  nameOf: NameOf,
+  read: ReadEntry | null,
+): unknown {
+  const counts = { past: 0, future: 0, concurrent: 0, self: 0 };
+  for (const event of events) counts[relationTo(chosen, event)] += 1;
+  const clock = Object.entries(chosen.clock).map(
+    ([node, seq]) => `${nameOf(node as TraceEvent['node'])} ${runOf(seq)}:${countOf(seq)}`,
+  );
+  const story = storyOfResult(events, chosen, { nameOf, clock: (time) => timeLabel(time, 1) });
+  const entry = chosen.kind === 'append' ? firstOf(chosen) : (story?.entry ?? null);
+  return html`
+    <p><strong>${nameOf(chosen.node)}</strong> ${describeTraceEvent(chosen, nameOf)}</p>
+    ${story === null ? nothing : html`<p class="small">${story.sentences.join(' ')}</p>`}
+    ${
+      entry === null
+        ? nothing
+        : html`<tabraft-event-entry
+            .index=${entry.index}
+            .term=${entry.term}
+            .read=${read}
+          ></tabraft-event-entry>`
+    }
+    <p class="small soft number">
+      ${text.place(timeLabel(chosen.time, 0.001), `${runOf(chosen.seq)}:${countOf(chosen.seq)}`, counts)}
+    </p>
+    ${clock.length === 0 ? nothing : html`<p class="small soft mono">${text.clock(clock)}</p>`}
+  `;
+}
+
+function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): Story['entry'] {
+  const [term] = terms;
+  return term === undefined ? null : { index: first, term };
+}
+
+/** The event in which a received message was sent. Null: it is not among `events`. */
+export function causeOf(chosen: TraceEvent, events: readonly TraceEvent[]): TraceEvent | null {
+  if (chosen.kind === 'proxy') return find(events, chosen.node, chosen.sent);
+  if (chosen.kind !== 'receive' || chosen.sent === null) return null;
+  return find(events, chosen.from, chosen.sent);
+}
+
+function find(events: readonly TraceEvent[], node: string, seq: number): TraceEvent | null {
+  return events.find((event) => event.node === node && event.seq === seq) ?? null;
+}

@@ -1,0 +1,106 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property, query } from 'lit/decorators.js';
+import { isCalm } from '../../common/reduced-motion.ts';
+import { controls } from '../../common/controls.ts';
+import { InSight } from '../../common/in-sight.ts';
+import type { Moments } from '../../common/playback/moments.ts';
+import type { Playback } from '../../common/playback/playback.ts';
+import type { PageView } from '../../view.ts';
+import type { ReadEntry } from '../logs/entry.ts';
+import './timeline.ts';
+import type { SeekEvent, Timeline } from './timeline.ts';
+import * as text from '../texts/timeline/section.ts';
+import * as views from '../../shell/texts/views.ts';
+
+/** The timeline in the page: it follows what the page shows, and the page follows it. */
+@customElement('tabraft-timeline-section')
+export class TimelineSection extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) playback: Playback | null = null;
+  @property({ attribute: false }) moments: Moments | null = null;
+  @property({ attribute: false }) read: ReadEntry | null = null;
+  @query('tabraft-timeline') private readonly timeline!: Timeline | null;
+
+  #frame: number | null = null;
+  #unsubscribe: (() => void) | null = null;
+  readonly #inSight = new InSight(this, () => this.#animate());
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        scroll-margin-block-start: 4rem;
+      }
+    `,
+  ];
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#unsubscribe?.();
+    this.#unsubscribe = null;
+    if (this.#frame !== null) cancelAnimationFrame(this.#frame);
+    this.#frame = null;
+  }
+
+  override willUpdate(): void {
+    this.#unsubscribe ??= this.playback?.subscribe(() => this.#animate()) ?? null;
+  }
+
+  override updated(): void {
+    this.#animate();
+  }
+
+  /** Shows an event of a node. False: the page no longer has it. */
+  reveal(node: string, seq: number): boolean {
+    const { timeline } = this;
+    if (timeline?.reveal(node, seq) !== true) return false;
+    this.scrollIntoView({ block: 'nearest' });
+    return true;
+  }
+
+  override render(): unknown {
+    const { view, playback, moments } = this;
+    if (view === null || playback === null || moments === null) return null;
+    return html`
+      <section aria-labelledby="heading">
+        <header>
+          <h2 id="heading">${views.timeline}</h2>
+          <span class="small soft">${text.about}</span>
+        </header>
+        <tabraft-timeline
+          .events=${view.live.events}
+          .firstRoles=${moments.firstRoles}
+          .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
+          .cursor=${playback.at}
+          .read=${this.read}
+          @tabraft-seek=${({ detail }: SeekEvent) => playback.seek(detail)}
+        ></tabraft-timeline>
+      </section>
+    `;
+  }
+
+  /**
+   * Requests frames only while the picture is visible and moves. If the person wants less motion, it moves only with
+   * new events.
+   */
+  #animate(): void {
+    if (this.#frame !== null || !this.#inSight.value) return;
+    this.#frame = requestAnimationFrame(() => {
+      this.#frame = null;
+      const { playback, timeline } = this;
+      if (playback === null || timeline === null) return;
+      if (playback.mode === 'paused' || isCalm()) {
+        timeline.cursor = playback.at;
+        return;
+      }
+      timeline.moveTo(playback.at);
+      this.#animate();
+    });
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-timeline-section': TimelineSection;
+  }
+}

@@ -1,0 +1,108 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property, query, state } from 'lit/decorators.js';
+import { messageOf } from '../../core/error-text.ts';
+import { controls } from '../common/controls.ts';
+import { largeDialog } from '../common/dialog-styles.ts';
+import { icon } from '../common/icons.ts';
+import { opensHereOnly } from './join-link.ts';
+import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
+import * as actions from '../common/texts/actions.ts';
+import * as text from './texts/qr-dialog.ts';
+
+/** The join link for a camera across the table: as large as the window allows, and dark on light in both themes. */
+@customElement('tabraft-qr-dialog')
+export class QrDialog extends LitElement {
+  /** The link lets people follow a class, and not join the cluster. */
+  @property({ type: Boolean }) follows = false;
+  @state() private link = '';
+  @state() private code: QrCode | null = null;
+  @state() private problem: string | null = null;
+  @query('dialog') private readonly dialog?: HTMLDialogElement;
+
+  static override readonly styles = [
+    controls,
+    largeDialog,
+    css`
+      .code {
+        display: grid;
+        place-items: center;
+        inline-size: min(100%, 100dvh - 17rem);
+        min-inline-size: min(100%, 12rem);
+        aspect-ratio: 1;
+        margin-inline: auto;
+        border-radius: var(--radius-small);
+        background: #fff;
+        color: #000;
+        forced-color-adjust: none;
+      }
+      .code svg {
+        inline-size: 100%;
+        block-size: 100%;
+        border-radius: inherit;
+      }
+      .link {
+        overflow-wrap: anywhere;
+        text-align: center;
+      }
+    `,
+  ];
+
+  async show(link: string): Promise<void> {
+    this.link = link;
+    this.code = null;
+    this.problem = null;
+    await this.updateComplete;
+    this.dialog?.showModal();
+    try {
+      const code = await drawQrCode(link);
+      // Another link may have been requested meanwhile.
+      if (this.link === link) this.code = code;
+    } catch (error) {
+      this.problem = messageOf(error);
+    }
+  }
+
+  override render(): unknown {
+    return html`
+      <dialog aria-labelledby="title" @click=${this.#onClick}>
+        <div class="content">
+          <header>
+            <h2 id="title">${this.follows ? text.follow : text.join}</h2>
+            <form method="dialog">
+              <wa-button type="submit" appearance="outlined" autofocus>${actions.close}</wa-button>
+            </form>
+          </header>
+          ${opensHereOnly(this.link) ? HERE_ONLY : null} ${this.#renderCode()}
+          <p class="link small mono">${this.link}</p>
+          <p class="small soft">${text.point} ${this.follows ? text.whoFollows : text.whoJoins}</p>
+        </div>
+      </dialog>
+    `;
+  }
+
+  #renderCode(): unknown {
+    const { code, problem } = this;
+    if (problem !== null) {
+      return html`<p role="alert"><span class="bad">${icon('error')}</span> ${text.noCode(problem)}</p>`;
+    }
+    if (code === null) return html`<div class="code" role="status">${text.drawing}</div>`;
+    return html`<div class="code">${pictureOf(code, text.codeOf(this.link, this.follows))}</div>`;
+  }
+
+  /** Closes on a click on the backdrop. Such a click targets the dialog itself, as a click on its padding does. */
+  readonly #onClick = ({ target, clientX, clientY }: MouseEvent): void => {
+    const { dialog } = this;
+    if (dialog === undefined || target !== dialog) return;
+    const { left, right, top, bottom } = dialog.getBoundingClientRect();
+    const isInside = clientX >= left && clientX <= right && clientY >= top && clientY <= bottom;
+    if (!isInside) dialog.close();
+  };
+}
+
+const HERE_ONLY = html`<p class="doubt small">${icon('warning')} ${text.hereOnly}</p>`;
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-qr-dialog': QrDialog;
+  }
+}

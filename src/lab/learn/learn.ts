@@ -1,0 +1,2 @@
+/** The view Learn, which is loaded after the page has appeared. */
+import './lessons.ts';

@@ -1,0 +1,245 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { LESSONS, type LessonDescription } from './lessons/catalog.ts';
+import { hindranceOf, type Hindrance } from './lessons/hindrance.ts';
+import { ActionEvent, type Action } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import { icon } from '../common/icons.ts';
+import { label } from '../common/label.ts';
+import type { LessonView, PageView } from '../view.ts';
+import './lesson.ts';
+import { rememberLesson, seenLessons } from './seen.ts';
+import * as text from './texts/lessons/lessons.ts';
+import * as views from '../shell/texts/views.ts';
+
+const READY: Hindrance = {
+  text: text.ready,
+  remedy: null,
+};
+
+const COURSES = [
+  { course: 1, title: text.firstCourse },
+  { course: 2, title: text.secondCourse },
+] as const;
+
+const PAPER = 'https://raft.github.io/raft.pdf';
+
+/** Teaches consensus by breaking it: lessons on the running cluster. */
+@customElement('tabraft-lessons')
+export class Lessons extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** How a class has answered the last question. Null: there is no class. */
+  @property({ attribute: false }) tally: readonly number[] | null = null;
+  @state() private seen: readonly string[] = [];
+  /** A finished lesson that the reader has closed. */
+  @state() private closed: LessonView | null = null;
+  /** The lesson was begun by a button here, which is gone. */
+  #isFollowed = false;
+
+  static override readonly styles = [
+    controls,
+    css`
+      wa-callout {
+        padding: var(--gap-3) var(--gap-4);
+      }
+      /* Room for the longest text, so that nothing moves when lessons become impossible. */
+      .state {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: center;
+        justify-content: space-between;
+        gap: var(--gap-2) var(--gap-4);
+        min-block-size: 3.4rem;
+      }
+      @media (max-width: 40rem) {
+        .state {
+          min-block-size: 6.6rem;
+        }
+      }
+      h3 {
+        font-size: 1rem;
+      }
+      .course {
+        display: flex;
+        align-items: baseline;
+        justify-content: space-between;
+        gap: var(--gap-3);
+      }
+      .state p {
+        flex: 1 1 16rem;
+      }
+      ol {
+        counter-reset: lesson;
+        margin-block: calc(var(--gap-2) * -1);
+      }
+      li {
+        counter-increment: lesson;
+        display: grid;
+        grid-template-columns: 1.5rem minmax(0, 1fr) auto;
+        align-items: center;
+        gap: var(--gap-2);
+        padding-block: var(--gap-2);
+      }
+      li + li {
+        border-block-start: 1px solid var(--line);
+      }
+      li::before {
+        content: counter(lesson);
+        align-self: start;
+        font: 600 0.8125rem/1.7 var(--mono);
+        color: var(--ink-soft);
+      }
+      .title {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: baseline;
+        gap: 0 var(--gap-2);
+      }
+      strong {
+        font-weight: 600;
+      }
+      .source {
+        white-space: nowrap;
+      }
+      a {
+        color: inherit;
+      }
+    `,
+  ];
+
+  override connectedCallback(): void {
+    super.connectedCallback();
+    this.#onSeen();
+    // Another tab has stored a change.
+    window.addEventListener('storage', this.#onSeen);
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    window.removeEventListener('storage', this.#onSeen);
+  }
+
+  readonly #onSeen = (): void => {
+    this.seen = seenLessons();
+  };
+
+  override willUpdate(): void {
+    const lesson = this.view?.lesson ?? null;
+    if (lesson?.isAnswered !== true || this.seen.includes(lesson.name)) return;
+    rememberLesson(lesson.name);
+    this.seen = [...this.seen, lesson.name];
+  }
+
+  override render(): unknown {
+    const { view } = this;
+    if (view === null) return nothing;
+    const { lesson } = view;
+    const count = LESSONS.filter(({ name }) => this.seen.includes(name)).length;
+    return html`
+      <section aria-labelledby="heading">
+        <header>
+          <h2 id="heading">${views.lessons}</h2>
+          <span class="small soft">${text.seenOf(count, LESSONS.length)}</span>
+        </header>
+        ${lesson === null || lesson === this.closed ? this.#list(view) : this.#lesson(lesson)}
+      </section>
+    `;
+  }
+
+  #lesson(lesson: LessonView): unknown {
+    const at = LESSONS.findIndex(({ name }) => name === lesson.name);
+    return html`<div>
+      <tabraft-lesson
+        .lesson=${lesson}
+        .about=${LESSONS[at] ?? null}
+        .next=${LESSONS[at + 1] ?? null}
+        .follows=${this.#isFollowed}
+        .tally=${this.tally}
+        @tabraft-close-lesson=${() => void this.#close(lesson)}
+      ></tabraft-lesson>
+    </div>`;
+  }
+
+  async #close(lesson: LessonView): Promise<void> {
+    this.closed = lesson;
+    await this.updateComplete;
+    // The pressed button is gone, so the focus needs another place.
+    this.renderRoot.querySelector<HTMLElement>('wa-button:not([disabled])')?.focus({ preventScroll: true });
+  }
+
+  #list(view: PageView): unknown {
+    const hindrance = hindranceOf(view);
+    return html`
+      <p>${text.about}</p>
+      ${stateBox(hindrance ?? READY, (action) => this.dispatchEvent(new ActionEvent(action)))}
+      ${COURSES.map(({ course, title }) => {
+        const lessons = LESSONS.filter((lesson) => lesson.course === course);
+        const minutes = lessons.reduce((sum, lesson) => sum + lesson.minutes, 0);
+        return html`
+          <div class="course">
+            <h3 id="course-${course}">${title}</h3>
+            <span class="small soft">${text.courseMinutes(minutes)}</span>
+          </div>
+          <ol aria-labelledby="course-${course}">
+            ${lessons.map((lesson) => this.#row(lesson, hindrance !== null))}
+          </ol>
+        `;
+      })}
+      <p class="small soft">${text.sections(PAPER)}</p>
+    `;
+  }
+
+  #row({ name, title, about, source, minutes }: LessonDescription, isHindered: boolean): unknown {
+    const isSeen = this.seen.includes(name);
+    const begin = isSeen ? text.again : text.begin;
+    return html`<li>
+      <div>
+        <div class="title">
+          <strong>${title}</strong>
+          ${isSeen ? html`<span class="mark small good">${icon('ok')}${text.seen}</span>` : nothing}
+        </div>
+        <p class="small soft">${about} <span class="source">${text.lessonMinutes(minutes, source)}</span></p>
+      </div>
+      <wa-button
+        appearance="outlined"
+        ?disabled=${isHindered}
+        @click=${() => {
+          this.#isFollowed = true;
+          this.dispatchEvent(new ActionEvent({ kind: 'lesson', act: { do: 'begin', name } }));
+        }}
+        >${label(begin, `${begin}: ${title}`)}</wa-button
+      >
+    </li>`;
+  }
+}
+
+function offerOf({ tabs }: NonNullable<Hindrance['remedy']>): { label: string; action: Action } {
+  return { label: text.openTabs(tabs), action: { kind: 'open-tab', tabs } };
+}
+
+function stateBox(state: Hindrance, act: (action: Action) => void): unknown {
+  const { remedy } = state;
+  const offer = remedy === null ? null : offerOf(remedy);
+  const isReady = state === READY;
+  return html`<wa-callout
+    variant=${isReady ? 'neutral' : 'brand'}
+    appearance=${isReady ? 'plain' : 'filled-outlined'}
+  >
+    <div class="state">
+      <p>${state.text}</p>
+      ${
+        offer === null
+          ? nothing
+          : html`<wa-button appearance="outlined" @click=${() => act(offer.action)}
+              >${offer.label}</wa-button
+            >`
+      }
+    </div>
+  </wa-callout>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-lessons': Lessons;
+  }
+}

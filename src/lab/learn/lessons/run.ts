@@ -1,0 +1,181 @@
+import { messageOf } from '../../../core/error-text.ts';
+import { pageTime } from '../../page-time.ts';
+import type { LessonMoment, LessonView, Span } from '../../view.ts';
+import { NotSeen, Stage, type StageDeps } from './stage.ts';
+import * as text from '../texts/lessons/run.ts';
+
+/** The reader has left the lesson. */
+class Left extends Error {}
+
+/** One step: what is about to happen, and what was then seen. */
+export interface Step<T> {
+  /** Explains the step to somebody who has never seen it. */
+  readonly tell: string;
+  /** The label of the button that starts the step. */
+  readonly button: string;
+  /** Does what the step is about, and waits until it is seen. */
+  readonly play: () => Promise<T>;
+  /** Describes what was seen, with the real values. */
+  readonly seen: (found: T) => string;
+}
+
+export interface Option {
+  readonly label: string;
+  /** Why this option is wrong, if it is. */
+  readonly no: string;
+}
+
+/** A question that the reader answers first, and the cluster after that. */
+export interface Question<T> {
+  readonly ask: string;
+  readonly options: readonly Option[];
+  /** Lets the cluster answer. Called once, after the reader's first answer. */
+  readonly play: () => Promise<T>;
+  /** Tells from what was seen which option is right. */
+  readonly judge: (found: T) => { readonly right: number; readonly seen: string };
+}
+
+export type Script = (run: LessonRun) => Promise<void>;
+
+/** What the reader may do now. */
+type Awaited = { readonly kind: 'go-on' | 'answer'; readonly done: (option: number) => void } | null;
+
+/** One lesson, told step by step at the reader's pace. */
+export class LessonRun {
+  readonly stage: Stage;
+  #view: LessonView;
+  #awaited: Awaited = null;
+  readonly #end = new AbortController();
+
+  constructor(
+    readonly name: string,
+    deps: StageDeps,
+    private readonly onView: (view: LessonView) => void,
+  ) {
+    this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
+    this.stage = new Stage(deps, {
+      signal: this.#end.signal,
+      onAwait: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
+      onEnd: (reason) => this.#end.abort(reason),
+    });
+  }
+
+  /** Plays the lesson to its end, and heals what it broke. */
+  async play(script: Script): Promise<void> {
+    const end = await this.#play(script);
+    this.#show({ now: { kind: 'busy', text: text.healing } });
+    const problems = [...(await this.stage.heal()), ...(await this.stage.restore())];
+    const isWhole = problems.length === 0 && this.#view.steps.length > 0;
+    const said = [end.text, ...(isWhole ? [text.healed] : problems)].join(' ');
+    this.#show({ now: { kind: 'over', ...end, text: said } });
+  }
+
+  async #play(script: Script): Promise<{ end: 'done' | 'missed' | 'left'; text: string }> {
+    const { signal } = this.#end;
+    const playing = (async (): Promise<void> => {
+      await this.stage.gather();
+      await script(this);
+    })();
+    try {
+      // A step that hangs must not keep the reader here.
+      await Promise.race([playing, aborted(signal)]);
+      return { end: 'done', text: text.thatWasIt };
+    } catch (error) {
+      playing.catch(() => undefined); // reported here, or ended by the reader
+      this.#end.abort(error);
+      if (error instanceof Left) return { end: 'left', text: text.youLeft };
+      if (error instanceof NotSeen) return { end: 'missed', text: error.message };
+      return { end: 'missed', text: text.failed(messageOf(error)) };
+    }
+  }
+
+  async step<T>({ tell, button, play, seen }: Step<T>): Promise<T> {
+    this.#add(tell);
+    await this.#reader('go-on', { kind: 'ready', button });
+    this.#moment({ kind: 'busy', text: text.happens });
+    const { found, span } = await this.#timed(play);
+    this.#seen(seen(found), span);
+    return found;
+  }
+
+  async ask<T>({ ask, options, play, judge }: Question<T>): Promise<T> {
+    this.#add(ask);
+    const labels = options.map(({ label }) => label);
+    let played: { readonly found: T; readonly span: Span } | null = null;
+    let wrong: { readonly option: number; readonly text: string } | null = null;
+    for (;;) {
+      const option = await this.#reader('answer', { kind: 'asking', options: labels, wrong });
+      // No answer is possible until the next moment comes.
+      this.#moment({ kind: 'busy', text: text.clusterAnswers });
+      played ??= await this.#timed(play);
+      const { right, seen } = judge(played.found);
+      if (option === right) {
+        this.#show({ isAnswered: true });
+        this.#seen(text.right(seen), played.span);
+        return played.found;
+      }
+      wrong = { option, text: text.wrong(options[option]?.no ?? '') };
+    }
+  }
+
+  goOn(): void {
+    if (this.#awaited?.kind === 'go-on') this.#awaited.done(0);
+  }
+
+  answer(option: number): void {
+    if (this.#awaited?.kind === 'answer') this.#awaited.done(option);
+  }
+
+  /** Ends the lesson as soon as what it broke is healed. */
+  leave(): void {
+    this.#end.abort(new Left());
+  }
+
+  async #reader(kind: 'go-on' | 'answer', moment: LessonMoment): Promise<number> {
+    this.#end.signal.throwIfAborted();
+    this.#moment(moment);
+    const answered = new Promise<number>((done) => {
+      this.#awaited = { kind, done };
+    });
+    const option = await Promise.race([answered, aborted(this.#end.signal)]);
+    this.#awaited = null;
+    return option;
+  }
+
+  async #timed<T>(play: () => Promise<T>): Promise<{ found: T; span: Span }> {
+    const from = pageTime();
+    const found = await play();
+    this.#end.signal.throwIfAborted();
+    return { found, span: { from, to: pageTime() } };
+  }
+
+  #add(tell: string): void {
+    this.#end.signal.throwIfAborted();
+    this.#show({ steps: [...this.#view.steps, { tell, seen: null, span: null }] });
+  }
+
+  #seen(seen: string, span: Span): void {
+    const { steps } = this.#view;
+    const isNewest = (at: number): boolean => at === steps.length - 1;
+    this.#show({ steps: steps.map((step, at) => (isNewest(at) ? { ...step, seen, span } : step)) });
+  }
+
+  /** Shows the next moment, unless the lesson has ended early. */
+  #moment(now: LessonMoment): void {
+    if (!this.#end.signal.aborted) this.#show({ now });
+  }
+
+  #show(change: Partial<LessonView>): void {
+    this.#view = { ...this.#view, ...change };
+    this.onView(this.#view);
+  }
+}
+
+/** Rejects with the reason once `signal` is aborted. */
+async function aborted(signal: AbortSignal): Promise<never> {
+  return new Promise<never>((_, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort, { once: true });
+  });
+}

@@ -1,0 +1,372 @@
+import { LitElement, html, nothing } from 'lit';
+import { customElement, property, query, state } from 'lit/decorators.js';
+import type { ReadEntry } from '../inspect/logs/entry.ts';
+import { messageOf } from '../../core/error-text.ts';
+import './announcer.ts';
+import { styles } from './app-styles.ts';
+import '../diagram/cluster.ts';
+import { CoveredTop } from './covered-top.ts';
+import type { ConfirmDialog } from './confirm-dialog.ts';
+import { showInTabStrip } from './document-face.ts';
+import './fatal-error.ts';
+import type { Fatal } from './fatal-error.ts';
+import './footer.ts';
+import './header.ts';
+import './library.ts';
+import './own-node.ts';
+import { LocalStates } from '../use/local-states.ts';
+import { LockRequests } from '../use/lock-requests.ts';
+import { chromaOf, hueOf } from '../common/names.ts';
+import { momentOf, Moments } from '../common/playback/moments.ts';
+import { PageActions } from './page-actions.ts';
+import { Playback } from '../common/playback/playback.ts';
+import './report-bar.ts';
+import type { EventPlace } from '../common/reveal.ts';
+import { saveText } from '../common/save.ts';
+import './section-nav.ts';
+import type { GoToEvent } from './header.ts';
+import { SectionViews } from './section-views.ts';
+import type { FilterKeysEvent } from '../use/states-table.ts';
+import type { TimelineSection } from '../inspect/timeline/section.ts';
+import type { ExportRangeEvent } from '../inspect/timeline/timeline.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import { ViewSubscription } from './view-subscription.ts';
+import { deviceTime, pageTime } from '../page-time.ts';
+import * as text from './texts/app.ts';
+import { canStartAnew, type OpenPairing, type PageController, type PageView, type Span } from '../view.ts';
+import { FIRST_PLACE, viewOf } from './views.ts';
+import { whenVisible } from './when-visible.ts';
+
+const SECTIONS = '.columns [id]';
+/** These sections grow with everything that the cluster does. */
+const LISTS = ['timeline', 'logs', 'promises'];
+
+/** The page. Only this component calls the controller. The others get properties and send events. */
+@customElement('tabraft-app')
+export class App extends LitElement {
+  @property({ attribute: false }) controller: PageController | null = null;
+  @property({ attribute: false }) fatal: Fatal | null = null;
+  @state() private isPresenting = false;
+  @query('tabraft-confirm-dialog') private readonly dialog?: ConfirmDialog;
+  @query('tabraft-timeline-section') private readonly timeline!: TimelineSection | null;
+
+  readonly #playback = new Playback();
+  readonly #moments = new Moments();
+  readonly #views = new SectionViews(this, SECTIONS, LISTS);
+  readonly #states = new LocalStates(
+    this,
+    () => this.controller,
+    () => this.#views.isInSight('data'),
+  );
+  readonly #locks = new LockRequests(
+    this,
+    () => this.controller,
+    () => this.#views.isInSight('data'),
+  );
+  readonly #memory = new TabMemory(this, 'place', () => ({ here: this.here }));
+  @state() private here: string = this.#memory.before.here ?? FIRST_PLACE;
+  #recorded: PageView | null = null;
+  readonly #actions = new PageActions(this, this.#locks, {
+    controller: () => this.controller,
+    ask: async (question) => (await this.dialog?.ask(question)) === true,
+  });
+  /** What the search looks for, besides what the person types. */
+  @state() private wanted = '';
+  /** The screen of the lesson that shows. */
+  @state() private lessonAt = 0;
+  #isSeen = false;
+  #isExporting = false;
+
+  constructor() {
+    super();
+    new CoveredTop(this, '#cluster');
+    this.#playback.subscribe(() => this.requestUpdate());
+    new ViewSubscription(this, () => this.controller);
+    this.addEventListener('tabraft-action', ({ detail }) => this.#actions.run(detail));
+    this.addEventListener('tabraft-reveal', ({ detail }) => void this.#reveal(detail));
+    this.addEventListener('tabraft-search-for', ({ detail }) => void this.#searchFor(detail));
+    this.addEventListener('tabraft-why', ({ detail }) => void this.#actions.tellStory(detail));
+    this.addEventListener('tabraft-turn-to', ({ detail }) => (this.lessonAt = detail));
+    this.addEventListener('tabraft-show-again', ({ detail }) => void this.#showAgain(detail));
+  }
+
+  static override readonly styles = styles;
+
+  override render(): unknown {
+    const view = this.controller?.view ?? null;
+    if (view !== null) return this.#renderPage(view);
+    return html`<div class="page">
+      <tabraft-header></tabraft-header>
+      ${this.fatal === null ? html`<p role="status">${text.starting}</p>` : this.#renderFatal()}
+    </div>`;
+  }
+
+  /** Loads the shown view after the first update, and once somebody sees the page. It is not needed to join. */
+  override firstUpdated(): void {
+    // Notices also tell that the server is gone, so they cannot wait for it until somebody sees the page.
+    void this.#load(() => import('./banner-list.ts'));
+    whenVisible(() => {
+      this.#isSeen = true;
+      void this.#load();
+    });
+  }
+
+  async #load(
+    part: () => Promise<unknown> = () => Promise.all([viewOf(this.here).load(), import('./later.ts')]),
+  ): Promise<void> {
+    try {
+      await part();
+    } catch (error) {
+      this.#actions.tell({ level: 'error', text: text.notLoaded(messageOf(error)) });
+    }
+  }
+
+  override willUpdate(changed: Map<PropertyKey, unknown>): void {
+    // The page was opened by a link with another device's code.
+    if (changed.has('controller') && (this.controller?.carriedLink ?? null) !== null) this.here = 'join';
+    if (changed.has('here') && this.#isSeen) void this.#load();
+    const view = this.controller?.view ?? null;
+    if (view === null || view === this.#recorded) return;
+    this.#recorded = view;
+    if (view.live.nodes.length > 0) this.#moments.add(momentOf(view, pageTime()));
+  }
+
+  override updated(): void {
+    const view = this.controller?.view;
+    if (view === undefined) return;
+    this.#actions.class?.show(view, this.lessonAt);
+    const { name } = view.status;
+    this.style.setProperty('--hue', String(hueOf(name)));
+    this.style.setProperty('--chroma', String(chromaOf(name)));
+    showInTabStrip(view);
+  }
+
+  #renderPage(current: PageView): unknown {
+    const view = (id: string): PageView => this.#views.of(id, current);
+    return html`
+      <tabraft-announcer .view=${current}></tabraft-announcer>
+      <main class="page">
+        <tabraft-header
+          .view=${current}
+          .here=${this.here}
+          @tabraft-go-to=${this.#goTo}
+          @present=${this.#present}
+        ></tabraft-header>
+        ${this.#renderFatal()}
+        <tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>
+        <div class="columns" data-view=${viewOf(this.here).id}>
+          <tabraft-cluster
+            id="cluster"
+            .view=${view('cluster')}
+            .playback=${this.#playback}
+            .moments=${this.#moments}
+            ><tabraft-own-node slot="own" .view=${current}></tabraft-own-node
+          ></tabraft-cluster>
+          <div class="place">${this.#nav(current)} ${this.#places(current, view)}</div>
+        </div>
+        <tabraft-footer .view=${current}></tabraft-footer>
+      </main>
+      ${
+        this.isPresenting
+          ? html`<tabraft-present
+              .view=${current}
+              .playback=${this.#playback}
+              .moments=${this.#moments}
+              .latest=${this.#actions.operations.list[0] ?? null}
+              .classroom=${this.#actions.class?.view ?? null}
+              @close=${() => (this.isPresenting = false)}
+            ></tabraft-present>`
+          : nothing
+      }
+      <tabraft-confirm-dialog></tabraft-confirm-dialog>
+      <tabraft-report-bar
+        .report=${this.#actions.report}
+        @dismiss=${() => this.#actions.tell(null)}
+      ></tabraft-report-bar>
+    `;
+  }
+
+  #nav({ live }: PageView): unknown {
+    const { places } = viewOf(this.here);
+    if (places.length === 1) return nothing;
+    return html`<tabraft-section-nav
+        .places=${places}
+        .here=${this.here}
+        @tabraft-go-to=${this.#goTo}
+      ></tabraft-section-nav>
+      <tabraft-search
+        .events=${live.events}
+        .playback=${this.#playback}
+        .wanted=${this.wanted}
+      ></tabraft-search>`;
+  }
+
+  /** All places stay in the document, so that each keeps what a person has typed and chosen there. */
+  #places(current: PageView, view: (id: string) => PageView): unknown {
+    const isElsewhere = (id: string): boolean => id !== this.here;
+    return html`
+      <tabraft-lessons
+        id="lessons"
+        ?hidden=${isElsewhere('lessons')}
+        .view=${view('lessons')}
+        .tally=${this.#actions.class?.tally ?? null}
+      ></tabraft-lessons>
+      <tabraft-data
+        id="data"
+        ?hidden=${isElsewhere('data')}
+        .records=${this.#actions.operations.list}
+        .states=${this.#states.view}
+        .locks=${this.#locks.view}
+        .keeping=${current.keeping}
+        @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => this.#states.setFilter(detail)}
+      ></tabraft-data>
+      <tabraft-timeline-section
+        id="timeline"
+        ?hidden=${isElsewhere('timeline')}
+        .view=${view('timeline')}
+        .playback=${this.#playback}
+        .moments=${this.#moments}
+        .read=${this.#readEntry}
+        @tabraft-export-range=${this.#exportRange}
+      ></tabraft-timeline-section>
+      <tabraft-logs
+        id="logs"
+        ?hidden=${isElsewhere('logs')}
+        .view=${this.#atMoment(view('logs'))}
+        .read=${this.#readEntry}
+      ></tabraft-logs>
+      <tabraft-faults
+        id="faults"
+        ?hidden=${isElsewhere('faults')}
+        .rules=${view('faults').rules}
+        .links=${view('faults').links}
+        .nodes=${view('faults').nodes}
+      ></tabraft-faults>
+      <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .test=${view('tests').test}></tabraft-tests>
+      <tabraft-curves
+        id="curves"
+        ?hidden=${isElsewhere('curves')}
+        .live=${view('curves').live}
+        .playback=${this.#playback}
+      ></tabraft-curves>
+      <tabraft-promises
+        id="promises"
+        ?hidden=${isElsewhere('promises')}
+        .live=${view('promises').live}
+        .test=${view('promises').test}
+      ></tabraft-promises>
+      <tabraft-notice-list
+        id="events"
+        ?hidden=${isElsewhere('events')}
+        .notices=${view('events').notices}
+      ></tabraft-notice-list>
+      <tabraft-join
+        id="join"
+        ?hidden=${isElsewhere('join')}
+        .link=${view('join').joinLink}
+        .canStartAnew=${canStartAnew(view('join'))}
+        .pairing=${this.#pairing}
+        .carriedLink=${this.controller?.carriedLink ?? null}
+        ><tabraft-class-panel slot="class" .view=${this.#actions.class?.view ?? null}></tabraft-class-panel
+      ></tabraft-join>
+    `;
+  }
+
+  /** The logs as they were at the moment that the picture and the timeline show. */
+  #atMoment(view: PageView): PageView {
+    const { live, status } = view;
+    if (this.#playback.mode === 'live' || this.here !== 'logs') return view;
+    const moment = this.#moments.at(this.#playback.at, live.events);
+    if (moment === null) return view;
+    const { nodes, members } = moment;
+    return { ...view, live: { ...live, nodes }, status: { ...status, members: [...members] } };
+  }
+
+  #renderFatal(): unknown {
+    return this.fatal === null
+      ? nothing
+      : html`<tabraft-fatal-error .fatal=${this.fatal}></tabraft-fatal-error>`;
+  }
+
+  readonly #goTo = ({ detail: id }: GoToEvent): void => {
+    this.here = id;
+    void this.updateComplete.then(() => {
+      const place = this.renderRoot.querySelector(`#${id}`);
+      const top = place?.getBoundingClientRect().top ?? 0;
+      // On a narrow screen, the place may begin beneath the picture or below the window.
+      const covered = Number.parseFloat(document.documentElement.style.scrollPaddingBlockStart) || 0;
+      if (top < covered || top > innerHeight / 2) place?.scrollIntoView();
+    });
+  };
+
+  readonly #present = async (): Promise<void> => {
+    try {
+      await import('../classroom/present.ts');
+      this.isPresenting = true;
+    } catch (error) {
+      this.#actions.tell({ level: 'error', text: text.notPresented(messageOf(error)) });
+    }
+  };
+
+  readonly #readEntry: ReadEntry = async (index) => {
+    const [entry] = (await this.controller?.api.raft.log({ from: index, to: index })) ?? [];
+    return entry ?? null;
+  };
+
+  readonly #pairing: OpenPairing = async () => {
+    if (this.controller === null) throw new Error('the page has not started yet');
+    return this.controller.pairing();
+  };
+
+  /** Plays slowly what a lesson is about. Null: the reader has gone on. */
+  async #showAgain(span: Span | null): Promise<void> {
+    if (span === null) {
+      if (this.#playback.isReplay) this.#playback.live();
+      return;
+    }
+    const { electionIn } = await import('../common/playback/elections.ts');
+    const events = this.controller?.view.live.events ?? [];
+    this.#playback.replay(electionIn(events, span) ?? span);
+  }
+
+  async #searchFor(words: string): Promise<void> {
+    // The person may have typed something else since the last time.
+    this.wanted = '';
+    await this.updateComplete;
+    this.wanted = words;
+  }
+
+  async #reveal({ node, seq }: EventPlace): Promise<void> {
+    this.here = 'timeline';
+    await this.#load();
+    // Out of sight, the timeline may not know the newest events yet.
+    this.#views.renew('timeline');
+    await this.updateComplete;
+    await this.timeline?.updateComplete;
+    const isShown = this.timeline?.reveal(node, seq) ?? false;
+    if (!isShown) this.#actions.tell({ level: 'error', text: text.eventGone });
+  }
+
+  readonly #exportRange = async ({ detail: { span: shown, format } }: ExportRangeEvent): Promise<void> => {
+    const { controller } = this;
+    if (controller === null || this.#isExporting) return;
+    this.#isExporting = true;
+    const span = { from: deviceTime(shown.from), to: deviceTime(shown.to) };
+    this.#actions.tell({ level: 'running', text: text.reading });
+    try {
+      const trace = await controller.api.trace.export(format, 'cluster', span);
+      saveText(trace, `trace-${new Date(span.from).toISOString().replaceAll(':', '')}.${format}`);
+      this.#actions.tell({ level: 'done', text: text.saved });
+    } catch (error) {
+      this.#actions.tell({ level: 'error', text: text.notExported(messageOf(error)) });
+    } finally {
+      this.#isExporting = false;
+    }
+  };
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-app': App;
+  }
+}

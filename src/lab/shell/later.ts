@@ -1,0 +1,8 @@
+/** What belongs to the picture and to every view, and is not needed before somebody acts. */
+import './confirm-dialog.ts';
+import '../diagram/members.ts';
+import '../common/playback/bar.ts';
+import '../diagram/ring/link-panel.ts';
+import '../diagram/ring/member-panel.ts';
+
+export { confirmationOf } from './texts/confirmation.ts';

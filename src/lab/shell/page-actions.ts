@@ -1,0 +1,172 @@
+import type { ReactiveController, ReactiveControllerHost } from 'lit';
+import type { TestRunOptions } from '../api.ts';
+import { messageOf } from '../../core/error-text.ts';
+import type { PageController } from '../view.ts';
+import { isAsked, perform, type Action, type Command } from '../common/action.ts';
+import type { ClassHost } from '../classroom/class-host.ts';
+import type { Confirmation } from './texts/confirmation.ts';
+import type { LockRequests } from '../use/lock-requests.ts';
+import { OperationRecords } from '../use/operation-records.ts';
+import type { Report } from './report-bar.ts';
+import type { Question } from '../common/reveal.ts';
+import * as text from './texts/page-actions.ts';
+
+const GOOD_NEWS_MS = 8000;
+
+interface ActionDeps {
+  controller(): PageController | null;
+  /** Whether the person wants it. */
+  ask(question: Confirmation): Promise<boolean>;
+}
+
+/** Carries out what the components ask for, and says how it went. */
+export class PageActions implements ReactiveController {
+  /** What the bar at the lower edge of the window says. */
+  report: Report | null = null;
+  /** Null: there is no class. */
+  class: ClassHost | null = null;
+  readonly operations: OperationRecords;
+  #isToReload = false;
+
+  constructor(
+    private readonly host: ReactiveControllerHost,
+    private readonly locks: LockRequests,
+    private readonly deps: ActionDeps,
+  ) {
+    this.operations = new OperationRecords(host);
+    host.addController(this);
+  }
+
+  hostUpdated(): void {
+    if (!this.#isToReload || this.operations.isRunning) return;
+    this.#isToReload = false;
+    location.reload();
+  }
+
+  tell(report: Report | null): void {
+    this.report = report;
+    this.host.requestUpdate();
+  }
+
+  get #controller(): PageController | null {
+    return this.deps.controller();
+  }
+
+  run(action: Action): void {
+    switch (action.kind) {
+      case 'operation':
+        if (this.#controller !== null) void this.operations.run(action.operation, this.#controller);
+        return;
+      case 'explain':
+        void this.#explain(action.id);
+        return;
+      case 'take-lock':
+        void this.locks.request(action.name);
+        return;
+      case 'release-lock':
+        this.locks.release(action.name);
+        return;
+      case 'run-test':
+        void this.#runTest(action.name, action.options);
+        return;
+      case 'lesson':
+        this.#controller?.lesson(action.act);
+        return;
+      case 'open-class':
+        void this.#openClass();
+        return;
+      case 'close-class':
+        this.class?.close();
+        this.class = null;
+        this.host.requestUpdate();
+        return;
+      case 'form-groups':
+        this.tell({ level: 'done', text: text.groupsFormed(this.class?.formGroups() ?? 0) });
+        return;
+      case 'open-tab':
+        // Without an opener, the new tab gets no copy of this tab's session storage, and so not its member. Some
+        // browsers open one tab only for each click. The page then goes on offering the others.
+        for (let tab = 0; tab < (action.tabs ?? 1); tab += 1)
+          window.open(this.#controller?.view.joinLink, '_blank', 'noopener');
+        return;
+      case 'follow-link':
+        location.hash = action.fragment; // the page reloads itself
+        return;
+      case 'reload':
+        this.#isToReload = true;
+        this.tell({ level: 'running', text: text.waitingToReload });
+        return;
+      case 'dismiss-discarded':
+        this.#controller?.dismissDiscarded();
+        return;
+      default:
+        void this.#command(action);
+    }
+  }
+
+  async #openClass(): Promise<void> {
+    try {
+      const { ClassHost: Host } = await import('../classroom/class-host.ts');
+      if (this.#controller !== null) this.class ??= await Host.open(this.#controller, this.host);
+      this.host.requestUpdate();
+    } catch (error) {
+      this.tell({ level: 'error', text: text.noClass(messageOf(error)) });
+    }
+  }
+
+  async #explain(id: number): Promise<void> {
+    try {
+      if (this.#controller !== null) await this.operations.explain(id, this.#controller);
+    } catch (error) {
+      this.tell({ level: 'error', text: text.noStory(messageOf(error)) });
+    }
+  }
+
+  async tellStory({ operation, answer }: Question): Promise<void> {
+    try {
+      const { storyOfTested } = await import('../use/explain.ts');
+      if (this.#controller !== null) answer(await storyOfTested(operation, this.#controller));
+    } catch (error) {
+      answer(null);
+      this.tell({ level: 'error', text: text.noStory(messageOf(error)) });
+    }
+  }
+
+  /** A failed test reports in its own section. The report bar is for a test that could not begin or end. */
+  async #runTest(name: string, options: TestRunOptions): Promise<void> {
+    try {
+      await this.#controller?.api.tests.run(name, options);
+    } catch (error) {
+      this.tell({ level: 'error', text: text.noTest(name, messageOf(error)) });
+    }
+  }
+
+  async #command(command: Command): Promise<void> {
+    const controller = this.#controller;
+    if (controller === null || !(await this.#isConfirmed(command))) return;
+    const running: Report = { level: 'running', text: text.running(command) };
+    this.tell(running);
+    const report = await runCommand(command, controller);
+    // A later command has taken the bar. Failures are reported in any case.
+    if (this.report === running || report?.level === 'error') this.tell(report);
+    if (report?.level !== 'done') return;
+    setTimeout(() => {
+      if (this.report === report) this.tell(null);
+    }, GOOD_NEWS_MS);
+  }
+
+  async #isConfirmed(command: Command): Promise<boolean> {
+    if (!isAsked(command)) return true;
+    const { confirmationOf } = await import('./later.ts');
+    return this.deps.ask(confirmationOf(command));
+  }
+}
+
+async function runCommand(command: Command, controller: PageController): Promise<Report | null> {
+  try {
+    const done = await perform(command, controller);
+    return done === null ? null : { level: 'done', text: done };
+  } catch (error) {
+    return { level: 'error', text: text.failed(command, messageOf(error)) };
+  }
+}

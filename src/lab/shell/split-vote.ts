@@ -1,0 +1,47 @@
+import type { PageController } from '../view.ts';
+import { isAway, stateOf } from '../view.ts';
+import * as text from './texts/split-vote.ts';
+
+const RULE = 'split-vote';
+/** The leader is cut off for no longer, also if the others are too few for another election. */
+const CUT_OFF_MS = 10_000;
+
+/**
+ * Has the followers ask for votes at the same moment, while the leader, whose vote would decide, is cut off. Each votes
+ * for itself, so nobody wins this term.
+ */
+export async function splitVote(controller: PageController): Promise<void> {
+  const { api, view } = controller;
+  const { leader, members, term } = view.status;
+  const rivals = members
+    .filter(({ kind, name }) => kind === 'voter' && name !== leader && !isAway(stateOf(view.nodes, name)))
+    .map(({ name }) => name);
+  if (leader === null || rivals.length < 2) throw new Error(text.impossible);
+  const rules = [RULE];
+  try {
+    await api.faults.set({ id: RULE, kind: 'hold', from: rivals, to: rivals, messages: ['voteRequest'] });
+    rules.push(...(await api.faults.preset('isolate', leader)));
+    await Promise.all(rivals.map((name) => api.node.campaign(name)));
+    await api.faults.clear([RULE]);
+    // A request leaves only when its sender's vote is durable. So the leader could get one until this term is over.
+    await untilTerm(controller, term + 2);
+  } finally {
+    await api.faults.clear(rules);
+  }
+}
+
+/** Resolves when any node has reached the term, or after `CUT_OFF_MS`. */
+function untilTerm(controller: PageController, wanted: number): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      clearTimeout(timer);
+      unsubscribe();
+      resolve();
+    };
+    const timer = setTimeout(finish, CUT_OFF_MS);
+    const unsubscribe = controller.subscribe(() => {
+      const { status, live } = controller.view;
+      if ([status, ...live.nodes].some(({ term }) => term >= wanted)) finish();
+    });
+  });
+}

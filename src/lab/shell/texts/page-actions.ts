@@ -1,0 +1,43 @@
+import type { Command } from '../../common/action.ts';
+import { plural } from '../../common/texts/format.ts';
+
+export const waitingToReload = 'Reload: waiting for the operations in flight …';
+
+export function groupsFormed(count: number): string {
+  return `${plural(count, 'group')} formed.`;
+}
+
+export function noClass(reason: string): string {
+  return `Open a class: ${reason}`;
+}
+
+export function noStory(reason: string): string {
+  return `Why? ${reason}`;
+}
+
+export function noTest(name: string, reason: string): string {
+  return `Run ${name}: ${reason}`;
+}
+
+export function running(command: Command): string {
+  return `${nameOf(command)} …`;
+}
+
+export function failed(command: Command, reason: string): string {
+  return `${nameOf(command)}: ${reason}`;
+}
+
+/** Where the kind of a command is not its name. */
+const NAMES: Readonly<Partial<Record<Command['kind'], string>>> = {
+  lead: 'make leader',
+  promote: 'make voter',
+  'clear-all-rules': 'heal',
+  'clear-rule': 'heal',
+};
+
+function nameOf(command: Command): string {
+  const words = NAMES[command.kind] ?? command.kind.replaceAll('-', ' ');
+  const verb = words.charAt(0).toUpperCase() + words.slice(1);
+  if (command.kind === 'preset') return [verb, command.preset, ...command.names].join(' ');
+  return 'name' in command ? `${verb} ${command.name ?? 'this node'}` : verb;
+}

@@ -1,0 +1,58 @@
+import * as text from './texts/views.ts';
+/** What the page shows beside the picture of the cluster, and in which view. */
+
+export interface Place {
+  readonly id: string;
+  readonly label: string;
+}
+
+export interface View extends Place {
+  /** One of them shows at a time. */
+  readonly places: readonly [Place, ...Place[]];
+  /** Loads the components of its places. */
+  readonly load: () => Promise<unknown>;
+}
+
+const LEARN: View = {
+  id: 'learn',
+  label: text.learn,
+  places: [{ id: 'lessons', label: text.lessons }],
+  load: () => import('../learn/learn.ts'),
+};
+
+/** In the order of the page and of the Tab key. */
+export const VIEWS: readonly View[] = [
+  LEARN,
+  {
+    id: 'use',
+    label: text.use,
+    places: [{ id: 'data', label: text.data }],
+    load: () => import('../use/use.ts'),
+  },
+  {
+    id: 'inspect',
+    label: text.inspect,
+    places: [
+      { id: 'timeline', label: text.timeline },
+      { id: 'logs', label: text.logs },
+      { id: 'faults', label: text.faults },
+      { id: 'tests', label: text.tests },
+      { id: 'curves', label: text.curves },
+      { id: 'promises', label: text.promises },
+      { id: 'events', label: text.events },
+    ],
+    load: () => import('../inspect/inspect.ts'),
+  },
+  {
+    id: 'invite',
+    label: text.invite,
+    places: [{ id: 'join', label: text.join }],
+    load: () => import('../invite/invite.ts'),
+  },
+];
+
+export const FIRST_PLACE = LEARN.places[0].id;
+
+export function viewOf(place: string): View {
+  return VIEWS.find(({ places }) => places.some(({ id }) => id === place)) ?? LEARN;
+}

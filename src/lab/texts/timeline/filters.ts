@@ -1,7 +1,0 @@
-export { events } from '../views.ts';
-
-export const members = 'Members';
-
-export function filter(leftOut: number): string {
-  return `Filter${leftOut === 0 ? '' : `, ${leftOut} left out`}`;
-}

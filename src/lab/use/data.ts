@@ -1,0 +1,77 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { controls } from '../common/controls.ts';
+import type { KeepingView } from '../persistence.ts';
+import './persistence.ts';
+import './key-value-form.ts';
+import type { StatesView } from './local-states.ts';
+import type { LocksView } from './lock-requests.ts';
+import './locks.ts';
+import './operation-history.ts';
+import type { OperationRecord } from './operation.ts';
+import './states-table.ts';
+import './transaction-form.ts';
+import * as text from './texts/data.ts';
+import * as views from '../shell/texts/views.ts';
+
+/** The replicated map: operations on it, their outcomes, and this tab's copy. */
+@customElement('tabraft-data')
+export class Data extends LitElement {
+  /** The newest comes first. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @property({ attribute: false }) states: StatesView = { kind: 'empty' };
+  @property({ attribute: false }) locks: LocksView = { rows: [], notice: null };
+  @property({ attribute: false }) keeping: KeepingView | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      details {
+        border-block-start: 1px solid var(--line);
+        padding-block-start: var(--gap-3);
+      }
+      details > :not(summary) {
+        margin-block-start: var(--gap-3);
+      }
+      .views {
+        display: grid;
+        grid-template-columns: repeat(auto-fit, minmax(min(100%, 19rem), 1fr));
+        gap: var(--gap-4);
+        border-block-start: 1px solid var(--line);
+        padding-block-start: var(--gap-4);
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const latestOf = (isTransaction: boolean): OperationRecord | null =>
+      this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
+    return html`
+      <section aria-labelledby="heading">
+        <header>
+          <h2 id="heading">${views.data}</h2>
+        </header>
+        <tabraft-key-value-form .latest=${latestOf(false)}></tabraft-key-value-form>
+        <div class="views">
+          <tabraft-states-table .states=${this.states}></tabraft-states-table>
+          <tabraft-operation-history .records=${this.records}></tabraft-operation-history>
+        </div>
+        <details>
+          <summary>${text.transaction}</summary>
+          <tabraft-transaction-form .latest=${latestOf(true)}></tabraft-transaction-form>
+        </details>
+        <details>
+          <summary>${text.locks}</summary>
+          <tabraft-locks .locks=${this.locks}></tabraft-locks>
+        </details>
+        ${this.keeping === null ? null : html`<tabraft-keeping .keeping=${this.keeping}></tabraft-keeping>`}
+      </section>
+    `;
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-data': Data;
+  }
+}

@@ -1,0 +1,61 @@
+import type { MemberId } from '../../core/ids.ts';
+import { parseTrace } from '../../trace/lines.ts';
+import type { Operation } from '../../check/history.ts';
+import type { TraceEvent } from '../../trace/event.ts';
+import { storyOf } from '../../trace/story/story.ts';
+import type { Story, Telling } from '../../trace/story/telling.ts';
+import { storyOfTries } from '../../trace/story/tried-story.ts';
+import { deviceTime, pageTime } from '../page-time.ts';
+import type { PageController } from '../view.ts';
+import { formatTime } from '../common/texts/format.ts';
+import type { OperationRecord } from './operation.ts';
+import * as text from './texts/explain.ts';
+
+/** What was in force when an operation began may have begun this long before it. */
+const BEFORE_MS = 60_000;
+
+/** Why the operation ended as unknown, by what all nodes have recorded until now. */
+export async function storyOfRecord(
+  { operation, startedAt, lead }: OperationRecord,
+  durationMs: number,
+  controller: PageController,
+): Promise<Story> {
+  const { status } = controller.view;
+  const from = deviceTime(startedAt);
+  const { members } = status;
+  const leader = members.find(({ name }) => name === lead?.leader)?.id ?? null;
+  const asked = {
+    ...{ node: status.memberId as MemberId, key: 'key' in operation ? operation.key : null },
+    ...{ from, to: from + durationMs },
+    ...{ leader: leader as MemberId | null, term: lead?.term ?? 0 },
+  };
+  return storyOf(await eventsSince(from, controller), asked, tellingOf(controller));
+}
+
+/** The same for an operation of this page's last consistency test. */
+export async function storyOfTested({ call, key }: Operation, controller: PageController): Promise<Story> {
+  const { status, test } = controller.view;
+  const write = test?.openWrites.find((one) => one.call === call);
+  const tries = (write?.tries ?? []).flatMap(({ member, from, to }) => {
+    const node = status.members.find(({ name }) => name === member)?.id;
+    const timeOf = (ms: number): number => deviceTime((test?.historyBegin ?? 0) + ms);
+    return node === undefined ? [] : [{ node: node as MemberId, from: timeOf(from), to: timeOf(to) }];
+  });
+  const [first] = tries;
+  const digest = write?.digest ?? null;
+  if (first === undefined || digest === null) return { sentences: [text.notKnown], event: null, entry: null };
+  const events = await eventsSince(first.from, controller);
+  return storyOfTries(events, { key, digest, tries }, tellingOf(controller));
+}
+
+async function eventsSince(from: number, { api }: PageController): Promise<readonly TraceEvent[]> {
+  const span = { from: from - BEFORE_MS, to: deviceTime(pageTime()) };
+  return parseTrace(await api.trace.export('jsonl', 'cluster', span)).events;
+}
+
+function tellingOf({ view: { status } }: PageController): Telling {
+  return {
+    nameOf: (id) => status.members.find((member) => member.id === id)?.name ?? text.formerMember,
+    clock: formatTime,
+  };
+}

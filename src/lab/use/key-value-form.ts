@@ -1,0 +1,206 @@
+import type WaButton from '@awesome.me/webawesome/dist/components/button/button.js';
+import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
+import { LitElement, css, html } from 'lit';
+import { customElement, property, query, state } from 'lit/decorators.js';
+import type { Consistency } from '../api.ts';
+import { ActionEvent } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import type { Algorithm, Operation, OperationRecord } from './operation.ts';
+import { latestOutcome } from '../common/outcome.ts';
+import './value-field.ts';
+import type { ValueField } from './value-field.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import * as algorithms from '../common/texts/algorithms.ts';
+import * as text from './texts/key-value-form.ts';
+
+type Kind = 'get' | 'put' | 'put-cut-off' | 'cas' | 'delete';
+
+/** Operations on one key. Data that arrives does not change what the person has typed. */
+@customElement('tabraft-key-value-form')
+export class KeyValueForm extends LitElement {
+  @property({ attribute: false }) latest: OperationRecord | null = null;
+
+  readonly #memory = new TabMemory(this, 'key-value', () => ({
+    key: this.key?.value ?? '',
+    value: this.valueField?.value ?? null,
+    expected: this.expectedField?.value ?? null,
+    algorithm: this.algorithm,
+    consistency: this.consistency?.value ?? '',
+    isEphemeral: this.ephemeral?.checked ?? false,
+  }));
+
+  @state() private algorithm: Algorithm = this.#memory.before.algorithm ?? 'raft';
+
+  @query('#key') private readonly key?: WaInput;
+  @query('#value') private readonly valueField?: ValueField;
+  @query('#expected') private readonly expectedField?: ValueField;
+  @query('#ephemeral') private readonly ephemeral?: HTMLInputElement;
+  @query('#consistency') private readonly consistency?: HTMLSelectElement;
+
+  static override readonly styles = [
+    controls,
+    css`
+      form {
+        display: grid;
+        grid-template-columns: repeat(2, minmax(0, 1fr));
+        gap: var(--gap-3);
+        align-items: end;
+      }
+      wa-input::part(label) {
+        min-block-size: 1.6rem;
+        align-items: center;
+      }
+      .narrow {
+        inline-size: auto;
+      }
+      .buttons {
+        grid-column: 1 / -1;
+      }
+      .more {
+        display: grid;
+        gap: var(--gap-3);
+        padding-block-start: var(--gap-3);
+      }
+      .read {
+        display: flex;
+      }
+      .read wa-button::part(button) {
+        border-start-end-radius: 0;
+        border-end-end-radius: 0;
+      }
+      .read select {
+        inline-size: auto;
+        border-inline-start: none;
+        border-start-start-radius: 0;
+        border-end-start-radius: 0;
+      }
+      @media (max-width: 40rem) {
+        .key,
+        #value {
+          grid-column: 1 / -1;
+        }
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const isRaft = this.algorithm === 'raft';
+    const { key = '', value = '', expected = '', consistency, isEphemeral = false } = this.#memory.before;
+    return html`
+      <form @submit=${this.#submit}>
+        <wa-input
+          id="key"
+          class="key"
+          label=${text.key}
+          required
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck="false"
+          .value=${key}
+        ></wa-input>
+        <tabraft-value-field
+          id="value"
+          .label=${text.value}
+          .absentLabel=${text.setAbsent}
+          .value=${value}
+          @enter=${() => this.#enter('put')}
+        ></tabraft-value-field>
+        <div class="row buttons">
+          <div class="read">
+            <wa-button type="submit" appearance="outlined" value="get">${text.get}</wa-button>
+            <select id="consistency" aria-label=${text.consistency} ?disabled=${!isRaft}>
+              <option value="linearizable">${text.linearizable}</option>
+              <option value="local" ?selected=${consistency === 'local'}>${text.local}</option>
+            </select>
+          </div>
+          <wa-button type="submit" appearance="outlined" value="put">${text.put}</wa-button>
+          <wa-button type="submit" variant="danger" appearance="outlined" value="delete"
+            >${text.remove}</wa-button
+          >
+          <wa-button type="submit" appearance="outlined" value="put-cut-off">${text.putCutOff}</wa-button>
+        </div>
+        <details class="buttons">
+          <summary>${text.more}</summary>
+          <div class="more">
+            <tabraft-value-field
+              id="expected"
+              .label=${text.expected}
+              .absentLabel=${text.expectAbsent}
+              .value=${expected}
+              @enter=${() => this.#enter('cas')}
+            ></tabraft-value-field>
+            <div class="row">
+              <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!isRaft}
+                >${text.compareAndSet}</wa-button
+              >
+              <label class="check" for="algorithm">${text.algorithm}</label>
+              <select id="algorithm" class="narrow" @change=${this.#choose}>
+                <option value="raft">${algorithms.raft}</option>
+                <option value="abd" ?selected=${!isRaft}>${algorithms.abd}</option>
+              </select>
+              <label class="check"
+                ><input
+                  id="ephemeral"
+                  type="checkbox"
+                  ?disabled=${!isRaft}
+                  .checked=${isEphemeral}
+                />${text.ephemeral}</label
+              >
+            </div>
+          </div>
+        </details>
+      </form>
+      ${latestOutcome(this.latest, isRaft ? text.raftHint : text.abdHint)}
+    `;
+  }
+
+  #enter(kind: Kind): void {
+    this.renderRoot.querySelector<WaButton>(`wa-button[value="${kind}"]`)?.click();
+  }
+
+  readonly #choose = (event: Event): void => {
+    this.algorithm = (event.currentTarget as HTMLSelectElement).value as Algorithm;
+  };
+
+  /** The library's buttons submit through a native button that has their value. */
+  readonly #submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    const kind = event.submitter instanceof HTMLButtonElement ? event.submitter.value : 'get';
+    this.dispatchEvent(new ActionEvent({ kind: 'operation', operation: this.#operation(kind as Kind) }));
+  };
+
+  #operation(kind: Kind): Operation {
+    const key = this.key?.value ?? '';
+    const value = this.valueField?.value ?? null;
+    const { algorithm } = this;
+    switch (kind) {
+      case 'get':
+        return {
+          kind,
+          algorithm,
+          key,
+          consistency: (this.consistency?.value ?? 'linearizable') as Consistency,
+        };
+      case 'put':
+        return {
+          kind,
+          algorithm,
+          key,
+          value,
+          isEphemeral: algorithm === 'raft' && this.ephemeral?.checked === true,
+        };
+      case 'put-cut-off':
+        return { kind: 'put', algorithm, key, value, isCutOff: true };
+      case 'cas':
+        return { kind, key, expected: this.expectedField?.value ?? null, value };
+      case 'delete':
+        return { kind, algorithm, key };
+    }
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-key-value-form': KeyValueForm;
+  }
+}

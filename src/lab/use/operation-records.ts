@@ -1,0 +1,61 @@
+import type { ReactiveControllerHost } from 'lit';
+import { pageTime } from '../page-time.ts';
+import type { PageController } from '../view.ts';
+import { runOperation, type Operation, type OperationRecord } from './operation.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import * as text from './texts/operation-records.ts';
+
+const MAX_RECORDS = 20;
+
+/** The latest operations of this page's user. They are still there after a reload. */
+export class OperationRecords {
+  /** The newest first. */
+  list: readonly OperationRecord[];
+  #nextId: number;
+
+  constructor(private readonly host: ReactiveControllerHost) {
+    const memory = new TabMemory(host, 'operations', () => ({ records: this.list.map(afterReload) }));
+    this.list = memory.before.records ?? [];
+    this.#nextId = 1 + Math.max(0, ...this.list.map(({ id }) => id));
+  }
+
+  get isRunning(): boolean {
+    return this.list.some(({ result }) => result === null);
+  }
+
+  async run(operation: Operation, { api, view }: PageController): Promise<void> {
+    const { leader, term } = view.status;
+    const record: OperationRecord = {
+      ...{ id: this.#nextId, operation, startedAt: pageTime(), result: null },
+      lead: { leader, term },
+    };
+    this.#nextId += 1;
+    this.#change([record, ...this.list].slice(0, MAX_RECORDS));
+    const start = performance.now();
+    const outcome = await runOperation(operation, api);
+    const result = { outcome, durationMs: performance.now() - start };
+    this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
+  }
+
+  /** Finds out why an operation ended as unknown, from what all nodes have recorded since. */
+  async explain(id: number, controller: PageController): Promise<void> {
+    const { storyOfRecord } = await import('./explain.ts');
+    const record = this.list.find((other) => other.id === id);
+    if (record === undefined || record.result === null) return;
+    const story = await storyOfRecord(record, record.result.durationMs, controller);
+    this.#change(this.list.map((other) => (other.id === id ? { ...other, story } : other)));
+  }
+
+  #change(list: readonly OperationRecord[]): void {
+    this.list = list;
+    this.host.requestUpdate();
+  }
+}
+
+/** The answer to an operation in flight will find no page. */
+function afterReload(record: OperationRecord): OperationRecord {
+  if (record.result !== null) return record;
+  const reason = text.reloaded;
+  const durationMs = pageTime() - record.startedAt;
+  return { ...record, result: { outcome: { outcome: 'unknown', code: 'reloaded', reason }, durationMs } };
+}

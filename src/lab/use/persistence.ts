@@ -1,0 +1,72 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import type { KeepingView } from '../persistence.ts';
+import { ActionEvent } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import { icon } from '../common/icons.ts';
+import * as text from './texts/keeping.ts';
+
+/** How long the browser keeps this tab's copy, and what the person can do about it. */
+@customElement('tabraft-keeping')
+export class Keeping extends LitElement {
+  @property({ attribute: false }) keeping: KeepingView = { state: 'unknown', isDeletedUnused: false };
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: grid;
+        gap: var(--gap-2);
+      }
+      .state {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: center;
+        gap: var(--gap-2) var(--gap-4);
+      }
+      .state > p {
+        flex: 1 1 16rem;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { state, isDeletedUnused } = this.keeping;
+    return html`
+      ${state === 'unknown' ? nothing : this.#renderState(state)}
+      ${
+        isDeletedUnused
+          ? html`<p class="small"><span class="doubt">${icon('warning')}</span> ${text.safari}</p>`
+          : nothing
+      }
+    `;
+  }
+
+  #renderState(state: Exclude<KeepingView['state'], 'unknown'>): unknown {
+    if (state === 'kept')
+      return html`<p class="small soft" role="status">
+        <span class="good">${icon('ok')}</span> ${text.kept}
+      </p>`;
+    return html`<div class="state">
+      <p class="small soft" role="status">
+        ${
+          state === 'refused'
+            ? html`<span class="doubt">${icon('failed')}</span> ${text.refused}`
+            : text.atRisk
+        }
+      </p>
+      <wa-button
+        appearance="outlined"
+        size="s"
+        @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'keep-data' }))}
+        >${state === 'refused' ? text.askAgain : text.ask}</wa-button
+      >
+    </div>`;
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-keeping': Keeping;
+  }
+}

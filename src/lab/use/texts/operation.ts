@@ -1,0 +1,34 @@
+import type { Operation, Outcome } from '../operation.ts';
+import { formatCount, formatValue, plural } from '../../common/texts/format.ts';
+
+/** The operation in a line: `cas x: "1" → "2"`. */
+export function describeOperation(operation: Operation): string {
+  const prefix = 'algorithm' in operation && operation.algorithm === 'abd' ? 'abd ' : '';
+  return `${prefix}${describeRequest(operation)}`;
+}
+
+function describeRequest(operation: Operation): string {
+  switch (operation.kind) {
+    case 'get':
+      return `get ${operation.key}${operation.consistency === 'local' ? ' (local)' : ''}`;
+    case 'put':
+      return `put ${operation.key} = ${formatValue(operation.value)}${operation.isEphemeral === true ? ', with this tab' : ''}${operation.isCutOff === true ? ', cut off' : ''}`;
+    case 'cas':
+      return `cas ${operation.key}: ${formatValue(operation.expected)} → ${formatValue(operation.value)}`;
+    case 'delete':
+      return `delete ${operation.key}`;
+    case 'transaction':
+      return `transaction of ${plural(operation.instructions.length, 'row')}: ${operation.instructions
+        .map(({ op, key, val }) => `${op} ${key} ${formatValue(val)}`)
+        .join('; ')}`;
+  }
+}
+
+/** The details of an outcome, beside its word. */
+export function describeOutcome(outcome: Outcome): string {
+  if (outcome.outcome !== 'ok') return outcome.reason;
+  if ('revision' in outcome) return `index ${formatCount(outcome.revision)}`;
+  return 'index' in outcome
+    ? `index ${formatCount(outcome.index)}, term ${formatCount(outcome.term)}`
+    : formatValue(outcome.value);
+}

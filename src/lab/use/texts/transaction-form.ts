@@ -1,0 +1,29 @@
+export { absent } from '../../common/texts/format.ts';
+
+export const transaction = 'Transaction';
+export const addRow = 'Add row';
+export const run = 'Run transaction';
+export const hint = 'All rows or none: one ASSERT that does not hold, and nothing is set.';
+
+export const key = 'key';
+export const value = 'value';
+
+export function instructionOf(row: number): string {
+  return `Row ${row} instruction`;
+}
+
+export function keyOf(row: number): string {
+  return `Row ${row} key`;
+}
+
+export function valueOf(row: number): string {
+  return `Row ${row} value`;
+}
+
+export function absentOf(row: number): string {
+  return `Row ${row} absent`;
+}
+
+export function deleteRow(row: number): string {
+  return `Delete row ${row}`;
+}

@@ -1,0 +1,1 @@
+export { absent } from '../../common/texts/format.ts';

@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { bannersOf, type Banner } from '../../../../src/lab/shell/texts/banners.ts';
+import { statusText } from '../../../../src/lab/shell/texts/status.ts';
+import type { PageView } from '../../../../src/lab/view.ts';
+import { readyView } from '../../../ui/fake-controller.ts';
+
+type Status = PageView['status'];
+
+function bannerOf(id: string, phase: PageView['phase'], status: Partial<Status>): Banner | undefined {
+  const view = {
+    ...{
+      phase,
+      phaseDetail: null,
+      paused: false,
+      isReplaced: false,
+      wasDiscarded: false,
+      lesson: null,
+      test: null,
+    },
+    ...{
+      signaling: { state: 'connected', url: 'ws://localhost/', detail: null },
+      blockedBy: null,
+      rules: [],
+    },
+    ...{ offline: { state: 'ready', detail: null, update: null } },
+    status: { memberId: 'A', members: [], stoppedReason: null, ...status },
+  } as unknown as PageView;
+  return bannersOf(view).find((banner) => banner.id === id);
+}
+
+/** This tab is A. An exclamation mark: the member does not answer. */
+const voters = (text: string): Status['members'] =>
+  text.split(' ').map((word) => {
+    const name = word.charAt(0);
+    return { id: name, name, kind: 'voter', reachable: !word.endsWith('!') };
+  });
+
+describe('a cluster of one', () => {
+  it('is not explained where the lessons offer the same tabs', () => {
+    const view = { ...readyView(), phase: 'alone' as const };
+    expect(bannersOf(view, 'data').map(({ id }) => id)).toEqual(['alone']);
+    expect(bannersOf(view, 'lessons')).toEqual([]);
+  });
+});
+
+describe('the advice for a node that has stopped', () => {
+  const adviceFor = (members: string, room?: 'short'): string => {
+    const status = { stoppedReason: 'Its log is damaged.', members: voters(members), ...(room && { room }) };
+    return bannerOf('stopped', 'stopped', status)?.text ?? '';
+  };
+
+  it('is to wipe its storage only if a majority of the voters remains without it', () => {
+    expect(adviceFor('A B C')).toContain('wipe its storage to come back as a new member');
+    for (const members of ['A', 'A B', 'A B C!', 'A B! C!'])
+      expect(adviceFor(members)).toContain('wiping its storage may lose data');
+  });
+
+  it('is to free space if there is none, and never to wipe anything', () => {
+    expect(adviceFor('A B C', 'short')).toMatch(/^To free space, delete keys/);
+    expect(adviceFor('A B C', 'short')).not.toContain('wip');
+  });
+});
+
+describe('a tab for which the cluster has no room', () => {
+  it('says that it observes, and not that a voter is missing', () => {
+    const view = readyView();
+    const status = { ...view.status, role: 'observer', name: null, leader: 'A' } as const;
+    const observing: PageView = { ...view, phase: 'ready', status };
+    expect(statusText(observing)).toBe('Ready: A leads, this tab observes');
+    expect(bannersOf(observing, 'data').map(({ title }) => title)).toEqual(['This tab observes']);
+  });
+});
+
+describe('the space that the browser has left', () => {
+  it('is worth a banner when it is low or short', () => {
+    const titleFor = (room: NonNullable<Status['room']>): string | undefined =>
+      bannerOf('space', 'ready', { room })?.title;
+    expect(titleFor('ample')).toBeUndefined();
+    expect(titleFor('low')).toBe('Little space left');
+    expect(titleFor('short')).toBe('No space left');
+  });
+});

@@ -1,0 +1,43 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { splitVote } from '../../../../src/lab/shell/split-vote.ts';
+import { FakeController, readyView } from '../../../ui/fake-controller.ts';
+
+describe('a split vote that a person asks for', () => {
+  let controller: FakeController;
+  const rules = (): string[] => controller.view.rules.map(({ id }) => id);
+
+  beforeEach(() => {
+    vi.useFakeTimers();
+    controller = new FakeController(readyView());
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it('holds the requests until the slowest candidate has voted for itself', async () => {
+    controller.api.node.campaign = (name) =>
+      new Promise((resolve) => setTimeout(resolve, name === 'C' ? 2000 : 0));
+    void splitVote(controller);
+    await vi.advanceTimersByTimeAsync(1999);
+    expect(controller.view.rules[0]).toMatchObject({ id: 'split-vote', kind: 'hold' });
+    await vi.advanceTimersByTimeAsync(1);
+    expect(rules()).not.toContain('split-vote');
+  });
+
+  it('keeps the leader cut off until the term of the split is over', async () => {
+    const done = splitVote(controller);
+    await vi.advanceTimersByTimeAsync(0);
+    controller.changeStatus({ term: 4 });
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(rules()).toEqual(['isolate:A:out', 'isolate:A:in']);
+    controller.changeStatus({ term: 5 });
+    await done;
+    expect(rules()).toEqual([]);
+  });
+
+  it('lets the leader back if the others hold no further election', async () => {
+    await Promise.all([splitVote(controller), vi.advanceTimersByTimeAsync(10_000)]);
+    expect(rules()).toEqual([]);
+    expect(controller.listenerCount).toBe(0);
+  });
+});
