@@ -56,7 +56,7 @@ module.exports = {
     ),
     only(
       'sim',
-      [CORE, CONFIG, '^src/(check|cluster|faults|instruments|node|runtime|storage|trace|transport)/'],
+      [CORE, '^src/(check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/'],
       'The simulator knows none of its users.',
     ),
     only(

@@ -9,7 +9,7 @@ const executablePath = findHeadlessShell() ?? findBrowser();
 const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 /** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
 const LONG = [
-  'tests/sim/{command,coordination-history,idle-states,recordings,simulator}.test.ts',
+  'tests/sim/{command,coordination-history,idle-states,recordings,simulator,steered}.test.ts',
   'tests/unit/signaling/{fleet,redis,turn}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];

@@ -101,6 +101,7 @@ export class LabController implements PageController {
     const port = createPort(deps, this.api);
     this.#tests = this.#createTests(port);
     this.#lessons = this.#createLessons(port);
+    addEventListener('pagehide', this.#lessons.onPageHide);
     this.view = this.#buildView();
     document.addEventListener('visibilitychange', this.#look);
     void this.#keeping.look();

@@ -9,6 +9,8 @@ import { OfflineCopy } from './offline/offline-copy.ts';
 import { fatalOf, StartError } from './start-error.ts';
 import './shell/app.ts';
 import type { Tabraft } from './api.ts';
+import type { ActionEvent } from './common/action.ts';
+import type { SimulateWish } from './simulated/contract.ts';
 
 declare global {
   interface Window {
@@ -91,5 +93,23 @@ async function follow(link: Fragment): Promise<void> {
   }
 }
 
+/** The simulator is loaded only when it is used. */
+async function simulate(wish: SimulateWish): Promise<void> {
+  const app = document.querySelector('tabraft-app');
+  if (app === null) throw new Error('index.html has no <tabraft-app>');
+  try {
+    await (await import('./simulated/page.ts')).showSimulated(app, wish);
+  } catch (error) {
+    app.fatal = fatalOf(error);
+  }
+}
+
+addEventListener('tabraft-action', (event) => {
+  const { detail } = event as ActionEvent;
+  if (detail.kind === 'simulate') void simulate(detail);
+});
+
 const classLink = classLinkIn(location.hash);
-void (classLink === null ? start() : follow(classLink));
+// The link to a simulated moment needs no node, storage or server.
+if (/^#s(=|%3D)/i.test(location.hash)) void simulate({ link: location.hash });
+else void (classLink === null ? start() : follow(classLink));

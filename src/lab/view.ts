@@ -6,6 +6,8 @@ import type { TraceVerdict } from '../check/trace-invariants.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { KeepingView } from './persistence.ts';
+import type { SimulatedView, Simulator } from './simulated/contract.ts';
+import { pageTime } from './page-time.ts';
 import type { LiveRole } from './node/live-role.ts';
 import type { NodeDetail, StatesExcerpt } from './node/contract.ts';
 
@@ -27,6 +29,11 @@ export type Phase =
 /** This tab reaches no majority of the voters. If they are gone for good, it can start anew from its data. */
 export function canStartAnew({ phase, status }: PageView): boolean {
   return phase === 'no-quorum' && whyNotStartAnew({ ...status, hasQuorum: false, removed: false }) === null;
+}
+
+/** The time of the cluster that the page shows, in milliseconds since the epoch. */
+export function timeOf({ simulated }: Pick<PageView, 'simulated'>): number {
+  return simulated?.date ?? pageTime();
 }
 
 /** The node does nothing now. */
@@ -222,10 +229,12 @@ export interface PageView {
   keeping: KeepingView;
   /** The browser had discarded this tab, and the person has not been told yet. */
   wasDiscarded: boolean;
+  /** Absent: the nodes are real tabs. */
+  simulated?: SimulatedView;
 }
 
 /** What the picture of the cluster shows. */
-export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live'> & {
+export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated'> & {
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
 
@@ -256,4 +265,6 @@ export interface PageController {
   dismissDiscarded(): void;
   /** Acts for the reader of a lesson. The view shows the result. */
   lesson(act: LessonAct): void;
+  /** Absent: the nodes are real tabs. */
+  readonly simulator?: Simulator;
 }

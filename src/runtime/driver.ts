@@ -132,6 +132,12 @@ export class Driver {
     this.#feed({ type: 'campaign' });
   }
 
+  /** Lets so many ticks pass at once, as on a clock that jumps. */
+  skipTicks(count: number): void {
+    this.#ticker.catchUp();
+    this.#onTicks(count);
+  }
+
   /** `member` has left. Null: a voter has come back. */
   hurry(member: MemberId | null): void {
     this.#feed({ type: 'hurry', member });

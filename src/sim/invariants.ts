@@ -11,7 +11,11 @@ import { VoteInvariants } from './vote-invariants.ts';
 export interface Violation {
   readonly invariant: string;
   readonly detail: string;
+  /** The entry in question, or the term whose votes are. Absent: the detail names neither. */
+  readonly about?: About;
 }
+
+export type About = { readonly index: number } | { readonly term: number };
 
 /** The last observed state of a running node. */
 interface Seen {
@@ -34,6 +38,8 @@ interface Seen {
  */
 export class Invariants {
   violation: Violation | null = null;
+  /** Invariants that no longer hold by right, because a person adds faults to the run. */
+  readonly excused = new Set<string>();
   /** The leader of each term of the run (§5.2). */
   readonly #leaders = new Map<number, MemberId>();
   /**
@@ -57,15 +63,15 @@ export class Invariants {
   readonly time = new TimeInvariants((invariant, detail) => this.violate(invariant, detail));
 
   constructor(private readonly nodeOf: (id: MemberId) => SimNode | undefined) {
-    this.votes = new VoteInvariants(nodeOf, (invariant, detail) => this.violate(invariant, detail));
+    this.votes = new VoteInvariants(nodeOf, (...what) => this.violate(...what));
   }
 
   get commitIndex(): number {
     return Math.max(0, this.#committed.length - 1);
   }
 
-  violate(invariant: string, detail: string): void {
-    this.violation ??= { invariant, detail };
+  violate(invariant: string, detail: string, about?: About): void {
+    if (!this.excused.has(invariant)) this.violation ??= { invariant, detail, ...(about && { about }) };
   }
 
   onStart(node: SimNode): void {
@@ -107,14 +113,20 @@ export class Invariants {
     seen.configurationIndex = raft.log.lastIndex;
     const other = this.#leaders.get(raft.term);
     if (other !== undefined && other !== node.id)
-      this.violate('election safety', `${node.id} and ${other} both lead term ${raft.term}`);
+      this.violate('election safety', `${node.id} and ${other} both lead term ${raft.term}`, {
+        term: raft.term,
+      });
     this.#leaders.set(raft.term, node.id);
     const from = Math.max(snapshotIndex(raft) + 1, raft.log.firstIndex);
     for (let index = from; index < this.#committed.length; index += 1) {
       const term = raft.log.termAt(index);
       if (term === this.#committed[index] || (this.#committedIn[index] ?? 0) >= raft.term) continue;
       const detail = `${node.id}, elected in term ${raft.term}, lacks the committed entry ${index}`;
-      this.violate('leader completeness', `${detail} of term ${this.#committed[index]} (it has ${term})`);
+      this.violate(
+        'leader completeness',
+        `${detail} of term ${this.#committed[index]} (it has ${term === null ? 'none there' : `one of term ${term}`})`,
+        { index },
+      );
       return;
     }
   }
@@ -124,7 +136,7 @@ export class Invariants {
     const { raft } = node;
     if (raft.commitIndex < seen.commitIndex) {
       const detail = `${node.id} went from ${seen.commitIndex} to ${raft.commitIndex}`;
-      this.violate('monotonic commit index', detail);
+      this.violate('monotonic commit index', detail, { index: seen.commitIndex });
     }
     seen.commitIndex = raft.commitIndex;
     const isFirst = raft.commitIndex >= this.#committed.length;
@@ -136,7 +148,9 @@ export class Invariants {
       this.#committedTerm = Math.max(this.#committedTerm, term);
       if (this.#committed[index] === term) continue;
       const detail = `${node.id} has committed entry ${index} of term ${term}`;
-      this.violate('state machine safety', `${detail}, another that of term ${this.#committed[index]}`);
+      this.violate('state machine safety', `${detail}, another that of term ${this.#committed[index]}`, {
+        index,
+      });
     }
     seen.checkedIndex = Math.max(seen.checkedIndex, raft.commitIndex);
     this.#checkConfiguration(node);
@@ -147,6 +161,7 @@ export class Invariants {
       this.violate(
         'commits its own term',
         `${node.id} leads ${raft.term} and commits an entry of ${term} (§5.4.2)`,
+        { index: raft.commitIndex },
       );
   }
 
@@ -190,7 +205,9 @@ export class Invariants {
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;
     if (isQuorum(electorates(configuration), holds)) return;
     const detail = `${id} has committed entry ${commitIndex} of term ${term}`;
-    this.violate('committed is durable on a majority', `${detail}, which no majority has on disk`);
+    this.violate('committed is durable on a majority', `${detail}, which no majority has on disk`, {
+      index: commitIndex,
+    });
   }
 
   #checkLeader(node: SimNode, seen: Seen): void {
@@ -216,7 +233,9 @@ export class Invariants {
       if (term === null || follower?.raft.term !== raft.term) continue;
       if (follower.disk.holds(progress.matchIndex, term)) continue;
       const detail = `${id} has acknowledged entry ${progress.matchIndex} to ${node.id}`;
-      this.violate('acknowledged is durable', `${detail} and does not have it on disk`);
+      this.violate('acknowledged is durable', `${detail} and does not have it on disk`, {
+        index: progress.matchIndex,
+      });
     }
   }
 
@@ -267,6 +286,7 @@ export class Invariants {
     this.violate(
       'reads are not stale',
       `${detail}, when ${committedBefore} was committed before it was asked`,
+      { index: committedBefore },
     );
   }
 
@@ -301,7 +321,7 @@ export class Invariants {
     const isSame = known.prevTerm === prevTerm && (known.entry === entry || samePayload(known.entry, entry));
     if (!isSame) {
       const detail = `${id} has another entry ${entry.index} of term ${entry.term} than others`;
-      this.violate('log matching', `${detail}, or another one before it`);
+      this.violate('log matching', `${detail}, or another one before it`, { index: entry.index });
     }
   }
 

@@ -210,8 +210,8 @@ export class Nemesis {
       { id: 'drop', kind: 'drop', probability: fault.strength / 2 },
       { id: 'delay', kind: 'delay', delayMs: [0, Math.round(200 * fault.strength)] },
     ];
-    node.proxy.setRules(rules);
-    return this.#during(fault, () => node.proxy.setRules([]));
+    node.setRules('nemesis', rules);
+    return this.#during(fault, () => node.setRules('nemesis', []));
   }
 
   // ── One node ──────────────────────────────────────────────────────────────────────────────────

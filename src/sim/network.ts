@@ -11,6 +11,14 @@ export interface Parcel {
   readonly stamp: Stamp | null;
 }
 
+/** A message that has left and not arrived. Its number counts the messages of the run. */
+export interface Flight {
+  readonly id: number;
+  readonly message: Message;
+  readonly leftAt: number;
+  arrivesAt: number;
+}
+
 /** How the network disturbs messages. Probabilities are from 0 to 1. */
 export interface Weather {
   lossProbability: number;
@@ -41,6 +49,9 @@ export class SimNetwork {
   isCut: (from: MemberId, to: MemberId) => boolean = () => false;
   /** Messages to hold in any weather. */
   isHeld: (message: Message) => boolean = () => false;
+  /** By number. It is kept only for a network that is watched. */
+  readonly flights = new Map<number, Flight>();
+  #lastFlight = 0;
   #held: Parcel[] = [];
   /** The arrival time of the last message on each link. Links keep their order unless the weather disturbs it. */
   readonly #lastArrival = new Map<MemberId, Map<MemberId, number>>();
@@ -48,7 +59,11 @@ export class SimNetwork {
   constructor(
     private readonly scheduler: Scheduler,
     private readonly random: Random,
-    private readonly options: { readonly latencyMs: readonly [number, number]; readonly codec: boolean },
+    private readonly options: {
+      readonly latencyMs: readonly [number, number];
+      readonly codec: boolean;
+      readonly isWatched?: boolean;
+    },
     private readonly deliver: (parcel: Parcel) => void,
     private readonly onEvent: (event: NetworkEvent) => void,
   ) {}
@@ -114,6 +129,23 @@ export class SimNetwork {
 
   #arriveIn({ message, stamp }: Parcel, delayMs: number): void {
     const received = this.options.codec ? decodeMessage(encodeMessage(message)) : message;
-    this.scheduler.at(this.scheduler.now + delayMs, () => this.deliver({ message: received, stamp }));
+    const { scheduler, flights } = this;
+    if (this.options.isWatched !== true) {
+      scheduler.at(scheduler.now + delayMs, () => this.deliver({ message: received, stamp }));
+      return;
+    }
+    const flight = {
+      id: (this.#lastFlight += 1),
+      message,
+      leftAt: scheduler.now,
+      arrivesAt: scheduler.now + delayMs,
+    };
+    flights.set(flight.id, flight);
+    // A person may have delayed or dropped it meanwhile.
+    const arrive = (): void => {
+      if (scheduler.now < flight.arrivesAt) scheduler.at(flight.arrivesAt, arrive);
+      else if (flights.delete(flight.id)) this.deliver({ message: received, stamp });
+    };
+    scheduler.at(flight.arrivesAt, arrive);
   }
 }

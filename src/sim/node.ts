@@ -2,14 +2,15 @@ import type { RegisterOptions } from '../core/abd/interface.ts';
 import type { MemberId } from '../core/ids.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import type { Message } from '../core/message.ts';
-import type { RaftOptions } from '../core/raft/interface.ts';
+import type { Effect, RaftOptions } from '../core/raft/interface.ts';
 import type { Entry } from '../core/raft/log-entry.ts';
 import type { Raft } from '../core/raft/state.ts';
 import { LEVEL } from '../core/level.ts';
 import { nextInteger, type Random } from '../core/random.ts';
 import type { SessionMachine } from '../core/session/machine.ts';
+import type { FaultRule } from '../faults/rule.ts';
 import { Instruments } from '../instruments/instruments.ts';
-import { createReplica, createState, type RegisterPart } from '../node/replica.ts';
+import { createReplica, createState, type RegisterPart, type Replica } from '../node/replica.ts';
 import { withRegisters } from '../node/registers.ts';
 import { Watches } from '../node/watches.ts';
 import type { Driver, DriverEvent } from '../runtime/driver.ts';
@@ -19,7 +20,7 @@ import type { Lease } from '../runtime/lease.ts';
 import type { NodeSession } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
-import type { Stamp } from '../trace/tracer.ts';
+import type { Stamp, Tracer } from '../trace/tracer.ts';
 import type { AssembledParts } from './assembled-parts.ts';
 import type { CrashOutcome, SimDisk } from './disk.ts';
 import { createLaterMachine } from './later-release.ts';
@@ -42,7 +43,9 @@ export interface SimNodeParts {
   send(parcel: Parcel): void;
   /** Null: nothing is recorded. */
   readonly traces: SimTraces | null;
-  /** A storage promise has settled. Its handlers must run before the next event. */
+  /** The tracer for a new run. Null: there is no trace. */
+  tracerOf(process: Process): Tracer | null;
+  /** A storage promise has settled, or a chain of promises has begun. Its handlers must run before the next event. */
   onSettled(): void;
   readonly observer: SimObserver;
 }
@@ -50,6 +53,10 @@ export interface SimNodeParts {
 const PROPOSE_MS = 2000;
 /** The state of all nodes is compared after each entry whose index is a multiple of this. */
 const COMPARED_EVERY = 4;
+
+/** The driver carries these effects out in async functions. */
+const startsChain = ({ type }: Effect): boolean =>
+  type === 'snapshot' || type === 'stagePart' || type === 'loadState' || type === 'sendPart';
 
 /** A command that a node has applied. `timeMs` is log time. */
 export interface Applied {
@@ -78,6 +85,7 @@ export interface SimObserver {
 /** One run of a member, from its start to its crash. */
 interface Run extends AssembledParts {
   readonly instruments: Instruments;
+  readonly rules: Record<'nemesis' | 'person', readonly FaultRule[]>;
 }
 
 /** A member of a simulated cluster. It runs the same node as a tab, with a simulated clock, disk and network. */
@@ -142,8 +150,19 @@ export class SimNode {
     return this.#run.watches;
   }
 
-  get proxy(): Instruments['proxy'] {
-    return this.#run.instruments.proxy;
+  get replica(): Replica {
+    return this.#run.node;
+  }
+
+  get trace(): Instruments['trace'] {
+    return this.#run.instruments.trace;
+  }
+
+  /** Replaces the fault rules of one source, until the next restart. */
+  setRules(source: 'nemesis' | 'person', rules: readonly FaultRule[]): void {
+    const { instruments, rules: all } = this.#run;
+    all[source] = rules;
+    instruments.proxy.setRules([...all.nemesis, ...all.person]);
   }
 
   /** The node is running. It may be frozen. */
@@ -200,7 +219,10 @@ export class SimNode {
         return {
           storage: (storage) => instruments.storage(storage),
           machine: (machine) => this.#observed(machine),
-          onStep: (inputs, effects) => instruments.onStep(inputs, effects),
+          onStep: (inputs, effects) => {
+            instruments.onStep(inputs, effects);
+            if (effects.some(startsChain)) this.parts.onSettled();
+          },
           onRegisterStep: instruments.onRegisterStep,
           onEvent: (event) => {
             instruments.onEvent(event);
@@ -226,15 +248,15 @@ export class SimNode {
     const assembled = { process, node, watches };
     mutant?.assembled?.(assembled);
     observer.onAssembled(this, assembled);
-    return { ...assembled, instruments };
+    return { ...assembled, instruments, rules: { nemesis: [], person: [] } };
   }
 
   #instrument(raft: Raft, process: Process): Instruments {
-    const { options, traces, random } = this.parts;
+    const { random } = this.parts;
     return new Instruments(raft, {
       clock: process,
       proxy: { seed: nextInteger(random, 0, 0xffffffff), maxDelayed: 1000, maxHeld: 1000 },
-      tracer: traces?.start(process, options.id) ?? null,
+      tracer: this.parts.tracerOf(process),
       now: () => dateOf(process),
       nameOf: (id) => this.parts.nameOf(id),
       deliver: (message, stamp) => {

@@ -113,6 +113,8 @@ export interface Mix {
   readonly privateFiles: boolean;
   /** The oldest and the newest level that nodes read at first. All are reloaded with a release that reads the newest. */
   readonly levels: readonly [number, number];
+  /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
+  readonly isForPeople?: true;
 }
 
 export const SAFETY_MS = 60_000;

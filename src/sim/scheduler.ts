@@ -38,6 +38,11 @@ export class Scheduler {
     this.onScheduled?.();
   }
 
+  /** The time of the next event. Infinity: there is none. */
+  get nextAt(): number {
+    return this.#heap[0]?.at ?? Infinity;
+  }
+
   /** Runs a callback after the current event, before time advances. */
   soon(run: () => void): void {
     this.#soon.push(run);

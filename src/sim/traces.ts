@@ -10,7 +10,7 @@ export const MAX_RECORDED_BYTES = 1_073_741_824;
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 
 /** The time in milliseconds since the epoch, as a simulated process sees it. */
-export function dateOf(process: Process): number {
+export function dateOf(process: Pick<Process, 'now'>): number {
   return EPOCH_MS + process.now();
 }
 

@@ -9,7 +9,7 @@ export class VoteInvariants {
 
   constructor(
     private readonly nodeOf: (id: MemberId) => SimNode | undefined,
-    private readonly violate: (invariant: string, detail: string) => void,
+    private readonly violate: (invariant: string, detail: string, about: { term: number }) => void,
   ) {}
 
   /** One vote per term (§5.2), including votes in lost messages. A candidate votes for itself. */
@@ -31,7 +31,9 @@ export class VoteInvariants {
     const isVoteStored = vote === null || stored.term > term || stored.votedFor === vote;
     if (stored.term >= term && isVoteStored) return;
     const what = isVoteStored ? 'its term' : 'its vote';
-    this.violate('a vote is durable', `${from} sends a ${type} of term ${term} before ${what} is durable`);
+    this.violate('a vote is durable', `${from} sends a ${type} of term ${term} before ${what} is durable`, {
+      term,
+    });
   }
 
   #onVote(voter: MemberId, candidate: MemberId, term: number): void {
@@ -39,6 +41,8 @@ export class VoteInvariants {
     const chosen = this.#votes.get(key);
     if (chosen === undefined) this.#votes.set(key, candidate);
     else if (chosen !== candidate)
-      this.violate('one vote a term', `${voter} votes for ${chosen} and for ${candidate} in term ${term}`);
+      this.violate('one vote a term', `${voter} votes for ${chosen} and for ${candidate} in term ${term}`, {
+        term,
+      });
   }
 }

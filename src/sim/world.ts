@@ -28,6 +28,7 @@ import { SimNode, type SimObserver } from './node.ts';
 import type { Fault, Mix } from './schedule.ts';
 import { Scheduler } from './scheduler.ts';
 import { SizeInvariants } from './size-invariants.ts';
+import type { Steering } from './steering.ts';
 import { TraceHash } from '../trace/hash.ts';
 import type { SimTraces } from './traces.ts';
 import { VoterLinks } from './voter-links.ts';
@@ -41,6 +42,8 @@ export interface WorldOptions {
   readonly traces: SimTraces | null;
   /** Receives a description of each event. Null: nothing is described, which is faster. */
   readonly narrate: ((line: string) => void) | null;
+  /** Absent: the world runs by itself. */
+  readonly steering?: Steering;
 }
 
 const TICK_MS = 50;
@@ -50,6 +53,8 @@ const REJOIN_MS = 2000;
 const GREETING_MS = 500;
 /** All tabs have the later release after this time. Locks and what belongs to them exist only from then on. */
 const RELOADED_MS = { raft: 50_000, abd: 50_000, coordination: 20_000 };
+/** No chain of promises from a storage to its driver is longer. */
+const LONGEST_CHAIN = 16;
 const TYPE_CODE = new Map<string, number>(MESSAGE_TYPES.map((type, code) => [type, code]));
 
 /** A whole cluster in one process, with its clients and faults. Everything follows from one seed. */
@@ -97,7 +102,7 @@ export class World {
     this.network = new SimNetwork(
       this.scheduler,
       this.#random,
-      { latencyMs: mix.networkMs, codec: mix.codec },
+      { latencyMs: mix.networkMs, codec: mix.codec, isWatched: options.steering !== undefined },
       (parcel) => this.#deliver(parcel),
       (event) => this.#count(this.faults, event),
     );
@@ -129,11 +134,22 @@ export class World {
 
   /** Runs until this virtual time, or until an invariant is violated. */
   async runUntil(timeMs: number): Promise<void> {
+    const { scheduler, invariants, options } = this;
     // Runs pending requests from outside first. Otherwise they would wait for the next event.
-    this.scheduler.settle();
-    while (this.invariants.violation === null && this.scheduler.step(timeMs)) {
-      if (this.#hasSettledPromises) await this.#drainPromises();
+    await this.settle();
+    while (invariants.violation === null) {
+      const held =
+        options.steering?.hold(Math.min(timeMs, scheduler.nextAt), scheduler.nextAt <= timeMs) ?? null;
+      if (held !== null) await held;
+      else if (!scheduler.step(timeMs)) return;
+      else if (this.#hasSettledPromises) await this.#drainPromises();
     }
+  }
+
+  /** Runs what follows at once from an action that came from outside. */
+  async settle(): Promise<void> {
+    this.scheduler.settle();
+    await this.#drainPromises();
   }
 
   narrate(line: string): void {
@@ -215,11 +231,13 @@ export class World {
       options: raftOptions(id, mix, nextInteger(this.#releases, ...mix.levels)),
       disk,
       mutant,
-      registers: mix.algorithm === 'abd' ? registerOptions(id, mix) : null,
+      registers: this.hasRegisters ? registerOptions(id, mix) : null,
       replicasFor: (voters) => this.#replicasFor(voters),
       nameOf: (other) => nameOf(other),
       send: (parcel) => this.#send(parcel),
       traces: this.options.traces,
+      tracerOf: (process) =>
+        this.options.steering?.tracerOf(process, id) ?? this.options.traces?.start(process, id) ?? null,
       onSettled: () => {
         this.#hasSettledPromises = true;
       },
@@ -233,12 +251,12 @@ export class World {
   }
 
   #relink(): void {
-    const { limits, hasBursts } = this.options.mix;
+    const { limits, hasBursts, isForPeople = false } = this.options.mix;
     const nodes = [...this.#nodes.values()];
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node && this.#areLinked(node.id, other.id));
       node.process.run(() => node.driver.setLinks(others.map(({ id }) => id)));
-      if (this.#mixesReleases || this.coordination !== null || limits !== null || hasBursts)
+      if (this.#mixesReleases || this.coordination !== null || limits !== null || hasBursts || isForPeople)
         for (const other of others) this.#greetSoon(node, other);
     }
   }
@@ -291,7 +309,7 @@ export class World {
       history: this.history,
       nodes: () => this.members().filter(({ isUp }) => isUp),
     };
-    if (this.hasRegisters) {
+    if (mix.algorithm === 'abd') {
       const onAcknowledged = (key: string, tag: Tag, node: SimNode): void =>
         this.#onRegisterAcknowledged(key, tag, node);
       this.clients.push(new RegisterClient({ ...common, onAcknowledged }));
@@ -314,7 +332,8 @@ export class World {
   // ── Registers ─────────────────────────────────────────────────────────────────────────────────
 
   get hasRegisters(): boolean {
-    return this.options.mix.algorithm === 'abd';
+    const { algorithm, isForPeople = false } = this.options.mix;
+    return algorithm === 'abd' || isForPeople;
   }
 
   #watchEpoch({ machine }: SimNode): void {
@@ -428,7 +447,8 @@ export class World {
     if (this.#areLinked(message.from, message.to)) this.network.send(parcel);
   }
 
-  #deliver({ message, stamp }: Parcel): void {
+  #deliver(parcel: Parcel): void {
+    const { message, stamp } = parcel;
     const { hash } = this;
     hash.add(TYPE_CODE.get(message.type) ?? -1);
     hash.add(this.scheduler.now);
@@ -436,6 +456,7 @@ export class World {
     hash.text(message.to.slice(-4));
     if (this.options.narrate !== null) this.narrate(describeMessage(message));
     this.#nodes.get(message.to)?.receive(message, stamp);
+    this.options.steering?.onDelivered(parcel);
   }
 
   #observer(): SimObserver {
@@ -443,6 +464,7 @@ export class World {
     return {
       onStart: (node) => {
         invariants.onStart(node);
+        this.options.steering?.onStart(node);
         if (node.incarnation > 0) this.#relink();
       },
       onTurn: (node) => {
@@ -474,6 +496,7 @@ export class World {
 
   #onEvent(node: SimNode, event: DriverEvent): void {
     this.hash.text(event.kind);
+    this.options.steering?.onEvent(node, event);
     this.#count(this.coverage, coverageOf(event));
     if (event.kind === 'truncate') this.invariants.onTruncate(node, event.from);
     if (event.kind === 'configuration' && event.configuration.outgoing !== null)
@@ -529,13 +552,13 @@ export class World {
   }
 
   /**
-   * Runs everything that waits for a settled storage promise. The chain from there to the driver has only a few
-   * promises.
+   * Runs everything that waits for a promise. No chain may be left over: it would continue wherever the run is held, so
+   * the run would depend on its pace.
    */
   async #drainPromises(): Promise<void> {
     while (this.#hasSettledPromises) {
       this.#hasSettledPromises = false;
-      for (let link = 0; link < 6; link += 1) await Promise.resolve();
+      for (let link = 0; link < LONGEST_CHAIN; link += 1) await Promise.resolve();
       this.scheduler.settle();
     }
   }
@@ -582,7 +605,7 @@ function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
     seed: 0,
     tickMs: TICK_MS,
     electionTimeoutTicks: [20, 40],
-    heartbeatTicks: 2,
+    heartbeatTicks: mix.isForPeople === true ? 6 : 2,
     joinTicks: 10,
     maxAppendBytes: mix.appendBytes,
     maxInflightAppends: 16,
@@ -604,7 +627,8 @@ function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
 }
 
 function registerOptions(id: MemberId, mix: Mix): RegisterOptions {
-  return { id, maxOperations: 256, resendTicks: 4, maxTransferBytes: mix.appendBytes };
+  const resendTicks = mix.isForPeople === true ? 12 : 4;
+  return { id, maxOperations: 256, resendTicks, maxTransferBytes: mix.appendBytes };
 }
 
 function coverageOf(event: DriverEvent): string {

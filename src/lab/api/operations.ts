@@ -38,9 +38,9 @@ const LONGEST_SNAPSHOT_MS = 600_000;
 /** The parts of the page that the operations use. Null: no node is running. */
 export interface OperationDeps {
   readonly config: PageConfig;
-  readonly calls: DataCalls;
-  running(): LabHandle | null;
-  snapshot(): LabStatus | null;
+  readonly calls: Pick<DataCalls, 'write' | 'call'>;
+  running(): Pick<LabHandle, 'node' | 'within'> | null;
+  snapshot(): Pick<LabStatus, 'members'> | null;
   rules(): FaultRule[];
   setRules(rules: readonly FaultRule[]): Promise<void>;
   clearRules(ids?: readonly string[]): Promise<string[]>;

@@ -2,6 +2,7 @@ import type { FaultRule, NodeAction, TestRunOptions } from '../api.ts';
 import type { Operation } from '../use/operation.ts';
 import { saveText } from './save.ts';
 import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import type { Steer } from '../simulated/contract.ts';
 import type { LessonAct, PageController } from '../view.ts';
 import * as text from './texts/action.ts';
 
@@ -54,6 +55,10 @@ export type Action =
   /** Moves this tab to the cluster that the fragment of a join link names. */
   | { kind: 'follow-link'; fragment: string }
   | { kind: 'reload' }
+  /** Shows the simulated cluster, and begins a lesson or shows a place there. */
+  | { kind: 'simulate'; lesson?: string; place?: string }
+  | { kind: 'show-real' }
+  | { kind: 'steer'; steer: Steer }
   | { kind: 'dismiss-discarded' };
 
 /** Crosses shadow roots up to the app. */

@@ -69,11 +69,15 @@ export class Cluster extends LitElement {
           }
         </header>
         <tabraft-ring .view=${view} .playback=${this.playback} .moments=${this.moments}></tabraft-ring>
-        <tabraft-playback-bar
-          .playback=${this.playback}
-          .events=${view.live.events}
-          .first=${this.moments?.first ?? null}
-        ></tabraft-playback-bar>
+        ${
+          view.simulated
+            ? html`<tabraft-time-bar .view=${view.simulated} .playback=${this.playback}></tabraft-time-bar>`
+            : html`<tabraft-playback-bar
+                .playback=${this.playback}
+                .events=${view.live.events}
+                .first=${this.moments?.first ?? null}
+              ></tabraft-playback-bar>`
+        }
         <details .open=${this.isOpen} @toggle=${this.#onToggle}>
           <summary>${text.members}</summary>
           ${this.isOpen ? html`<tabraft-members .view=${view}></tabraft-members>` : nothing}

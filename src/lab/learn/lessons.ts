@@ -168,10 +168,11 @@ export class Lessons extends LitElement {
   }
 
   #list(view: PageView): unknown {
-    const hindrance = hindranceOf(view);
+    // A simulated cluster starts anew for a lesson, so nothing hinders it.
+    const hindrance = view.simulated ? null : hindranceOf(view);
     return html`
-      <p>${text.about}</p>
-      ${stateBox(hindrance ?? READY, (action) => this.dispatchEvent(new ActionEvent(action)))}
+      <p>${view.simulated ? text.aboutSimulated : text.about}</p>
+      ${view.simulated ? nothing : stateBox(hindrance ?? READY, (action) => this.dispatchEvent(new ActionEvent(action)))}
       ${COURSES.map(({ course, title }) => {
         const lessons = LESSONS.filter((lesson) => lesson.course === course);
         const minutes = lessons.reduce((sum, lesson) => sum + lesson.minutes, 0);
@@ -185,13 +186,21 @@ export class Lessons extends LitElement {
           </ol>
         `;
       })}
+      <div class="course">
+        <h3>${text.whyRules}</h3>
+        <wa-button
+          appearance="outlined"
+          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'simulate', place: 'play' }))}
+          >${text.switchOff}</wa-button
+        >
+      </div>
       <p class="small soft">${text.sections(PAPER)}</p>
     `;
   }
 
   #row({ name, title, about, source, minutes }: LessonDescription, isHindered: boolean): unknown {
     const isSeen = this.seen.includes(name);
-    const begin = isSeen ? text.again : text.begin;
+    const begin = isHindered ? text.simulate : isSeen ? text.again : text.begin;
     return html`<li>
       <div>
         <div class="title">
@@ -202,10 +211,15 @@ export class Lessons extends LitElement {
       </div>
       <wa-button
         appearance="outlined"
-        ?disabled=${isHindered}
         @click=${() => {
           this.#isFollowed = true;
-          this.dispatchEvent(new ActionEvent({ kind: 'lesson', act: { do: 'begin', name } }));
+          this.dispatchEvent(
+            new ActionEvent(
+              isHindered
+                ? { kind: 'simulate', lesson: name }
+                : { kind: 'lesson', act: { do: 'begin', name } },
+            ),
+          );
         }}
         >${label(begin, `${begin}: ${title}`)}</wa-button
       >
@@ -226,7 +240,7 @@ function stateBox(state: Hindrance, act: (action: Action) => void): unknown {
     appearance=${isReady ? 'plain' : 'filled-outlined'}
   >
     <div class="state">
-      <p>${state.text}</p>
+      <p>${state.text} ${isReady ? nothing : text.orSimulate}</p>
       ${
         offer === null
           ? nothing

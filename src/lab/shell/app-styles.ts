@@ -7,7 +7,11 @@ export const styles = css`
     --on-accent: light-dark(#fff, #131618);
     display: block;
     min-block-size: 100vh;
+    outline: none;
     border-block-start: 4px solid var(--accent);
+  }
+  :host([hidden]) {
+    display: none;
   }
   .page {
     max-inline-size: 88rem;

@@ -34,7 +34,7 @@ import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import * as text from './texts/app.ts';
 import { canStartAnew, type OpenPairing, type PageController, type PageView, type Span } from '../view.ts';
-import { FIRST_PLACE, viewOf } from './views.ts';
+import { FIRST_PLACE, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
 import { whenVisible } from './when-visible.ts';
 
 const SECTIONS = '.columns [id]';
@@ -50,8 +50,7 @@ export class App extends LitElement {
   @query('tabraft-confirm-dialog') private readonly dialog?: ConfirmDialog;
   @query('tabraft-timeline-section') private readonly timeline!: TimelineSection | null;
 
-  readonly #playback = new Playback();
-  readonly #moments = new Moments();
+  readonly #own = { playback: new Playback(), moments: new Moments() };
   readonly #views = new SectionViews(this, SECTIONS, LISTS);
   readonly #states = new LocalStates(
     this,
@@ -61,13 +60,17 @@ export class App extends LitElement {
   readonly #locks = new LockRequests(
     this,
     () => this.controller,
-    () => this.#views.isInSight('data'),
+    () => !this.isSimulated && this.#views.isInSight('data'),
   );
-  readonly #memory = new TabMemory(this, 'place', () => ({ here: this.here }));
-  @state() private here: string = this.#memory.before.here ?? FIRST_PLACE;
+  readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({
+    here: this.here,
+  }));
+  /** The id of the place that shows. */
+  @state() here: string = this.#memory.before.here ?? FIRST_PLACE;
   #recorded: PageView | null = null;
   readonly #actions = new PageActions(this, this.#locks, {
     controller: () => this.controller,
+    isSimulated: this.isSimulated,
     ask: async (question) => (await this.dialog?.ask(question)) === true,
   });
   /** What the search looks for, besides what the person types. */
@@ -77,10 +80,11 @@ export class App extends LitElement {
   #isSeen = false;
   #isExporting = false;
 
-  constructor() {
+  /** A page with a simulated cluster is an element of its own, so that it shares no state with the real one. */
+  constructor(private readonly isSimulated = false) {
     super();
     new CoveredTop(this, '#cluster');
-    this.#playback.subscribe(() => this.requestUpdate());
+    this.#own.playback.subscribe(() => this.requestUpdate());
     new ViewSubscription(this, () => this.controller);
     this.addEventListener('tabraft-action', ({ detail }) => this.#actions.run(detail));
     this.addEventListener('tabraft-reveal', ({ detail }) => void this.#reveal(detail));
@@ -91,6 +95,18 @@ export class App extends LitElement {
   }
 
   static override readonly styles = styles;
+
+  get #playback(): Playback {
+    return (this.controller?.simulator ?? this.#own).playback;
+  }
+
+  get #moments(): Moments {
+    return (this.controller?.simulator ?? this.#own).moments;
+  }
+
+  get #shownView(): View {
+    return viewOf(this.here, this.isSimulated ? SIMULATED_VIEWS : VIEWS);
+  }
 
   override render(): unknown {
     const view = this.controller?.view ?? null;
@@ -112,7 +128,7 @@ export class App extends LitElement {
   }
 
   async #load(
-    part: () => Promise<unknown> = () => Promise.all([viewOf(this.here).load(), import('./later.ts')]),
+    part: () => Promise<unknown> = () => Promise.all([this.#shownView.load(), import('./later.ts')]),
   ): Promise<void> {
     try {
       await part();
@@ -128,7 +144,7 @@ export class App extends LitElement {
     const view = this.controller?.view ?? null;
     if (view === null || view === this.#recorded) return;
     this.#recorded = view;
-    if (view.live.nodes.length > 0) this.#moments.add(momentOf(view, pageTime()));
+    if (view.live.nodes.length > 0 && !this.isSimulated) this.#moments.add(momentOf(view, pageTime()));
   }
 
   override updated(): void {
@@ -138,7 +154,7 @@ export class App extends LitElement {
     const { name } = view.status;
     this.style.setProperty('--hue', String(hueOf(name)));
     this.style.setProperty('--chroma', String(chromaOf(name)));
-    showInTabStrip(view);
+    if (!this.isSimulated) showInTabStrip(view);
   }
 
   #renderPage(current: PageView): unknown {
@@ -153,8 +169,8 @@ export class App extends LitElement {
           @present=${this.#present}
         ></tabraft-header>
         ${this.#renderFatal()}
-        <tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>
-        <div class="columns" data-view=${viewOf(this.here).id}>
+        ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
+        <div class="columns" data-view=${this.#shownView.id}>
           <tabraft-cluster
             id="cluster"
             .view=${view('cluster')}
@@ -164,7 +180,7 @@ export class App extends LitElement {
           ></tabraft-cluster>
           <div class="place">${this.#nav(current)} ${this.#places(current, view)}</div>
         </div>
-        <tabraft-footer .view=${current}></tabraft-footer>
+        <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
       </main>
       ${
         this.isPresenting
@@ -187,7 +203,7 @@ export class App extends LitElement {
   }
 
   #nav({ live }: PageView): unknown {
-    const { places } = viewOf(this.here);
+    const { places } = this.#shownView;
     if (places.length === 1) return nothing;
     return html`<tabraft-section-nav
         .places=${places}
@@ -216,8 +232,8 @@ export class App extends LitElement {
         ?hidden=${isElsewhere('data')}
         .records=${this.#actions.operations.list}
         .states=${this.#states.view}
-        .locks=${this.#locks.view}
-        .keeping=${current.keeping}
+        .locks=${this.isSimulated ? null : this.#locks.view}
+        .keeping=${this.isSimulated ? null : current.keeping}
         @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => this.#states.setFilter(detail)}
       ></tabraft-data>
       <tabraft-timeline-section
@@ -260,6 +276,7 @@ export class App extends LitElement {
         ?hidden=${isElsewhere('events')}
         .notices=${view('events').notices}
       ></tabraft-notice-list>
+      ${this.isSimulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play>` : nothing}
       <tabraft-join
         id="join"
         ?hidden=${isElsewhere('join')}

@@ -1,9 +1,10 @@
 import { LitElement, css, html, nothing, svg } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import './theme-switch.ts';
 import { isAway, stateOf, type PageView } from '../view.ts';
-import { viewOf, VIEWS } from './views.ts';
+import { SIMULATED_VIEWS, viewOf, VIEWS } from './views.ts';
 import * as text from './texts/header.ts';
 
 /** Asks the page to show another place. */
@@ -49,12 +50,18 @@ export class Header extends LitElement {
         display: flex;
         gap: var(--gap-1);
       }
+      .kinds {
+        display: flex;
+        border: 1px solid var(--line);
+        border-radius: var(--radius-small);
+      }
       .end {
         margin-inline-start: auto;
       }
       @media (max-width: 40rem) {
         /* It is for a large screen. */
-        .present {
+        .present,
+        .count {
           display: none;
         }
         nav {
@@ -74,11 +81,11 @@ export class Header extends LitElement {
   override render(): unknown {
     const { view } = this;
     return html`<div class="bar">
-      ${BRAND} ${view === null ? nothing : this.#nav()}
+      ${BRAND} ${view === null ? nothing : this.#nav(view)}
       <div class="row end">
-        ${view === null ? nothing : html`<span class="small soft number">${tabsText(view)}</span>`}
+        ${view === null ? nothing : this.#kinds(view)}
         ${
-          view === null
+          view === null || view.simulated
             ? nothing
             : html`<wa-button
                 class="present"
@@ -93,21 +100,32 @@ export class Header extends LitElement {
     </div>`;
   }
 
-  #nav(): unknown {
-    const current = viewOf(this.here);
+  #kinds({ simulated, ...view }: PageView): unknown {
+    const act = (kind: 'simulate' | 'show-real') => () => this.dispatchEvent(new ActionEvent({ kind }));
+    return html`${simulated ? nothing : html`<span class="small soft number count">${tabsText(view)}</span>`}
+      <div class="kinds" role="group" aria-label=${text.kind}>
+        ${choice(text.real, !simulated, act('show-real'))}
+        ${choice(text.simulated, !!simulated, act('simulate'))}
+      </div>`;
+  }
+
+  #nav({ simulated }: PageView): unknown {
+    const views = simulated ? SIMULATED_VIEWS : VIEWS;
+    const current = viewOf(this.here, views);
     return html`<nav aria-label=${text.views}>
-      ${VIEWS.map(
-        (view) =>
-          html`<wa-button
-            variant=${view === current ? 'brand' : 'neutral'}
-            appearance=${view === current ? 'accent' : 'plain'}
-            size="s"
-            @click=${() => this.dispatchEvent(new GoToEvent(view.places[0].id))}
-            >${view.label}${view === current ? html`<span class="hidden-text">${text.shown}</span>` : nothing}</wa-button
-          >`,
-      )}
+      ${views.map((view) => choice(view.label, view === current, () => this.dispatchEvent(new GoToEvent(view.places[0].id))))}
     </nav>`;
   }
+}
+
+function choice(label: string, isShown: boolean, onClick: () => void): unknown {
+  return html`<wa-button
+    variant=${isShown ? 'brand' : 'neutral'}
+    appearance=${isShown ? 'accent' : 'plain'}
+    size="s"
+    @click=${onClick}
+    >${label}${isShown ? html`<span class="hidden-text">${text.shown}</span>` : nothing}</wa-button
+  >`;
 }
 
 /** Three tabs, tied together. */

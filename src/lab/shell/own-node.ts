@@ -55,7 +55,7 @@ export class OwnNode extends LitElement {
       <div>
         <div class="role">${icon(roleIcon(view))}${text.role(view.status.role, isPaused(view))}</div>
         <p class="small soft" role="status" aria-label=${text.state} aria-atomic="true">
-          ${statusText(view)}
+          ${view.simulated?.seatText ?? statusText(view)}
         </p>
       </div>
     `;

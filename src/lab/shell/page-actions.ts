@@ -15,6 +15,7 @@ const GOOD_NEWS_MS = 8000;
 
 interface ActionDeps {
   controller(): PageController | null;
+  readonly isSimulated: boolean;
   /** Whether the person wants it. */
   ask(question: Confirmation): Promise<boolean>;
 }
@@ -33,7 +34,7 @@ export class PageActions implements ReactiveController {
     private readonly locks: LockRequests,
     private readonly deps: ActionDeps,
   ) {
-    this.operations = new OperationRecords(host);
+    this.operations = new OperationRecords(host, !deps.isSimulated);
     host.addController(this);
   }
 
@@ -72,6 +73,12 @@ export class PageActions implements ReactiveController {
       case 'lesson':
         this.#controller?.lesson(action.act);
         return;
+      case 'steer':
+        this.#controller?.simulator?.steer(action.steer);
+        return;
+      case 'simulate':
+      case 'show-real':
+        return; // `main.ts` shows the other page.
       case 'open-class':
         void this.#openClass();
         return;

@@ -51,8 +51,20 @@ export const VIEWS: readonly View[] = [
   },
 ];
 
+/** A simulated cluster has no other devices to invite, and no tabs to test. */
+export const SIMULATED_VIEWS: readonly View[] = VIEWS.map((view) =>
+  view.id === 'invite'
+    ? {
+        id: 'play',
+        label: text.play,
+        places: [{ id: 'play', label: text.freePlay }],
+        load: () => Promise.resolve(),
+      }
+    : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [Place] },
+);
+
 export const FIRST_PLACE = LEARN.places[0].id;
 
-export function viewOf(place: string): View {
-  return VIEWS.find(({ places }) => places.some(({ id }) => id === place)) ?? LEARN;
+export function viewOf(place: string, views = VIEWS): View {
+  return views.find(({ places }) => places.some(({ id }) => id === place)) ?? LEARN;
 }

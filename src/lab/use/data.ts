@@ -20,7 +20,8 @@ export class Data extends LitElement {
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
-  @property({ attribute: false }) locks: LocksView = { rows: [], notice: null };
+  /** Null: this kind of cluster offers no locks. */
+  @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
   @property({ attribute: false }) keeping: KeepingView | null = null;
 
   static override readonly styles = [
@@ -60,9 +61,9 @@ export class Data extends LitElement {
           <summary>${text.transaction}</summary>
           <tabraft-transaction-form .latest=${latestOf(true)}></tabraft-transaction-form>
         </details>
-        <details>
+        <details ?hidden=${this.locks === null}>
           <summary>${text.locks}</summary>
-          <tabraft-locks .locks=${this.locks}></tabraft-locks>
+          ${this.locks === null ? null : html`<tabraft-locks .locks=${this.locks}></tabraft-locks>`}
         </details>
         ${this.keeping === null ? null : html`<tabraft-keeping .keeping=${this.keeping}></tabraft-keeping>`}
       </section>

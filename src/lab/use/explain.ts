@@ -5,8 +5,8 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { storyOf } from '../../trace/story/story.ts';
 import type { Story, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';
-import { deviceTime, pageTime } from '../page-time.ts';
-import type { PageController } from '../view.ts';
+import { deviceTime } from '../page-time.ts';
+import { timeOf, type PageController } from '../view.ts';
 import { formatTime } from '../common/texts/format.ts';
 import type { OperationRecord } from './operation.ts';
 import * as text from './texts/explain.ts';
@@ -38,8 +38,8 @@ export async function storyOfTested({ call, key }: Operation, controller: PageCo
   const write = test?.openWrites.find((one) => one.call === call);
   const tries = (write?.tries ?? []).flatMap(({ member, from, to }) => {
     const node = status.members.find(({ name }) => name === member)?.id;
-    const timeOf = (ms: number): number => deviceTime((test?.historyBegin ?? 0) + ms);
-    return node === undefined ? [] : [{ node: node as MemberId, from: timeOf(from), to: timeOf(to) }];
+    const dateOf = (ms: number): number => deviceTime((test?.historyBegin ?? 0) + ms);
+    return node === undefined ? [] : [{ node: node as MemberId, from: dateOf(from), to: dateOf(to) }];
   });
   const [first] = tries;
   const digest = write?.digest ?? null;
@@ -48,8 +48,8 @@ export async function storyOfTested({ call, key }: Operation, controller: PageCo
   return storyOfTries(events, { key, digest, tries }, tellingOf(controller));
 }
 
-async function eventsSince(from: number, { api }: PageController): Promise<readonly TraceEvent[]> {
-  const span = { from: from - BEFORE_MS, to: deviceTime(pageTime()) };
+async function eventsSince(from: number, { api, view }: PageController): Promise<readonly TraceEvent[]> {
+  const span = { from: from - BEFORE_MS, to: deviceTime(timeOf(view)) };
   return parseTrace(await api.trace.export('jsonl', 'cluster', span)).events;
 }
 

@@ -1,6 +1,6 @@
 import type { ReactiveControllerHost } from 'lit';
 import { pageTime } from '../page-time.ts';
-import type { PageController } from '../view.ts';
+import { timeOf, type PageController } from '../view.ts';
 import { runOperation, type Operation, type OperationRecord } from './operation.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/operation-records.ts';
@@ -13,9 +13,13 @@ export class OperationRecords {
   list: readonly OperationRecord[];
   #nextId: number;
 
-  constructor(private readonly host: ReactiveControllerHost) {
-    const memory = new TabMemory(host, 'operations', () => ({ records: this.list.map(afterReload) }));
-    this.list = memory.before.records ?? [];
+  /** `isKept`: false for a simulated cluster, which a reload starts anew. */
+  constructor(
+    private readonly host: ReactiveControllerHost,
+    isKept: boolean,
+  ) {
+    const read = (): { records: OperationRecord[] } => ({ records: this.list.map(afterReload) });
+    this.list = (isKept ? new TabMemory(host, 'operations', read).before.records : null) ?? [];
     this.#nextId = 1 + Math.max(0, ...this.list.map(({ id }) => id));
   }
 
@@ -23,17 +27,18 @@ export class OperationRecords {
     return this.list.some(({ result }) => result === null);
   }
 
-  async run(operation: Operation, { api, view }: PageController): Promise<void> {
+  async run(operation: Operation, { api, view, simulator }: PageController): Promise<void> {
     const { leader, term } = view.status;
     const record: OperationRecord = {
-      ...{ id: this.#nextId, operation, startedAt: pageTime(), result: null },
+      ...{ id: this.#nextId, operation, startedAt: timeOf(view), result: null },
       lead: { leader, term },
     };
     this.#nextId += 1;
     this.#change([record, ...this.list].slice(0, MAX_RECORDS));
-    const start = performance.now();
+    const clock = simulator ?? performance;
+    const start = clock.now();
     const outcome = await runOperation(operation, api);
-    const result = { outcome, durationMs: performance.now() - start };
+    const result = { outcome, durationMs: Math.max(0, clock.now() - start) };
     this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
   }
 

@@ -19,6 +19,7 @@ import { members } from './members.ts';
 import { page } from './page.ts';
 import { read } from './read.ts';
 import { reload } from './reload.ts';
+import { rewind } from './rewind.ts';
 import { sim } from './sim.ts';
 import { size } from './size.ts';
 import { soak } from './soak.ts';
@@ -32,5 +33,5 @@ import { watch } from './watch.ts';
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
-  ...[core, keys, sim, testNetwork, check, size, soak, state, backup],
+  ...[core, keys, sim, rewind, testNetwork, check, size, soak, state, backup],
 ];

@@ -12,6 +12,7 @@ import {
   type MutantResult,
   type SweepResult,
 } from '../../sim/sweep.ts';
+import { linkOf } from '../../sim/steered/link.ts';
 import { SimTraces } from '../../sim/traces.ts';
 import { nameOf } from '../../sim/world.ts';
 import { HOME } from './home/checkout.ts';
@@ -48,9 +49,12 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --help          print this text
 
 Exit status: 0 success; 1 an invariant was violated, a mutant survived, or the sweep covered too
-little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it.`;
+little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a link to its
+moment in the lab.`;
 
 const LAST_EVENTS = 40;
+/** Where the lab is by default. A link works on any other address too. */
+const LAB_URL = 'http://localhost:5173/';
 
 let isInterrupted = false;
 process.once('SIGINT', () => {
@@ -167,6 +171,8 @@ async function runSweep({ json, ...settings }: Settings): Promise<number> {
 
 interface Explanation {
   readonly command: string;
+  /** The lab at the moment of the violation. Null: the lab cannot show whole tabs. */
+  readonly link: string | null;
   readonly lastEvents: readonly string[];
   readonly faults: readonly Fault[];
 }
@@ -174,7 +180,7 @@ interface Explanation {
 /** Runs the seed again and keeps the last events. Then looks for fewer faults that cause the same violation. */
 async function explain(
   settings: Omit<Settings, 'json'>,
-  { seed, violation }: RunResult,
+  { seed, violation, steps, virtualMs, hash }: RunResult,
   progress: ProgressLine,
 ): Promise<Explanation> {
   const lines: string[] = [];
@@ -200,7 +206,12 @@ async function explain(
     ...(nodes === null ? [] : [`--nodes ${nodes}`]),
     ...(mutant === null ? [] : [`--mutant ${mutant.name}`]),
   ];
-  return { command: HOME.command('sim', options.join(' ')), lastEvents: lines, faults };
+  const setup = { kind: 'seed', seed, nodes: nodes as 3 | 5 | null, mutant: mutant?.name ?? null } as const;
+  const link =
+    algorithm === 'tabs'
+      ? null
+      : LAB_URL + linkOf({ setup: { ...setup, algorithm }, steps: [], at: [steps, virtualMs], hash });
+  return { command: HOME.command('sim', options.join(' ')), link, lastEvents: lines, faults };
 }
 
 function printSweep(result: SweepResult, realMs: number, failure: Explanation | null): void {
@@ -224,6 +235,7 @@ function printSweep(result: SweepResult, realMs: number, failure: Explanation | 
   console.log(`\nThese faults are enough to cause it:`);
   for (const fault of failure.faults) console.log(`  ${JSON.stringify(fault)}`);
   console.log(`\nTo repeat it: ${failure.command}\nTo see every event: ${failure.command} --trace`);
+  if (failure.link !== null) console.log(`To see that moment, start the lab and open ${failure.link}`);
 }
 
 function counts(counters: Readonly<Record<string, number>>): string {

@@ -1,4 +1,5 @@
 import { pageTime } from '../../page-time.ts';
+import type { Flight } from '../../diagram/ring/flights.ts';
 import type { Span } from '../../view.ts';
 
 /**
@@ -14,6 +15,13 @@ const REPLAY_MS = 8000;
 
 export type Mode = 'live' | 'playing' | 'paused';
 
+/** The present of a simulated cluster. Its messages are known while they are in flight. */
+export interface Present {
+  now(): number;
+  isPaused(): boolean;
+  flights(): readonly Flight[];
+}
+
 /** The clock of the pictures: live, slower, paused, or in the past. It does not affect the nodes. */
 export class Playback {
   #mode: Mode = 'live';
@@ -24,7 +32,11 @@ export class Playback {
   /** Ends a replay. */
   #end: ReturnType<typeof setTimeout> | null = null;
 
-  constructor(private readonly wall: () => number = pageTime) {}
+  /** `present`: the clock of a simulated cluster, which has no delay. Null: the nodes run in real time. */
+  constructor(
+    private readonly wall: () => number = pageTime,
+    readonly present: Present | null = null,
+  ) {}
 
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
@@ -39,14 +51,19 @@ export class Playback {
     return this.#slowness;
   }
 
+  /** Nothing moves. */
+  get isStill(): boolean {
+    return this.#mode === 'paused' || (this.#mode === 'live' && this.present?.isPaused() === true);
+  }
+
   /** How far the pictures' clock moves in one millisecond of real time. */
   get rate(): number {
-    return this.#mode === 'paused' ? 0 : 1 / this.#slowness;
+    return this.isStill ? 0 : 1 / this.#slowness;
   }
 
   /** The newest moment that can be shown. */
   get edge(): number {
-    return this.wall() - LIVE_DELAY_MS;
+    return this.present?.now() ?? this.wall() - LIVE_DELAY_MS;
   }
 
   /** The moment that is shown, in milliseconds since the epoch. */

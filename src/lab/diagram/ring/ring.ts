@@ -6,8 +6,7 @@ import { InSight } from '../../common/in-sight.ts';
 import { Palette } from '../../common/palette.ts';
 import { momentOf, type Moment, type Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
-import { pageTime } from '../../page-time.ts';
-import type { Picture } from '../../view.ts';
+import { timeOf, type Picture } from '../../view.ts';
 import { drawFlights } from './draw.ts';
 import { FLIGHT_KINDS, flightsAt, type InFlight } from './flights.ts';
 import { linkText } from '../texts/ring/link.ts';
@@ -192,13 +191,16 @@ export class Ring extends LitElement {
   #shownMoment(): Moment | null {
     const { view, playback, moments } = this;
     if (view === null) return null;
-    if (playback === null || moments === null || playback.mode === 'live') return momentOf(view, pageTime());
+    if (playback === null || moments === null || playback.mode === 'live')
+      return momentOf(view, timeOf(view));
     return moments.at(playback.at, view.live.events);
   }
 
   #inFlight(): InFlight {
     const { view, playback } = this;
     if (view === null || playback === null) return { flights: [], skipped: 0 };
+    if (playback.mode === 'live' && playback.present !== null)
+      return { flights: playback.present.flights(), skipped: 0 };
     return flightsAt(view.live.events, playback.at, playback.slowness);
   }
 
@@ -233,7 +235,7 @@ export class Ring extends LitElement {
     if (canvas === null || view === null || playback === null || moment === null) return;
     const { members } = moment;
     const places = new Map(placesOf(members).map((place, at) => [members[at]?.id ?? '', place]));
-    const isStill = playback.mode === 'paused';
+    const { isStill } = playback;
     const calm = isCalm();
     const { flights } = calm && !isStill ? { flights: [] } : this.#inFlight();
     if (flights.length > 0 || this.#isDrawn)

@@ -105,7 +105,8 @@ export class Curves extends LitElement {
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
     this.#unsubscribe ??= this.playback?.subscribe(() => this.#show()) ?? null;
-    if (changed.has('live') && this.live !== null) this.#collector.take(this.live, pageTime());
+    if (changed.has('live') && this.live !== null)
+      this.#collector.take(this.live, this.playback?.present?.now() ?? pageTime());
   }
 
   override render(): unknown {

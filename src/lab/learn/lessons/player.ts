@@ -24,10 +24,10 @@ export class Lessons {
   #run: LessonRun | null = null;
   #isBusy = false;
 
-  constructor(private readonly deps: LessonsDeps) {
-    // Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped.
-    addEventListener('pagehide', () => void this.#run?.stage.heal());
-  }
+  constructor(private readonly deps: LessonsDeps) {}
+
+  /** Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped. */
+  readonly onPageHide = (): void => void this.#run?.stage.heal();
 
   get underWay(): string | null {
     return this.#run?.name ?? null;

@@ -1,5 +1,4 @@
 import { messageOf } from '../../../core/error-text.ts';
-import { pageTime } from '../../page-time.ts';
 import type { LessonMoment, LessonView, Span } from '../../view.ts';
 import { NotSeen, Stage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
@@ -143,10 +142,10 @@ export class LessonRun {
   }
 
   async #timed<T>(play: () => Promise<T>): Promise<{ found: T; span: Span }> {
-    const from = pageTime();
+    const from = this.stage.scene.now;
     const found = await play();
     this.#end.signal.throwIfAborted();
-    return { found, span: { from, to: pageTime() } };
+    return { found, span: { from, to: this.stage.scene.now } };
   }
 
   #add(tell: string): void {

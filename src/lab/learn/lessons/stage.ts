@@ -1,9 +1,8 @@
 import type { FaultRule, Failure, Instruction, NodeAction, ReadResult, WriteResult } from '../../api.ts';
 import type { ClusterPort } from '../../consistency/cluster.ts';
-import { sleep } from '../../consistency/time.ts';
 import { messageOf } from '../../../core/error-text.ts';
-import { pageTime } from '../../page-time.ts';
-import type { PageView } from '../../view.ts';
+import { systemClock, type Clock } from '../../../runtime/clock.ts';
+import { timeOf, type PageView } from '../../view.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from './rule-prefix.ts';
 import { describeScene, disorderIn, holders, sceneOf, type Scene } from './scene.ts';
@@ -24,6 +23,8 @@ export interface Cast {
 
 export interface StageDeps {
   readonly port: ClusterPort;
+  /** The cluster's time. Absent: real time. */
+  readonly clock?: Pick<Clock, 'now' | 'after'>;
   view(): PageView;
   /** Calls back after every change of the view. Returns a function that ends this. */
   subscribe(listener: () => void): () => void;
@@ -71,7 +72,8 @@ export class Stage {
   readonly #rulesSeen = new Set<string>();
   readonly #undo = new Map<string, () => Promise<void>>();
   readonly #keys = { raft: new Set<string>(), abd: new Set<string>() };
-  #patience: ReturnType<typeof setTimeout> | null = null;
+  /** Cancels the lesson's time limit. */
+  #patience: (() => void) | null = null;
   #unwatch: (() => void) | null = null;
 
   constructor(
@@ -84,7 +86,12 @@ export class Stage {
   }
 
   get scene(): Scene {
-    return sceneOf(this.deps.view(), pageTime());
+    const view = this.deps.view();
+    return sceneOf(view, timeOf(view));
+  }
+
+  get clock(): Pick<Clock, 'now' | 'after'> {
+    return this.deps.clock ?? systemClock;
   }
 
   get cast(): Cast {
@@ -109,7 +116,7 @@ export class Stage {
     signal?.throwIfAborted();
     return new Promise<T>((resolve, reject) => {
       const end = (settle: () => void): void => {
-        clearTimeout(timer);
+        cancel();
         unsubscribe();
         signal?.removeEventListener('abort', onAbort);
         settle();
@@ -119,10 +126,10 @@ export class Stage {
         if (found !== null) end(() => resolve(found));
       };
       const onAbort = (): void => end(() => reject(signal?.reason as Error));
-      const timer = setTimeout(() => {
+      const cancel = this.clock.after(limitMs, () => {
         const seen = describeScene(this.scene);
         end(() => reject(new NotSeen(text.inVain(limitMs, what, seen))));
-      }, limitMs);
+      });
       const unsubscribe = this.deps.subscribe(check);
       signal?.addEventListener('abort', onAbort, { once: true });
       check();
@@ -162,7 +169,7 @@ export class Stage {
   }
 
   async rest(ms: number): Promise<void> {
-    await sleep(ms, this.hooks.signal);
+    await new Promise<void>((resolve) => this.clock.after(ms, resolve));
     this.hooks.signal.throwIfAborted();
   }
 
@@ -239,7 +246,7 @@ export class Stage {
     const isReplaced = this.scene.learners > 0 && replaceVoterMs !== null;
     const limitMs = isReplaced ? Math.min(PATIENCE_MS, 0.8 * replaceVoterMs) : PATIENCE_MS;
     const reason = text.tooLong(limitMs, isReplaced);
-    this.#patience = setTimeout(() => this.hooks.onEnd(new NotSeen(reason)), limitMs);
+    this.#patience = this.clock.after(limitMs, () => this.hooks.onEnd(new NotSeen(reason)));
     this.#unwatch = this.#watchRules();
   }
 
@@ -258,7 +265,7 @@ export class Stage {
    * repair.
    */
   async heal(): Promise<string[]> {
-    if (this.#patience !== null) clearTimeout(this.#patience);
+    this.#patience?.();
     this.#unwatch?.();
     const undone = [...this.#undo.values()];
     this.#undo.clear();
@@ -371,12 +378,12 @@ export class Stage {
     args: readonly unknown[],
   ): Promise<Timed<R>> {
     this.hooks.signal.throwIfAborted();
-    const begun = performance.now();
+    const begun = this.clock.now();
     const result = (await this.deps.port.call(at, method, args)) as R;
     // The call never reached a node, so its result says nothing about an algorithm.
     if (result.outcome === 'failed' && result.code === 'unreachable')
       throw new NotSeen(text.notThere(at, result.reason));
-    return { ...result, ms: performance.now() - begun };
+    return { ...result, ms: this.clock.now() - begun };
   }
 }
 

@@ -8,3 +8,7 @@ export const present = 'Present';
 export function openTabs(open: number, wanted: number): string {
   return `${open} of ${plural(wanted, 'tab')}`;
 }
+
+export const kind = 'Kind of cluster';
+export const real = 'Real tabs';
+export const simulated = 'Simulated';

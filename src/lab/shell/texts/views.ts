@@ -17,3 +17,6 @@ export const events = 'Events';
 
 export const invite = 'Invite';
 export const join = 'Join';
+
+export const play = 'Play';
+export const freePlay = 'Free play';

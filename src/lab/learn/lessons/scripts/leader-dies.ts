@@ -49,13 +49,13 @@ async function ask(run: LessonRun, victim: string, handed: string): Promise<void
       { label: text.allWait(victim), no: text.butTimers },
     ],
     play: async () => {
-      const begun = performance.now();
+      const begun = stage.clock.now();
       await stage.crash(victim);
       const election = await stage.until(text.anotherLeader, (scene) => {
         const found = electionIn(scene, victim, term);
         return found !== null && found.voters.length > 0 ? found : null;
       });
-      return { ...election, ms: performance.now() - begun };
+      return { ...election, ms: stage.clock.now() - begun };
     },
     judge: (election) => ({
       right: 1,

@@ -1,0 +1,128 @@
+import { ClusterError } from '../../cluster/index.ts';
+import type { PageConfig } from '../../config/schema.ts';
+import type { OperationAnswer, OperationCall } from '../../node/contract.ts';
+import { itemView } from '../../node/item-view.ts';
+import { findNode } from '../../sim/steered/actor.ts';
+import type { Act } from '../../sim/steered/script.ts';
+import { formatEvent } from '../../trace/event.ts';
+import { EVER, exportRange } from '../../trace/export.ts';
+import type { Instruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
+import { createOperations, type OperationDeps } from '../api/operations.ts';
+import { describeEntry } from '../node/log-view.ts';
+import { SEED_RULE, type Observer } from './observer.ts';
+import type { Player } from './player.ts';
+import * as text from './texts/player.ts';
+
+export interface SimulatedParts {
+  readonly config: PageConfig;
+  readonly player: Player;
+  observer(): Observer;
+}
+
+const refuse = (): Promise<never> =>
+  Promise.reject(new ClusterError('invalid', 'failed', text.needsRealTabs));
+
+/** The calls of `window.tabraft` at one simulated node. Each call that changes the run becomes an act of its script. */
+export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft {
+  const { player } = parts;
+  const status = (): ReturnType<Tabraft['status']> => Promise.resolve(parts.observer().status(name));
+  const act =
+    (action: NodeAction) =>
+    (at = name): Promise<void> =>
+      expectDone(player, [action, at]);
+  return {
+    ...createOperations(operationDeps(parts, name)),
+    status,
+    ready: status,
+    startAnew: refuse,
+    // Only `put` is ever called: for an ephemeral key.
+    cluster: { put: refuse } as unknown as Tabraft['cluster'],
+    node: {
+      pause: act('pause'),
+      resume: act('resume'),
+      restart: act('restart'),
+      crash: act('crash'),
+      campaign: act('campaign'),
+      wipe: act('wipe'),
+    },
+    trace: {
+      export: (format, _, span = EVER) => {
+        const lines = parts
+          .observer()
+          .picture()
+          .live.events.map((event) => `${formatEvent(event)}\n`);
+        return Promise.resolve(exportRange(lines.join(''), span, format));
+      },
+      page: refuse,
+      recording: refuse,
+    },
+    tests: { list: () => [], run: refuse, cancel: refuse, history: refuse, agent: refuse },
+  };
+}
+
+async function expectDone(player: Player, act: Act): Promise<void> {
+  const answer = await player.act(act);
+  if (answer !== null && answer.outcome !== 'ok') throw new Error(answer.reason);
+}
+
+function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
+  const { config, player } = parts;
+  const node = {
+    change: (kind: 'promote' | 'remove' | 'transfer', other: string, timeoutMs: number) =>
+      player.act([kind, name, other, timeoutMs]),
+    takeSnapshot: () => player.act(['snapshot', name]),
+    log: (from: number, to: number): Promise<LogEntryView[]> => {
+      const log = findNode(player.run.world, name)?.raft.log;
+      return Promise.resolve(log?.range(from, Math.min(to, log.lastIndex)).map(describeEntry) ?? []);
+    },
+    ping: refuse,
+    openSession: refuse,
+    captureStates: refuse,
+  };
+  const calls = {
+    write: (instructions: Instruction[], timeoutMs: number) =>
+      player.act(['write', name, instructions, timeoutMs]),
+    call: (call: OperationCall, timeoutMs: number) => callAt(player, name, call, timeoutMs),
+  };
+  return {
+    config,
+    // An answer is of the kind that its call asks for. A simulated node always answers, so `within` needs no timer.
+    calls: calls as OperationDeps['calls'],
+    running: () => ({ node: node as never, within: (_, answer) => answer }),
+    snapshot: () => parts.observer().status(name),
+    rules: () => parts.observer().rules(),
+    setRules: (rules) => expectDone(player, ['set-rules', [...rules]]),
+    clearRules: async (ids) => {
+      const all = parts.observer().rules();
+      const cleared = all.map(({ id }) => id).filter((id) => ids?.includes(id) ?? true);
+      const own = cleared.filter((id) => !id.startsWith(SEED_RULE));
+      if (own.length > 0) await expectDone(player, ['clear-rules', own]);
+      if (own.length < cleared.length) await expectDone(player, ['heal']);
+      return cleared;
+    },
+    links: () => Promise.resolve(parts.observer().links()),
+    between: () => null,
+    call: refuse,
+  };
+}
+
+/** A local read changes nothing, so it is no act. */
+async function callAt(
+  player: Player,
+  name: string,
+  call: OperationCall,
+  timeoutMs: number,
+): Promise<OperationAnswer | null> {
+  if (call.method === 'readRegister') return player.act(['read-register', name, call.key, timeoutMs]);
+  if (call.method === 'writeRegister')
+    return player.act(['write-register', name, call.key, call.value, timeoutMs]);
+  if (call.method !== 'items' || 'limit' in call.of) return refuse();
+  const node = findNode(player.run.world, name);
+  if (call.consistency !== 'local' || node?.isUp !== true)
+    return player.act(['read', name, [...call.of], timeoutMs]);
+  const items = call.of.flatMap((key) => {
+    const item = node.values.item(key);
+    return item === null ? [] : itemView(key, item, true);
+  });
+  return { outcome: 'ok', items, commitIndex: node.raft.commitIndex, lastIndex: node.raft.log.lastIndex };
+}

@@ -1,0 +1,204 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { NODES, type Setup } from '../../sim/steered/script.ts';
+import { controls } from '../common/controls.ts';
+import * as views from '../shell/texts/views.ts';
+import { stateOf, type PageView } from '../view.ts';
+import type { SimulatedView } from './contract.ts';
+import { SAFETY_RULES, setupWithout } from './safety-rules.ts';
+import { steer, steerButton, valueOf } from './steer.ts';
+import * as text from './texts/free-play.ts';
+
+const MAX_MESSAGES = 16;
+const MAX_SEED = 1_000_000;
+const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
+const LOADS = ['none', 'raft', 'abd'] as const;
+
+/** What only a simulated cluster offers: its setup, single messages and timers, a link, and rules to switch off. */
+@customElement('tabraft-free-play')
+export class FreePlay extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** What became of the last attempt to copy this link. */
+  @state() private copied: { readonly link: string; readonly text: string } | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      .part {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-2);
+        border-block-start: 1px solid var(--line);
+        padding-block-start: var(--gap-3);
+      }
+      .setup {
+        align-items: end;
+      }
+      li {
+        display: flex;
+        align-items: center;
+        gap: var(--gap-2);
+        padding-block: var(--gap-1);
+      }
+      li > :first-child {
+        flex: 1;
+        min-inline-size: 0;
+        overflow-wrap: anywhere;
+      }
+      li[aria-current='true'] strong {
+        color: var(--bad);
+      }
+      .link wa-input {
+        flex: 1 1 12rem;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { view } = this;
+    if (view?.simulated === undefined) return nothing;
+    const { simulated } = view;
+    return html`<section aria-labelledby="heading">
+      <header>
+        <h2 id="heading">${views.freePlay}</h2>
+        <span class="small soft"
+          >${text.run(simulated.setup.seed)} <span class="mono hash">${simulated.hash}</span></span
+        >
+      </header>
+      ${this.#setup(view, simulated)}
+      <div class="part">
+        <h3>${text.share}</h3>
+        ${this.#share(simulated)}
+      </div>
+      <div class="part">
+        <h3>${text.timers}</h3>
+        ${timersOf(view)}
+      </div>
+      <div class="part">
+        <h3>${text.inFlight}</h3>
+        ${messagesOf(simulated)}
+      </div>
+      <div class="part">
+        <h3>${text.whyRules}</h3>
+        <p class="small soft">${text.aboutRules}</p>
+        ${rulesOf(simulated)}
+      </div>
+    </section>`;
+  }
+
+  /** Each change starts another run. */
+  #setup({ status }: PageView, { setup, seat }: SimulatedView): unknown {
+    const free =
+      setup.kind === 'free'
+        ? setup
+        : ({ kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const);
+    const start = (change: Partial<Setup & { kind: 'free' }>): void =>
+      steer(this, { do: 'start', setup: { ...free, ...change } });
+    const choice = <T extends string | number>(
+      name: string,
+      options: readonly (readonly [T, string])[],
+      chosen: T | null,
+      onChange: (value: string) => void,
+    ): unknown =>
+      html`<label class="field"
+        ><span class="label">${name}</span>
+        <select @change=${(event: Event) => onChange(valueOf(event))}>
+          ${chosen === null ? html`<option selected disabled>${text.bySeed}</option>` : nothing}
+          ${options.map(([value, shown]) => html`<option value=${value} .selected=${value === chosen}>${shown}</option>`)}
+        </select></label
+      >`;
+    const isFree = setup.kind === 'free';
+    return html`<div class="row setup">
+      ${choice(
+        text.nodes,
+        SIZES.map((size) => [size, String(size)] as const),
+        isFree ? free.nodes : null,
+        (size) => start({ nodes: Number(size) }),
+      )}
+      ${choice(
+        text.clients,
+        LOADS.map((load) => [load, text.loads[load]] as const),
+        isFree ? free.load : null,
+        (load) => start({ load: load as 'none' }),
+      )}
+      ${choice(
+        text.seat,
+        status.members.map(({ name }) => [name, name] as const),
+        seat,
+        (name) => steer(this, { do: 'seat', name }),
+      )}
+      <wa-button appearance="outlined" @click=${() => start({ seed: Math.ceil(Math.random() * MAX_SEED) })}
+        >${text.newRun}</wa-button
+      >
+    </div>`;
+  }
+
+  #share({ link }: SimulatedView): unknown {
+    if (link === null) return html`<div class="row">${steerButton(text.pauseToShare, { do: 'pause' })}</div>`;
+    const copy = async (): Promise<void> => {
+      // Pages that are not secure have no clipboard.
+      const isCopied = await Promise.resolve()
+        .then(() => navigator.clipboard.writeText(link))
+        .then(
+          () => true,
+          () => false,
+        );
+      this.copied = { link, text: isCopied ? text.copied : text.notCopied };
+    };
+    return html`<div class="row link">
+      <wa-input class="unlabelled" size="s" readonly label=${text.link} .value=${link}></wa-input>
+      <wa-button appearance="outlined" size="s" @click=${copy}>${text.copy}</wa-button>
+      <span class="small soft" role="status">${this.copied?.link === link ? this.copied.text : ''}</span>
+    </div>`;
+  }
+}
+
+function timersOf({ status, live, nodes }: PageView): unknown {
+  const waiting = status.members.filter(
+    ({ id, name }) =>
+      stateOf(nodes, name) === 'running' &&
+      live.nodes.some(({ memberId, detail }) => memberId === id && detail.timer !== null),
+  );
+  return html`<p class="small soft">${text.aboutTimers}</p>
+    <div class="row">
+      ${waiting.map(({ name }) => steerButton(name, { do: 'act', act: ['time-out', name] }, text.timeOut(name)))}
+    </div>`;
+}
+
+/** A list that changes many times a second could not be clicked. */
+function messagesOf({ isPaused, messages }: SimulatedView): unknown {
+  if (!isPaused) return html`<div class="row">${steerButton(text.pauseToList, { do: 'pause' })}</div>`;
+  if (messages.length === 0) return html`<p class="small soft">${text.noMessages}</p>`;
+  return html`<ul>
+      ${messages.slice(0, MAX_MESSAGES).map(({ id, from, to, type, arrivesInMs }) => {
+        const message = text.message(type, from, to);
+        return html`<li>
+          <span>${message} <span class="small soft number">${text.arrivesIn(arrivesInMs)}</span></span>
+          ${steerButton(text.drop, { do: 'act', act: ['drop', id] }, `${text.drop}: ${message}`)}
+          ${steerButton(text.delay, { do: 'act', act: ['delay', id] }, `${text.delay}: ${message}`)}
+        </li>`;
+      })}
+    </ul>
+    ${messages.length > MAX_MESSAGES ? html`<p class="small soft">${text.moreMessages(messages.length - MAX_MESSAGES)}</p>` : nothing}`;
+}
+
+function rulesOf({ setup }: SimulatedView): unknown {
+  return html`<ul>
+    ${SAFETY_RULES.map(
+      (rule) =>
+        html`<li aria-current=${rule.mutant === setup.mutant ? 'true' : 'false'}>
+          <div>
+            <strong>${rule.rule}</strong>
+            <p class="small soft">${rule.without} ${rule.source}</p>
+          </div>
+          ${steerButton(text.switchOff, { do: 'break', setup: setupWithout(rule) }, `${text.switchOff}: ${rule.rule}`)}
+        </li>`,
+    )}
+  </ul>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-free-play': FreePlay;
+  }
+}

@@ -1,0 +1,254 @@
+import { TraceInvariants } from '../../check/trace-invariants.ts';
+import type { MemberId } from '../../core/ids.ts';
+import { findMember } from '../../core/raft/configuration.ts';
+import { configurationInForce, snapshotIndex } from '../../core/raft/state.ts';
+import type { SimNode } from '../../sim/node.ts';
+import { findNode } from '../../sim/steered/actor.ts';
+import type { SteeredRun } from '../../sim/steered/steered-run.ts';
+import { nameOf } from '../../sim/world.ts';
+import type { TraceEvent } from '../../trace/event.ts';
+import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
+import { momentOf, Moments } from '../common/playback/moments.ts';
+import { flightKind, type Flight } from '../diagram/ring/flights.ts';
+import { detailOf } from '../node/detail.ts';
+import type { LiveRole } from '../node/live-role.ts';
+import { describeEntry } from '../node/log-view.ts';
+import { describeEvent } from '../node/notices.ts';
+import type { LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
+import type { MessageView } from './contract.ts';
+
+const MAX_EVENTS = 12_000;
+const MAX_NOTICES = 200;
+/** The entries of each log whose content is shown. */
+const SHOWN_ENTRIES = 12;
+const MOMENT_MS = 250;
+/** The ids of the rules that stand for the partitions of a seed begin with this. */
+export const SEED_RULE = 'seed:';
+const MEMBER_ID = /member-0000-\d{4}/g;
+
+/** Describes one simulated world in the terms of the lab's views. It only reads. */
+export class Observer {
+  readonly moments = new Moments();
+  notices: Notice[] = [];
+  #events: readonly TraceEvent[] = [];
+  #newEvents: TraceEvent[] = [];
+  readonly #invariants = new TraceInvariants(true);
+  #momentAt = -Infinity;
+
+  constructor(private readonly run: SteeredRun) {
+    run.onNodeEvent = ({ id }, event) => {
+      const notice = describeEvent(event, nameOf);
+      if (notice === null) return;
+      const text = `${nameOf(id)}: ${notice.text.replace('This tab', 'This node')}`;
+      const added = { ...notice, text, id: (this.notices.at(-1)?.id ?? 0) + 1, time: run.now() };
+      this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
+    };
+  }
+
+  /** Takes what has happened since the last call. */
+  catchUp(): void {
+    const { run } = this;
+    if (run.isMuted()) return;
+    for (const event of run.takeEvents()) {
+      this.#newEvents.push(event);
+      this.#invariants.feed(event);
+    }
+    if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
+    if (run.now() < this.#momentAt + MOMENT_MS) return;
+    this.#momentAt = run.now();
+    this.moments.add(momentOf(this.#state(), run.now()));
+  }
+
+  picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
+    const { live, ...state } = this.#state();
+    const marks = this.#marks();
+    const [events, verdicts] = [this.#allEvents(), this.#invariants.verdicts()];
+    return {
+      ...state,
+      live: { ...live, events, verdicts, entries: this.#entries(marks), ...(marks && { marks }) },
+    };
+  }
+
+  /** The status as the node with this name would report it. */
+  status(name: string): Status {
+    const { world } = this.run;
+    const node = findNode(world, name);
+    const [raft, isUp] = [node?.raft, node?.isUp === true];
+    const { number: epoch = 0, replicas = [], ready = [] } = node?.machine.epochs.epoch ?? {};
+    const leader = isUp ? (raft?.leader ?? null) : (this.#leader()?.id ?? null);
+    return {
+      // Another run has other data at the same index.
+      clusterId: `simulated ${this.#id}`,
+      memberId: node?.id ?? '',
+      name,
+      role: node === undefined ? 'stopped' : roleOf(node),
+      term: raft?.term ?? 0,
+      leader: leader === null ? null : nameOf(leader),
+      commitIndex: raft?.commitIndex ?? 0,
+      appliedIndex: raft?.appliedIndex ?? 0,
+      lastIndex: raft?.log.lastIndex ?? 0,
+      snapshotIndex: raft === undefined ? 0 : snapshotIndex(raft),
+      members: this.#members(),
+      peers: [],
+      registers: { epoch, replicas: replicas.map(nameOf), ready: ready.map(nameOf) },
+      stoppedReason: null,
+      counters: {},
+    };
+  }
+
+  readonly #id = Math.random();
+
+  /** The person's rules, and one for each node that a partition of the seed cuts off from others. */
+  rules(): FaultRule[] {
+    const { world, actor } = this.run;
+    const ids = world.members().map(({ id }) => id);
+    const cuts = ids.flatMap((from): FaultRule[] => {
+      const to = ids.filter((other) => other !== from && world.network.isCut(from, other)).map(nameOf);
+      return to.length === 0 ? [] : [{ id: SEED_RULE + nameOf(from), kind: 'drop', from: nameOf(from), to }];
+    });
+    return [...actor.rules, ...cuts];
+  }
+
+  links(): LinkCounters[] {
+    const members = this.#members();
+    const none = {
+      sent: 0,
+      delivered: 0,
+      dropped: 0,
+      delayed: 0,
+      held: 0,
+      duplicated: 0,
+      reordered: 0,
+      lost: 0,
+    };
+    return members.flatMap((from) =>
+      members
+        .filter((to) => to !== from)
+        .map((to) => ({
+          ...none,
+          ...this.run.counts.get(`${from.id} ${to.id}`),
+          from: from.name,
+          to: to.name,
+        })),
+    );
+  }
+
+  /** The next one to arrive comes first. */
+  messages(): MessageView[] {
+    const { network, scheduler } = this.run.world;
+    return [...network.flights.values()]
+      .map(({ id, message: { from, to, type }, arrivesAt }) => ({
+        id,
+        from: nameOf(from),
+        to: nameOf(to),
+        type,
+        arrivesInMs: Math.round(arrivesAt - scheduler.now),
+      }))
+      .sort((one, other) => one.arrivesInMs - other.arrivesInMs);
+  }
+
+  /** The ends of a link are left out, because the nodes would cover a message there. */
+  flights(): Flight[] {
+    const { network, scheduler } = this.run.world;
+    return [...network.flights.values()].map(({ message: { from, to, type }, leftAt, arrivesAt }) => {
+      const share = (scheduler.now - leftAt) / Math.max(1, arrivesAt - leftAt);
+      return { from, to, kind: flightKind(type), end: 'arrives', progress: 0.2 + 0.6 * share };
+    });
+  }
+
+  /** The detail of the violation, with the names of the members. */
+  violationDetail(): string {
+    return this.run.violation?.detail.replace(MEMBER_ID, (id) => nameOf(id as MemberId)) ?? '';
+  }
+
+  #state(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
+    const members = this.#members();
+    const leader = this.#leader();
+    return {
+      status: { members, leader: leader === undefined ? null : nameOf(leader.id) },
+      rules: this.rules(),
+      nodes: members.map(({ name }) => ({ name, state: stateOf(findNode(this.run.world, name)) })),
+      live: {
+        nodes: this.run.world.members().map((node) => this.#liveNode(node)),
+        events: [],
+        skipped: 0,
+        verdicts: [],
+      },
+    };
+  }
+
+  #allEvents(): readonly TraceEvent[] {
+    if (this.#newEvents.length > 0) this.#events = [...this.#events, ...this.#newEvents].slice(-MAX_EVENTS);
+    this.#newEvents = [];
+    return this.#events;
+  }
+
+  #leader(): SimNode | undefined {
+    const leaders = this.run.world.members().filter(({ isUp, raft }) => isUp && raft.role === 'leader');
+    return leaders.sort((one, other) => other.raft.term - one.raft.term)[0];
+  }
+
+  /** The leader may know a configuration that is not committed yet. */
+  #members(): MemberStatus[] {
+    const { world } = this.run;
+    const leader = this.#leader();
+    const newer = leader === undefined ? [] : configurationInForce(leader.raft).configuration.members;
+    const all = new Map([...world.configuration().members, ...newer].map(({ id, kind }) => [id, kind]));
+    return [...all].map(([id, kind]) => ({
+      id,
+      kind,
+      name: nameOf(id),
+      reachable: findNode(world, nameOf(id))?.isUp === true,
+    }));
+  }
+
+  #liveNode(node: SimNode): LiveNode {
+    const { id, raft, driver, isUp } = node;
+    const detail = detailOf(raft, isUp ? driver.untoldTicks : 0, nameOf);
+    const leader = raft.leader === null ? null : nameOf(raft.leader);
+    return {
+      memberId: id,
+      role: roleOf(node),
+      term: raft.term,
+      leader,
+      detail,
+      at: this.run.now(),
+      seq: this.run.seqOf(id),
+    };
+  }
+
+  #entries(marks: Marks | null): LogEntryView[] {
+    const entries = this.run.world.members().flatMap(({ raft: { log } }) => {
+      const marked = marks?.index ?? 0;
+      const newest = log.range(Math.max(log.firstIndex, log.lastIndex - SHOWN_ENTRIES + 1), log.lastIndex);
+      return [
+        ...newest,
+        ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
+      ];
+    });
+    return [...new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry])).values()].map(
+      describeEntry,
+    );
+  }
+
+  #marks(): Marks | null {
+    const { violation } = this.run;
+    if (violation === null) return null;
+    const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
+    return { members, index: null, term: null, ...violation.about };
+  }
+}
+
+function roleOf({ id, raft, isUp }: SimNode): LiveRole {
+  if (!isUp || raft.removed) return 'stopped';
+  if (raft.role === 'leader') return 'leader';
+  if (raft.role !== 'follower') return 'candidate';
+  const kind = findMember(configurationInForce(raft).configuration, id)?.kind;
+  return kind === undefined ? 'joining' : kind === 'voter' ? 'follower' : 'learner';
+}
+
+function stateOf(node: SimNode | undefined): NodeState {
+  if (node === undefined) return 'gone';
+  if (!node.isUp) return 'stopped';
+  return node.driver.isPaused || node.process.isFrozen ? 'paused' : 'running';
+}

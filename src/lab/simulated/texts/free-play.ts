@@ -1,0 +1,48 @@
+export const nodes = 'Nodes';
+export const clients = 'Busy clients';
+export const seat = 'You act at';
+export const bySeed = 'By the seed';
+export const newRun = 'New run';
+export const loads = { none: 'None', raft: 'Raft', abd: 'ABD' };
+
+export const share = 'Share this moment';
+export const pauseToShare = 'Pause for a link';
+export const link = 'Link to this moment';
+export const copy = 'Copy';
+export const copied = 'Copied.';
+export const notCopied = 'The browser did not copy it. Select the link, and copy it yourself.';
+
+export const timers = 'Election timers';
+export const aboutTimers =
+  'Let a timer run out. Its node first asks whether it would get the votes (pre-vote).';
+
+export const inFlight = 'Messages in flight';
+export const pauseToList = 'Pause to choose one';
+export const noMessages = 'No message is in flight. Go to the next one.';
+export const drop = 'Drop';
+export const delay = 'Delay 1 s';
+
+export const whyRules = 'Why each rule exists';
+export const aboutRules =
+  'Switch off a safety rule. A run with faults then goes to the moment at which an invariant breaks. Rewind it to see how.';
+export const switchOff = 'Switch off';
+
+export function run(seed: number): string {
+  return `Seed ${seed}, trace hash`;
+}
+
+export function timeOut(name: string): string {
+  return `Let the timer of ${name} run out`;
+}
+
+export function message(type: string, from: string, to: string): string {
+  return `${type} from ${from} to ${to}`;
+}
+
+export function arrivesIn(ms: number): string {
+  return `in ${ms} ms`;
+}
+
+export function moreMessages(count: number): string {
+  return `${count} more arrive later.`;
+}

@@ -1,0 +1,149 @@
+import { encodeTransaction } from '../../core/kv/instruction.ts';
+import type { Operation } from '../../core/raft/message.ts';
+import { patienceTicks } from '../../core/raft/pace.ts';
+import { ownKind } from '../../core/raft/state.ts';
+import type { FaultRule } from '../../faults/rule.ts';
+import type { OperationAnswer } from '../../node/contract.ts';
+import { NodeOperations } from '../../node/node-operations.ts';
+import type { Failure } from '../../runtime/results.ts';
+import type { SimNode } from '../node.ts';
+import { nameOf, type World } from '../world.ts';
+import type { Act } from './script.ts';
+
+/** How much longer a message takes that a person has delayed. */
+export const DELAY_MS = 1000;
+
+/** Null: the act has no result. */
+export type Done = (answer: OperationAnswer | null) => void;
+
+const refusal = (code: 'invalid' | 'not-running', reason: string): Failure => ({
+  outcome: 'failed',
+  code,
+  reason,
+});
+
+/** Carries out what a person does to a world. An act that is impossible changes nothing, and fails. */
+export class Actor {
+  /** The person's fault rules. They outlive the restarts of nodes. */
+  rules: readonly FaultRule[] = [];
+
+  onStart(node: SimNode): void {
+    if (this.rules.length > 0) this.#applyRules(node);
+  }
+
+  /** Calls `done` once, unless the node crashes first. */
+  perform(world: World, act: Act, done: Done): void {
+    const { flights } = world.network;
+    switch (act[0]) {
+      case 'set-rules':
+        this.#setRules(world, [
+          ...this.rules.filter(({ id }) => !act[1].some((rule) => rule.id === id)),
+          ...act[1],
+        ]);
+        break;
+      case 'clear-rules':
+        this.#setRules(
+          world,
+          this.rules.filter(({ id }) => !act[1].includes(id)),
+        );
+        break;
+      case 'heal':
+        world.nemesis.healAll();
+        break;
+      case 'drop':
+        flights.delete(act[1]);
+        break;
+      case 'delay': {
+        const flight = flights.get(act[1]);
+        if (flight !== undefined) flight.arrivesAt += DELAY_MS;
+        break;
+      }
+      default: {
+        const node = findNode(world, act[1]);
+        if (node === undefined) done(refusal('invalid', `There is no member "${act[1]}".`));
+        else actOn(world, node, act, done);
+        return;
+      }
+    }
+    done(null);
+  }
+
+  #setRules(world: World, rules: readonly FaultRule[]): void {
+    this.rules = rules;
+    for (const node of world.members()) node.process.run(() => this.#applyRules(node));
+  }
+
+  #applyRules(node: SimNode): void {
+    node.trace?.onRules(this.rules);
+    node.setRules('person', this.rules);
+  }
+}
+
+export function findNode(world: World, name: string): SimNode | undefined {
+  return world.members().find(({ id }) => nameOf(id) === name);
+}
+
+type NodeAct = Exclude<Act, { 0: 'set-rules' | 'clear-rules' | 'heal' | 'drop' | 'delay' }>;
+
+function actOn(world: World, node: SimNode, act: NodeAct, done: Done): void {
+  const [kind, name] = act;
+  if (kind === 'restart') node.restart();
+  else if (kind === 'wipe') {
+    if (world.members().length === 1) return done(refusal('invalid', 'The last node cannot be wiped.'));
+    world.wipe(node);
+  } else if (kind === 'crash') node.crash();
+  else if (!node.isUp) return done(refusal('not-running', `${name} has crashed. Restart it first.`));
+  else {
+    if (kind === 'resume') node.process.thaw();
+    return node.process.run(() => actInProcess(world, node, act, done));
+  }
+  done(null);
+}
+
+function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): void {
+  const { driver, registers, raft } = node;
+  const follow = node.trace?.operations.follow.bind(node.trace.operations) ?? null;
+  const operations = new NodeOperations({ ...node.replica, clock: node.process, follow });
+  switch (act[0]) {
+    case 'write':
+      return operations.transact(
+        done,
+        { method: 'transact', command: encodeTransaction(act[2]), session: null },
+        act[3],
+      );
+    case 'read':
+      return operations.items(done, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
+    case 'write-register':
+      return operations.writeRegister(done, { method: 'writeRegister', key: act[2], value: act[3] }, act[4]);
+    case 'read-register':
+      return operations.readRegister(done, { method: 'readRegister', key: act[2] }, act[3]);
+    case 'promote':
+    case 'remove':
+    case 'transfer': {
+      const [kind, , name, timeoutMs] = act;
+      const id =
+        findNode(world, name)?.id ?? world.configuration().members.find((one) => nameOf(one.id) === name)?.id;
+      if (id === undefined) return done(refusal('invalid', `There is no member "${name}".`));
+      const operation: Operation =
+        kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
+      return driver.request(operation, timeoutMs, (result) =>
+        done(result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result),
+      );
+    }
+    case 'campaign':
+    case 'time-out':
+      if (ownKind(raft) !== 'voter') return done(refusal('invalid', 'Only a voter can be elected.'));
+      if (act[0] === 'campaign') driver.campaign();
+      else if (raft.leadership === null)
+        driver.skipTicks(Math.max(1, patienceTicks(raft) - raft.electionElapsedTicks - driver.untoldTicks));
+      break;
+    case 'pause':
+    case 'resume':
+      driver[act[0]]();
+      registers?.[act[0]]();
+      break;
+    default:
+      driver.compact();
+  }
+  done(null);
+}

@@ -1,0 +1,92 @@
+import * as v from 'valibot';
+import { parseFaultRule } from '../../config/schema.ts';
+import type { FaultRule } from '../../faults/rule.ts';
+
+/** Everything that decides a steered run: how it begins, and what a person has done to it. A link holds this. */
+
+/** The virtual time after which a run ends. It bounds the memory of a run, and the time that a rewind takes. */
+export const MAX_RUN_MS = 30 * 60_000;
+export const MAX_ACTS = 1000;
+export const MAX_TEXT_BYTES = 200;
+export const NODES = { least: 3, most: 9 };
+
+const count = (least: number, most: number) =>
+  v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+const Count = count(0, Number.MAX_SAFE_INTEGER);
+const Text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES));
+const Value = v.nullable(Text);
+const TimeoutMs = count(0, 2 ** 31);
+
+const SetupSchema = v.variant('kind', [
+  /** A calm cluster. `load`: what simulated clients use, if there are any. */
+  v.strictObject({
+    kind: v.literal('free'),
+    seed: Count,
+    nodes: count(NODES.least, NODES.most),
+    load: v.picklist(['none', 'raft', 'abd']),
+    mutant: v.nullable(Text),
+  }),
+  /** One seed of the `sim` command, with its faults. */
+  v.strictObject({
+    kind: v.literal('seed'),
+    seed: Count,
+    nodes: v.nullable(v.picklist([3, 5])),
+    algorithm: v.picklist(['raft', 'abd', 'coordination']),
+    mutant: v.nullable(Text),
+  }),
+]);
+
+const Rule = v.custom<FaultRule>((rule) => parseFaultRule(rule).ok);
+const Instruction = v.strictObject({ op: v.picklist(['ASSERT', 'SET']), key: Text, val: Value });
+const NODE_ACTIONS = [
+  'pause',
+  'resume',
+  'crash',
+  'restart',
+  'campaign',
+  'wipe',
+  'time-out',
+  'snapshot',
+] as const;
+
+/** The second element of most acts is the name of a node. */
+const ActSchema = v.union([
+  v.strictTuple([v.literal('set-rules'), v.array(Rule)]),
+  v.strictTuple([v.literal('clear-rules'), v.array(Text)]),
+  /** Ends the faults of the seed. */
+  v.strictTuple([v.literal('heal')]),
+  v.strictTuple([v.picklist(['drop', 'delay']), Count]),
+  v.strictTuple([v.picklist(NODE_ACTIONS), Text]),
+  v.strictTuple([v.literal('write'), Text, v.array(Instruction), TimeoutMs]),
+  v.strictTuple([v.literal('read'), Text, v.array(Text), TimeoutMs]),
+  v.strictTuple([v.literal('write-register'), Text, Text, Value, TimeoutMs]),
+  v.strictTuple([v.literal('read-register'), Text, Text, TimeoutMs]),
+  v.strictTuple([v.picklist(['promote', 'remove', 'transfer']), Text, Text, TimeoutMs]),
+]);
+
+/** The number of events that have run, and the virtual time. Many events can share a millisecond. */
+const PositionSchema = v.strictTuple([Count, v.pipe(v.number(), v.minValue(0))]);
+
+export const ScriptSchema = v.strictObject({
+  setup: SetupSchema,
+  steps: v.array(v.strictTuple([PositionSchema, ActSchema])),
+  at: PositionSchema,
+  /** The trace hash at that position. It tells whether this release runs the same way. */
+  hash: Text,
+});
+
+export type Setup = v.InferOutput<typeof SetupSchema>;
+export type Act = v.InferOutput<typeof ActSchema>;
+export type Position = readonly [events: number, ms: number];
+export type Step = readonly [Position, Act];
+
+export interface Script {
+  readonly setup: Setup;
+  readonly steps: readonly Step[];
+  readonly at: Position;
+  readonly hash: string;
+}
+
+export function isBefore([events, ms]: Position, [otherEvents, otherMs]: Position): boolean {
+  return events < otherEvents || (events === otherEvents && ms < otherMs);
+}

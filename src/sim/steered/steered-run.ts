@@ -1,0 +1,230 @@
+import type { MemberId } from '../../core/ids.ts';
+import { LEVEL } from '../../core/level.ts';
+import type { DriverEvent } from '../../runtime/driver.ts';
+import type { ProxyAct, TraceEvent } from '../../trace/event.ts';
+import type { Violation } from '../invariants.ts';
+import { findMutant } from '../mutants.ts';
+import type { SimNode } from '../node.ts';
+import type { Process } from '../scheduler.ts';
+import type { Mix } from '../schedule.ts';
+import type { Steering } from '../steering.ts';
+import { dateOf } from '../traces.ts';
+import { createWorld, playWorld } from '../world-run.ts';
+import { nameOf, World } from '../world.ts';
+import { Actor, type Done } from './actor.ts';
+import { MAX_RUN_MS, MAX_TEXT_BYTES, type Act, type Position, type Setup } from './script.ts';
+import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
+
+/** An entry with the largest value is larger than this, so it travels alone. The lesson of Figure 8 needs that. */
+export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
+
+/** Messages take long enough to be seen, and a tenth of an election timeout. */
+const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
+  isForPeople: true,
+  learners: 0,
+  spares: 0,
+  limits: null,
+  hasBursts: false,
+  keys: 3,
+  thinkMs: 300,
+  networkMs: [70, 110],
+  diskMs: [5, 15],
+  snapshotEntries: 500,
+  retainedEntries: 100,
+  appendBytes: APPEND_BYTES,
+  replaceVoterMs: 30_000,
+  removeLearnerMs: 3_600_000,
+  sessionMs: 3_600_000,
+  pendingRequests: 256,
+  maxStateBytes: 1_000_000,
+  pieceBytes: null,
+  codec: false,
+  privateFiles: false,
+  levels: [LEVEL, LEVEL],
+};
+const BUSY_CLIENTS = 4;
+
+/** These hold only for the faults and clients of a seed. */
+const OF_THE_SEED = [
+  'liveness',
+  'stable leader',
+  'stable terms',
+  'linearizability',
+  'what a tab owns goes with it',
+];
+
+/** What can end an advance. `election`: a node begins to ask for votes. */
+export type Milestone = 'message' | 'election' | 'commit';
+
+export interface Goal {
+  readonly ms: number;
+  /** No more events than these. */
+  readonly events?: number;
+  readonly until?: Milestone;
+}
+
+export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>>;
+
+/**
+ * One world that runs only as far as it is told. It cannot go back: a rewind makes another one, and replays the acts. The
+ * same setup and the same acts at the same positions give the same run, however it was paced.
+ */
+export class SteeredRun implements Steering, TraceWatcher {
+  readonly actor = new Actor();
+  readonly world: World;
+  /** By `from to`. */
+  readonly counts = new Map<string, LinkCounts>();
+  /** Events before this virtual time are not traced. */
+  traceFromMs: number;
+  /** Gets the events of the drivers, unless the trace is muted. */
+  onNodeEvent: (node: SimNode, event: DriverEvent) => void = () => undefined;
+  #violation: Violation | null = null;
+  #isOver = false;
+  #goal: Goal = { ms: 0, events: 0 };
+  #committedAtStart = 0;
+  #hasReached = false;
+  #release: () => void = () => undefined;
+  #onHeld: () => void = () => undefined;
+  #onFailure: (error: unknown) => void = () => undefined;
+  readonly #tracers = new Map<MemberId, WatchedTracer[]>();
+  readonly #runs = new Map<MemberId, number>();
+  #clock: Pick<Process, 'now'> | null = null;
+
+  constructor(
+    readonly setup: Setup,
+    traceFromMs = 0,
+  ) {
+    this.traceFromMs = traceFromMs;
+    const { seed } = setup;
+    const mutant = setup.mutant === null ? null : findMutant(setup.mutant);
+    if (setup.kind === 'seed') this.world = createWorld({ ...setup, mutant }, this);
+    else {
+      const { nodes, load } = setup;
+      const mix = {
+        ...CALM,
+        nodes,
+        algorithm: load === 'abd' ? load : 'raft',
+        clients: load === 'none' ? 0 : BUSY_CLIENTS,
+      } as const;
+      this.world = new World({ seed, mix, faults: [], mutant, narrate: null, traces: null, steering: this });
+    }
+    // The first advance starts the world.
+    this.#release = () => void this.#play().catch((error: unknown) => this.#onFailure(error));
+  }
+
+  get position(): Position {
+    return [this.world.scheduler.steps, this.world.scheduler.now];
+  }
+
+  get violation(): Violation | null {
+    return this.world.invariants.violation ?? this.#violation;
+  }
+
+  /** An invariant is violated, or the run has reached its time limit. */
+  get isOver(): boolean {
+    return this.#isOver || this.violation !== null;
+  }
+
+  /** Resolves with whether the goal's milestone was reached. Call it only after the last call has ended. */
+  async advance(goal: Goal): Promise<boolean> {
+    this.#hasReached = false;
+    if (this.isOver) return false;
+    this.#goal = goal;
+    this.#committedAtStart = this.world.invariants.commitIndex;
+    await new Promise<void>((resolve, reject) => {
+      this.#onHeld = resolve;
+      this.#onFailure = reject;
+      this.#release();
+    });
+    return this.#hasReached;
+  }
+
+  async perform(act: Act, done: Done = () => undefined): Promise<void> {
+    for (const invariant of OF_THE_SEED) this.world.invariants.excused.add(invariant);
+    this.actor.perform(this.world, act, done);
+    await this.world.settle();
+  }
+
+  /** The events of all nodes since the last call, by time. */
+  takeEvents(): TraceEvent[] {
+    const events = [...this.#tracers].flatMap(([id, tracers]) => {
+      const own = tracers.flatMap((tracer) => tracer.take());
+      tracers.splice(0, tracers.length - 1);
+      return own.map((event) => ({ ...event, name: nameOf(id) }));
+    });
+    return events.sort((one, other) => one.time - other.time);
+  }
+
+  /** The number of the node's newest event. */
+  seqOf(node: MemberId): number {
+    return this.#tracers.get(node)?.at(-1)?.seq ?? 0;
+  }
+
+  // ── Called by the world ───────────────────────────────────────────────────────────────────────
+
+  hold(nextMs: number, isEvent: boolean): Promise<void> | null {
+    const { scheduler, invariants } = this.world;
+    if (this.#goal.until === 'commit' && invariants.commitIndex > this.#committedAtStart) this.#reach();
+    const { ms, events = Infinity } = this.#goal;
+    if (nextMs <= ms && !(isEvent && scheduler.steps >= events)) return null;
+    scheduler.now = Math.max(scheduler.now, Math.min(ms, nextMs));
+    this.#onHeld();
+    return new Promise((resolve) => (this.#release = resolve));
+  }
+
+  tracerOf(process: Process, node: MemberId): WatchedTracer {
+    this.#clock = process;
+    const run = (this.#runs.get(node) ?? 0) + 1;
+    const tracer = new WatchedTracer(node, run, this);
+    this.#runs.set(node, run);
+    this.#tracers.set(node, [...(this.isMuted() ? [] : (this.#tracers.get(node) ?? [])), tracer]);
+    return tracer;
+  }
+
+  onStart(node: SimNode): void {
+    this.actor.onStart(node);
+  }
+
+  onEvent(node: SimNode, event: DriverEvent): void {
+    const asksForVotes = event.kind === 'role' && event.role !== 'follower' && event.role !== 'leader';
+    if (asksForVotes && this.#goal.until === 'election') this.#reach();
+    if (!this.isMuted()) this.onNodeEvent(node, event);
+  }
+
+  onDelivered(): void {
+    if (this.#goal.until === 'message') this.#reach();
+  }
+
+  now(): number {
+    return dateOf(this.#clock ?? { now: () => 0 });
+  }
+
+  isMuted(): boolean {
+    return (this.#clock?.now() ?? 0) < this.traceFromMs;
+  }
+
+  count(what: keyof LinkCounts, from: MemberId, to: MemberId): void {
+    const link = `${from} ${to}`;
+    const counts = this.counts.get(link) ?? {};
+    counts[what] = (counts[what] ?? 0) + 1;
+    this.counts.set(link, counts);
+  }
+
+  #reach(): void {
+    const [events, ms] = this.position;
+    this.#goal = { ms, events };
+    this.#hasReached = true;
+  }
+
+  async #play(): Promise<void> {
+    const { world, setup } = this;
+    if (setup.kind === 'seed') {
+      const { violation } = await playWorld(world, setup.seed);
+      if (violation !== null && !world.invariants.excused.has(violation.invariant))
+        this.#violation = violation;
+    }
+    if (this.violation === null) await world.runUntil(MAX_RUN_MS);
+    this.#isOver = true;
+    this.#onHeld();
+  }
+}
