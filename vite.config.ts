@@ -85,6 +85,8 @@ export default defineConfig({
       treeshake: { moduleSideEffects: (id) => !isUnusedIcon(id) },
       // Each text goes where it is used, and not into the first file that needs one of its module.
       optimization: { inlineConst: true },
+      // The first paint is one file. Otherwise each import on demand may split it, and the pieces compress worse.
+      output: { codeSplitting: { groups: [{ name: 'page', tags: ['$initial'] }] } },
     },
   },
   worker: { format: 'es' },
