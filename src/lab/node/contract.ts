@@ -112,6 +112,8 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
 
   openSession(timeoutMs: number): Promise<SessionResult>;
   log(from: number, to: number): LogEntryView[];
+  /** The same entries, with only as much content as a box of a log can show. */
+  briefLog(from: number, to: number): LogEntryView[];
   /** The first `limit` keys that contain `filter`, each with the start of its value. It may be behind the leader. */
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
   captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure>;

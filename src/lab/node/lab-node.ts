@@ -28,6 +28,7 @@ import { detailOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { registerRules } from '../../instruments/rules.ts';
+import { briefEntry } from './brief-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { describeEvent } from './notices.ts';
 import { Traffic } from './traffic.ts';
@@ -127,6 +128,11 @@ export class LabNode implements HostedReplica<LabStatus> {
   log(from: number, to: number): LogEntryView[] {
     const { log } = this.#node.core.raft;
     return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
+  }
+
+  briefLog(from: number, to: number): LogEntryView[] {
+    const { log } = this.#node.core.raft;
+    return log.range(from, Math.min(to, log.lastIndex)).map(briefEntry);
   }
 
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {

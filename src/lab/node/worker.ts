@@ -115,6 +115,7 @@ const api: LabNodeApi = {
   setSeen: (isSeen) => host.setSeen(isSeen),
   setRules: (rules) => kind.setRules(rules),
   openSession: (timeoutMs) => host.node.openSession(timeoutMs),
+  briefLog: (from, to) => host.node.briefLog(from, to),
   log: (from, to) => host.node.log(from, to),
   excerpt: (filter, limit, valueLength) => host.node.excerpt(filter, limit, valueLength),
   captureStates: (consistency, timeoutMs) => host.node.captureStates(consistency, timeoutMs),

@@ -1,4 +1,5 @@
 import { WatchTurns } from './in-turn.ts';
+import type { KnownEntries, ReadEntries } from './known-entries.ts';
 import type { LabMessage } from './messages.ts';
 import type { Answer, NodeTimes } from './node-times.ts';
 import type { TraceInvariants } from '../../check/trace-invariants.ts';
@@ -35,6 +36,7 @@ export interface LiveDeps {
   snapshot(): LabStatus | null;
   /** Asks this tab's node. Null: it does not answer. */
   watch(after: number, limit: number): Promise<Watched | null>;
+  readonly entries: ReadEntries;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   send(page: string, message: LabMessage): boolean;
@@ -60,6 +62,8 @@ export class LiveFeed {
   #parse: typeof parseTrace | null = null;
   /** Null: not loaded yet. */
   #times: NodeTimes | null = null;
+  /** Null: not loaded yet. */
+  #entries: KnownEntries | null = null;
   /** Null: not loaded yet. It judges the earlier events once it is. */
   #invariants: TraceInvariants | null = null;
   /** The events that `#invariants` has not judged yet. */
@@ -80,6 +84,7 @@ export class LiveFeed {
       events: this.#allEvents(),
       skipped: this.#skipped,
       verdicts: this.#invariants?.verdicts() ?? [],
+      entries: this.#entries?.list ?? [],
     };
   }
 
@@ -159,7 +164,9 @@ export class LiveFeed {
     this.#isLoading = true;
     try {
       const { NodeTimes } = await import('./node-times.ts');
+      const { KnownEntries } = await import('./known-entries.ts');
       this.#times = new NodeTimes();
+      this.#entries = new KnownEntries(this.deps.entries);
       ({ parseTrace: this.#parse } = await import('../../trace/lines.ts'));
       const loaded = await import('../../check/trace-invariants.ts');
       const invariants = new loaded.TraceInvariants(true);
@@ -192,6 +199,7 @@ export class LiveFeed {
     this.#asked.delete(memberId);
     if (watched === null || this.deps.snapshot() === null || this.#timer === null) return;
     this.#take({ memberId, ...watched.state, at: pageTime() }, watched, askedAt);
+    if ((await this.#entries?.follow(watched.state.detail.log)) === true) this.deps.onChange();
   }
 
   #mayAsk(memberId: string): boolean {

@@ -20,6 +20,7 @@ it.each([
         asked.push([after, most]);
         return Promise.resolve(null);
       },
+      entries: () => Promise.resolve(null),
       others: () => [],
       send: () => true,
       onChange: () => undefined,
@@ -48,6 +49,7 @@ it.each([
     const live: LiveFeed = new LiveFeed({
       snapshot: () => null,
       watch: () => Promise.resolve(null),
+      entries: () => Promise.resolve(null),
       others: () => others,
       send: (page) => (asked.at(-1)?.push(page) ?? 0) > 0,
       onChange: () => undefined,
