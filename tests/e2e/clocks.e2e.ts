@@ -28,7 +28,7 @@ async function expectLively(page: Page, members: readonly string[]): Promise<voi
     await expect
       .poll(async () => Math.abs(await newestAgeMs(page, member)), { message: `events of ${member}` })
       .toBeLessThan(5000);
-  await expect(page.locator('tabraft-ring .counts')).toHaveText(/^[1-9]\d* messages drawn/);
+  await expect(page.locator('tabraft-timeline-section .flights')).toHaveText(/: [1-9]\d* messages drawn/);
   await expect(page.locator('tabraft-timeline .counts')).toHaveText(/ [1-9]\d* messages drawn/);
 }
 

@@ -124,6 +124,13 @@ test('the view freezes, goes back, steps and plays slowly, while the cluster goe
   await expect(successor).toContainText('Leader');
 });
 
+test('the log of each member shows a write', async () => {
+  const tabs = await cluster.tabs();
+  const { page } = await looked(tabs);
+  await tabs.at(-1)?.put('x', '1');
+  await expect(page.locator('tabraft-ring').getByRole('button', { name: /: x=1, committed/ })).toHaveCount(3);
+});
+
 test('a member is acted on from the ring: by mouse, keyboard and touch', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);

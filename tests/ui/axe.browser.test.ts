@@ -14,6 +14,7 @@ import '../../src/lab/inspect/timeline/file.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
+import { clusterOf } from './cluster-of.ts';
 import {
   failedTest,
   FakeController,
@@ -78,11 +79,17 @@ const STATES: Readonly<Record<string, State>> = {
     await page.getByRole('button', { name: /^The link between A and B/ }).click();
     await expect.element(button('Slow')).toBeVisible();
   },
+  'a violation at an entry': (_, show) => {
+    show(clusterOf(3, 3, { members: ['A', 'C'], index: 6, term: null }));
+  },
+  'a violation at the votes of nine members': (_, show) => {
+    show(clusterOf(9, 9, { members: ['A', 'B'], index: null, term: 3 }));
+  },
   'faults and notices': (_, show) => {
     const { status } = readyView();
     const members = [member('A'), member('B'), member('C', { reachable: false })];
     // So many that those without a vote are drawn small.
-    for (const name of ['D', 'E', 'F']) members.push(member(name, { kind: 'learner' }));
+    for (const name of ['D', 'E', 'F', 'G', 'H', 'I']) members.push(member(name, { kind: 'learner' }));
     show({
       rules: [
         { id: 'cut', kind: 'drop', from: 'A', to: 'B' },
@@ -273,6 +280,7 @@ const PLACES: Readonly<Record<string, string>> = {
   'a test that measured': 'tests',
   'what is looked at': 'timeline',
   'an entry that was chosen': 'logs',
+  'a violation at an entry': 'logs',
   'an event of the log': 'timeline',
   promises: 'promises',
   'an open class': 'join',

@@ -1,8 +1,12 @@
-/** The page without a cluster, in the state that `?state=` names; `&busy` lets its numbers run. */
+/**
+ * The page without a cluster, in the state that `?state=` names; `&busy` lets its numbers run. The states with logs
+ * take `&members=` and `&voters=`.
+ */
 import type { Status } from '../../src/lab/api.ts';
 import '../../src/lab/shell/app.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
+import { clusterOf } from './cluster-of.ts';
 import {
   failedTest,
   FakeController,
@@ -27,8 +31,15 @@ const B_SEES_NOBODY = {
   members: [member('A', { reachable: false }), member('B'), member('C', { reachable: false })],
 } satisfies Partial<Status>;
 
+const search = new URLSearchParams(location.search);
+const members = Number(search.get('members') ?? 3);
+const voters = Number(search.get('voters') ?? members);
+
 const STATES: Readonly<Record<string, Change>> = {
   ready: {},
+  logs: clusterOf(members, voters),
+  'violated-entry': clusterOf(members, voters, { members: ['A', 'C'], index: 6, term: null }),
+  'violated-votes': clusterOf(members, voters, { members: ['A', 'B'], index: null, term: 3 }),
   follower: {
     status: {
       name: 'B',
@@ -196,7 +207,6 @@ function viewOf({ status, ...change }: Change): PageView {
   return { ...view, ...change, status: { ...view.status, ...status } };
 }
 
-const search = new URLSearchParams(location.search);
 const name = search.get('state') ?? 'ready';
 const app = document.querySelector('tabraft-app');
 if (app === null) throw new Error('demo.html has no <tabraft-app>');

@@ -12,9 +12,12 @@ export interface DrawnLink {
   readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
 }
 
+/** So many members have all their links drawn. */
+const MAX_FULLY_LINKED = 6;
+
 /**
- * All links between members that are drawn large. A small one has the link to the leader, from which it gets its entries,
- * and those to other voters that rules disturb.
+ * All links between voters. In a larger cluster, a learner has only the link to the leader, from which it gets its
+ * entries, and those to other voters that rules disturb.
  */
 export function drawnLinks(
   { members, states, rules, leader }: Moment,
@@ -24,10 +27,12 @@ export function drawnLinks(
   return members.flatMap((one, at) =>
     members.slice(at + 1).flatMap((other, offset): DrawnLink[] => {
       const [a, b] = [places[at], places[at + 1 + offset]];
-      if (a === undefined || b === undefined || (a.isSmall && b.isSmall)) return [];
+      const learners =
+        members.length > MAX_FULLY_LINKED ? [one, other].filter(({ kind }) => kind !== 'voter').length : 0;
+      if (a === undefined || b === undefined || learners === 2) return [];
       const ends = [one.name, other.name] as const;
       const state = ends.some((name) => away.has(name)) ? 'absent' : stateBetween(rules, ...ends);
-      const isLess = (a.isSmall || b.isSmall) && (state === 'open' || state === 'absent');
+      const isLess = learners === 1 && (state === 'open' || state === 'absent');
       return isLess && !ends.some((name) => name === leader) ? [] : [{ ends, a, b, state }];
     }),
   );

@@ -8,33 +8,54 @@ export interface Place {
   readonly isSmall: boolean;
 }
 
-/** So many members have room for their words. */
-const FEW_MEMBERS = 6;
-const RADIUS = 36;
-/** A little above the middle, because there are words below the badges. */
-const CENTRE_Y = 46;
+/** Up to three members have their words and logs beside them. Each gets half of the stage's width. */
+const FEW: readonly (readonly (readonly [x: number, y: number])[])[] = [
+  [],
+  [[50, 50]],
+  [
+    [25, 50],
+    [75, 50],
+  ],
+  [
+    [50, 10],
+    [75, 90],
+    [25, 90],
+  ],
+];
+/** So many members have room on one circle. */
+const MAX_ON_CIRCLE = 9;
+const RADIUS = 42;
 /** In a large cluster, the voters stand in the middle, and the others around them. */
-const VOTERS_RADIUS = 19;
-const LEARNERS_RADIUS = 48;
+const VOTERS_RADIUS = 27;
+const LEARNERS_RADIUS = 47;
 
-/** Whether the members without a vote are drawn small, around the voters. */
-export function isCrowd(members: readonly Pick<MemberStatus, 'kind'>[]): boolean {
-  return members.length > FEW_MEMBERS && members.some(({ kind }) => kind !== 'voter');
+type Members = readonly Pick<MemberStatus, 'kind'>[];
+
+/** Whether the members have their words and logs beside them. Otherwise these are rows beside the ring. */
+export function areFew(members: Members): boolean {
+  return members.length < FEW.length;
 }
 
-/** Where each member stands: the first at the top, and the others clockwise. */
-export function placesOf(members: readonly Pick<MemberStatus, 'kind'>[]): readonly Place[] {
-  if (!isCrowd(members)) return members.map((_, at) => onCircle(at, members.length, RADIUS, CENTRE_Y));
+/** Whether the members without a vote are drawn small, around the voters. */
+export function isCrowd(members: Members): boolean {
+  return members.length > MAX_ON_CIRCLE && members.some(({ kind }) => kind !== 'voter');
+}
+
+/** Where each member stands: the first at the top, and the others clockwise. Two stand side by side. */
+export function placesOf(members: Members): readonly Place[] {
+  const few = FEW[members.length];
+  if (few !== undefined) return few.map(([x, y]) => ({ x, y, isSmall: false }));
+  if (!isCrowd(members)) return members.map((_, at) => onCircle(at, members.length, RADIUS));
   const voters = members.filter(({ kind }) => kind === 'voter').length;
   const next = { voter: 0, learner: 0 };
   return members.map(({ kind }) => {
-    if (kind === 'voter') return onCircle(next.voter++, voters, VOTERS_RADIUS, 50);
-    return { ...onCircle(next.learner++, members.length - voters, LEARNERS_RADIUS, 50), isSmall: true };
+    if (kind === 'voter') return onCircle(next.voter++, voters, VOTERS_RADIUS);
+    return { ...onCircle(next.learner++, members.length - voters, LEARNERS_RADIUS), isSmall: true };
   });
 }
 
-function onCircle(at: number, count: number, radius: number, centreY: number): Place {
+function onCircle(at: number, count: number, radius: number): Place {
   if (count === 1) return { x: 50, y: 50, isSmall: false };
   const angle = (2 * Math.PI * at) / count - Math.PI / 2;
-  return { x: 50 + radius * Math.cos(angle), y: centreY + radius * Math.sin(angle), isSmall: false };
+  return { x: 50 + radius * Math.cos(angle), y: 50 + radius * Math.sin(angle), isSmall: false };
 }

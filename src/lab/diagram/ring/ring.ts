@@ -1,4 +1,4 @@
-import { LitElement, html, nothing, svg } from 'lit';
+import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { isCalm } from '../../common/reduced-motion.ts';
 import { controls } from '../../common/controls.ts';
@@ -6,13 +6,15 @@ import { InSight } from '../../common/in-sight.ts';
 import { Palette } from '../../common/palette.ts';
 import { momentOf, type Moment, type Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
+import { whenVisible } from '../../shell/when-visible.ts';
 import { timeOf, type Picture } from '../../view.ts';
-import { drawFlights } from './draw.ts';
-import { FLIGHT_KINDS, flightsAt, type InFlight } from './flights.ts';
-import { linkText } from '../texts/ring/link.ts';
+import type { Chosen } from './details/below.ts';
+import type * as Details from './details/details.ts';
+import { figuresOf } from './figures.ts';
+import { flightsAt, type InFlight } from './flights.ts';
 import { nodeAt } from './node.ts';
-import { drawnLinks, type DrawnLink } from './links.ts';
-import { isCrowd, placesOf } from './places.ts';
+import { drawnLinks } from './links.ts';
+import { areFew, isCrowd, placesOf } from './places.ts';
 import { styles } from './styles.ts';
 import * as text from '../texts/ring/ring.ts';
 
@@ -20,6 +22,8 @@ import * as text from '../texts/ring/ring.ts';
 const RENEW_MS = 60;
 /** The animation stops this long after the last event, until another comes. */
 const SILENCE_MS = 3000;
+/** So many members have room for a handle on each link. The voters within a crowd have less room. */
+const ALL_HANDLES = { ring: 5, crowd: 4 };
 
 /** The members as a ring, with their roles, their election timers and the messages between them. */
 @customElement('tabraft-ring')
@@ -30,10 +34,13 @@ export class Ring extends LitElement {
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
   /** The member on which a person acts, or the two ends of a link. */
-  @state() private chosen: string | readonly [string, string] | null = null;
+  @state() private chosen: Chosen | null = null;
+  /** Null: not loaded yet. */
+  @state() private details: typeof Details | null = null;
   @query('canvas') private readonly canvas!: HTMLCanvasElement | null;
 
   #moment: Moment | null = null;
+  #hub: string | null = null;
   #frame: number | null = null;
   #isDrawn = false;
   #renewedAt = 0;
@@ -76,6 +83,10 @@ export class Ring extends LitElement {
     if (!ends.every(isThere)) this.chosen = null;
   }
 
+  override firstUpdated(): void {
+    whenVisible(() => void this.#load());
+  }
+
   override updated(): void {
     this.#measure(this.canvas);
     this.#animate();
@@ -89,87 +100,72 @@ export class Ring extends LitElement {
     const isLive = (this.playback?.mode ?? 'live') === 'live';
     // Keep the bar while looking back, also at a time without members: the reader needs it to return.
     if (members.length === 0 && isLive) return nothing;
-    const places = placesOf(members);
-    const links = drawnLinks(moment, places);
-    const size = members.length <= 3 ? 'few' : isCrowd(members) ? 'crowd' : '';
     return html`
-      <div
-        class="stage ${isLive ? '' : 'past'} ${size}"
-        style="--learners: ${places.filter(({ isSmall }) => isSmall).length}"
-        @keydown=${this.#onKey}
-      >
+      <div class="scene ${isLive ? '' : 'past'}" @keydown=${this.#onKey}>${this.#scene(view, moment)}</div>
+      ${
+        this.isFixed
+          ? nothing
+          : html`<div class="below" @keydown=${this.#onKey}>
+              ${this.details?.below(view, this.chosen, this.#hubOf(moment) !== null, () => this.#letGo())}
+            </div>`
+      }
+    `;
+  }
+
+  #scene(view: Picture, moment: Moment): unknown {
+    const { details, chosen } = this;
+    const figures = figuresOf(moment, view.live.marks);
+    const names = figures.flatMap(({ name, place }) => (place.isSmall ? [] : name));
+    const links = drawnLinks(moment, placesOf(moment.members));
+    const hasRows = !areFew(moment.members);
+    const reports = details && new details.Reports(figures, view.live, hasRows);
+    return html`<div
+      class="layout ${hasRows ? 'many' : 'few'}"
+      style="--members: ${figures.length}; --rows: ${names.length}"
+    >
+      <div class="stage">
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           ${links.map(
             ({ state, a, b }) => svg`<line class=${state} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
           )}
         </svg>
         <canvas aria-hidden="true"></canvas>
-        ${members.length === 0 ? html`<p class="nobody soft">${text.nobody}</p>` : nothing}
-        ${this.isFixed ? nothing : links.filter(({ a, b }) => !a.isSmall && !b.isSmall).map((link) => this.#linkButton(link))}
-        ${members.map((member, at) =>
+        ${figures.length === 0 ? html`<p class="nobody soft">${text.nobody}</p>` : nothing}
+        ${figures.map((figure) =>
           nodeAt(
-            member,
-            places[at],
-            moment,
-            this.chosen === member.name,
-            this.isFixed ? null : () => this.#choose(member.name),
+            figure,
+            reports?.at(figure),
+            chosen === figure.name,
+            this.isFixed ? null : () => this.#choose(figure.name),
           ),
         )}
+        ${
+          this.isFixed
+            ? nothing
+            : details?.handles(links, {
+                ...{ names, hub: this.#hubOf(moment), rules: view.rules, chosen },
+                onChoose: (ends) => this.#choose(ends),
+              })
+        }
       </div>
-      ${
-        this.isFixed
-          ? nothing
-          : html`<p class="hint small soft">${text.hint}</p>
-              ${this.#below(view)}`
-      }
-    `;
-  }
-
-  /** What the shapes mean, or what can be done to the chosen member. Both take the same room, so that nothing moves. */
-  #below(view: Picture): unknown {
-    // People can act only on the current state, so that shows even during playback.
-    const member = view.status.members.find(({ name }) => name === this.chosen) ?? null;
-    if (member !== null)
-      return html`<tabraft-member-panel
-        class="below panel"
-        .member=${member}
-        .view=${view}
-        @close=${() => this.#letGo()}
-        @keydown=${this.#onKey}
-      ></tabraft-member-panel>`;
-    if (typeof this.chosen === 'object' && this.chosen !== null)
-      return html`<tabraft-link-panel
-        class="below panel"
-        .ends=${this.chosen}
-        .rules=${view.rules}
-        @close=${() => this.#letGo()}
-        @keydown=${this.#onKey}
-      ></tabraft-link-panel>`;
-    const { flights, skipped } = this.#inFlight();
-    return html`<div class="below legend small soft">
-      ${FLIGHT_KINDS.map((kind) => html`<span class="kind">${text.flights[kind]}</span>`)}
-      <span class="number counts">${this.#countsText(flights.length, skipped)}</span>
+      ${hasRows ? html`<div class="rows small" aria-hidden="true">${reports?.rows()}</div>` : nothing}
     </div>`;
   }
 
-  /** In the middle of the link. */
-  #linkButton({ ends, a, b }: DrawnLink): unknown {
-    const isChosen = String(this.chosen) === String(ends);
-    return html`<button
-      class="link"
-      data-name=${String(ends)}
-      style="left: ${(a.x + b.x) / 2}%; top: ${(a.y + b.y) / 2}%"
-      aria-pressed=${isChosen ? 'true' : 'false'}
-      aria-label=${linkText(this.view?.rules ?? [], ...ends)}
-      @click=${() => (this.chosen = isChosen ? null : ends)}
-    ></button>`;
+  /** The member whose links have handles: the one that was chosen last, or else the leader. Null: all have. */
+  #hubOf({ members, leader }: Moment): string | null {
+    const isCrowded = isCrowd(members);
+    const names = members.flatMap(({ name, kind }) => (kind === 'voter' || !isCrowded ? name : []));
+    if (names.length <= ALL_HANDLES[isCrowded ? 'crowd' : 'ring']) return null;
+    return [this.#hub, leader, ...names].find((name) => name !== null && names.includes(name)) ?? null;
   }
 
-  #countsText(drawn: number, skipped: number): string {
-    const untold = this.view?.live.skipped ?? 0;
-    return isCalm() && this.playback?.mode !== 'paused'
-      ? text.noneDrawn(drawn + skipped, untold)
-      : text.drawn(drawn, skipped, untold);
+  async #load(): Promise<void> {
+    // The page loads them too, and tells the person if that fails.
+    const details = await import('./details/details.ts').catch(() => null);
+    if (details === null) return;
+    adoptStyles(this.renderRoot as ShadowRoot, [...Ring.elementStyles, ...details.styles]);
+    this.details = details;
   }
 
   readonly #onKey = ({ key }: KeyboardEvent): void => {
@@ -184,8 +180,10 @@ export class Ring extends LitElement {
       if (node.dataset['name'] === name) node.focus();
   }
 
-  #choose(name: string): void {
-    this.chosen = this.chosen === name ? null : name;
+  #choose(chosen: Chosen): void {
+    // The handle of a chosen link must stay, even if another member begins to lead.
+    this.#hub = typeof chosen === 'string' ? chosen : this.#moment && this.#hubOf(this.#moment);
+    this.chosen = String(this.chosen) === String(chosen) ? null : chosen;
   }
 
   #shownMoment(): Moment | null {
@@ -239,7 +237,7 @@ export class Ring extends LitElement {
     const calm = isCalm();
     const { flights } = calm && !isStill ? { flights: [] } : this.#inFlight();
     if (flights.length > 0 || this.#isDrawn)
-      drawFlights(canvas, this.#size, flights, places, this.#palette.of);
+      this.details?.drawFlights(canvas, this.#size, flights, places, this.#palette.of);
     this.#isDrawn = flights.length > 0;
     if (isStill || calm) return;
     if (playback.mode === 'playing' && now - this.#renewedAt > RENEW_MS) {

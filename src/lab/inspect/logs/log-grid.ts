@@ -2,13 +2,15 @@ import { LitElement, html, nothing, type TemplateResult } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
 import { repeat } from 'lit/directives/repeat.js';
+import type { LogEntryView } from '../../api.ts';
+import { labelsOf } from '../../common/entry-label.ts';
 import { controls } from '../../common/controls.ts';
 import { formatCount } from '../../common/texts/format.ts';
 import { icon } from '../../common/icons.ts';
 import { hueOf } from '../../common/names.ts';
 import { baseOf, cellAt, columnsInSight, lastIndexOf, type LogRow } from './grid.ts';
 import { gridStyles } from './styles.ts';
-import { cellText } from '../texts/logs/grid.ts';
+import { cellText, withContent } from '../texts/logs/grid.ts';
 import * as text from '../texts/logs/log-grid.ts';
 
 /** Every such entry has its index above it. */
@@ -34,6 +36,8 @@ export class OpenEntryEvent extends CustomEvent<{ readonly row: LogRow; readonly
 @customElement('tabraft-log-grid')
 export class LogGrid extends LitElement {
   @property({ attribute: false }) rows: readonly LogRow[] = [];
+  /** The entries whose content is known. */
+  @property({ attribute: false }) entries: readonly LogEntryView[] | undefined;
   /** Whether the newest entry stays in sight. */
   @property({ type: Boolean }) following = true;
   /** The cell in the tab order. Null: the newest of the first row. */
@@ -140,7 +144,7 @@ export class LogGrid extends LitElement {
     return html`<div role="row" aria-rowindex=${at + 1}>
       <div role="rowheader" class="about small">${about(row)}</div>
       <div class="cells" role="presentation">
-        ${guard([row.log, row.name, at, active, this.#base, this.columns], () =>
+        ${guard([row.log, row.name, at, active, this.#base, this.columns, this.entries], () =>
           repeat(
             this.#shownIndexes(active),
             (index) => index,
@@ -157,17 +161,20 @@ export class LogGrid extends LitElement {
   #cell({ name, log }: LogRow, row: number, index: number, isActive: boolean): TemplateResult {
     const cell = cellAt(log, index);
     const { kind, term } = cell;
+    const spoken = cellText(name, index, cell);
+    const label = labelsOf(this.entries)(index, term);
     return html`<div
       role="gridcell"
-      class="${kind} ${term !== null && term > 999 ? 'long' : ''}"
+      class="${kind} ${label.kind}"
       style="${this.#placeAt(index)}; --term: ${term ?? 0}"
       aria-colindex=${index}
-      aria-label=${cellText(name, index, cell)}
+      aria-label=${label.kind === 'unknown' ? spoken : withContent(spoken, term, label.text)}
       tabindex=${isActive ? 0 : -1}
       data-row=${row}
       data-index=${index}
     >
-      ${term ?? (kind === 'none' || kind === 'compacted' ? nothing : '?')}
+      <span>${term ?? (kind === 'none' || kind === 'compacted' ? nothing : '?')}</span>
+      ${label.kind === 'unknown' ? nothing : html`<bdi>${label.text}</bdi>`}
     </div>`;
   }
 

@@ -78,7 +78,7 @@ export class Logs extends LitElement {
           <h2 id="heading">${views.logs}</h2>
           <span class="small soft">${text.about}</span>
         </header>
-        ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows)}
+        ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows, view)}
         <ul class="legend small soft" aria-label=${text.legend}>
           ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}
           <li>${text.numbers}</li>
@@ -88,7 +88,7 @@ export class Logs extends LitElement {
     `;
   }
 
-  #grid(rows: readonly LogRow[]): TemplateResult {
+  #grid(rows: readonly LogRow[], { live }: PageView): TemplateResult {
     return html`
       <div class="row">
         <wa-button
@@ -102,6 +102,7 @@ export class Logs extends LitElement {
       </div>
       <tabraft-log-grid
         .rows=${rows}
+        .entries=${live.entries}
         .following=${this.isFollowing}
         @tabraft-following=${({ detail }: CustomEvent<boolean>) => (this.isFollowing = detail)}
         @tabraft-open-entry=${this.#open}

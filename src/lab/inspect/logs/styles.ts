@@ -49,6 +49,7 @@ export const gridStyles = [
   cellStyles,
   css`
     .scroller {
+      --cell: 5.6rem;
       position: relative;
       overflow-y: hidden;
       container-type: inline-size;
@@ -56,12 +57,12 @@ export const gridStyles = [
     }
     .unit {
       position: absolute;
-      inline-size: var(--control);
+      inline-size: var(--cell);
       visibility: hidden;
     }
     /* One more column than there are entries, for the next index. */
     .track {
-      inline-size: calc((var(--columns) + 1) * var(--control));
+      inline-size: calc((var(--columns) + 1) * var(--cell));
       min-inline-size: 100%;
     }
     .indexes,
@@ -84,8 +85,8 @@ export const gridStyles = [
     .cells > * {
       position: absolute;
       inset-block: 0;
-      inset-inline-start: calc(var(--column) * var(--control));
-      inline-size: var(--control);
+      inset-inline-start: calc(var(--column) * var(--cell));
+      inline-size: var(--cell);
     }
     .indexes span,
     .marks span {
@@ -95,7 +96,7 @@ export const gridStyles = [
     /* They move with the entries, without moving anything else. */
     .marks span {
       inset-inline-start: 0;
-      translate: calc(var(--column) * var(--control));
+      translate: calc(var(--column) * var(--cell));
     }
     .about {
       position: sticky;
@@ -115,7 +116,7 @@ export const gridStyles = [
     }
     [role='gridcell'] {
       margin: 1px;
-      inline-size: calc(var(--control) - 2px);
+      inline-size: calc(var(--cell) - 2px);
       cursor: pointer;
       touch-action: manipulation;
     }
@@ -123,9 +124,33 @@ export const gridStyles = [
       outline-offset: -1px;
       z-index: 1;
     }
-    .long {
-      font-size: 0.625rem;
-      letter-spacing: -0.02em;
+    [role='gridcell']:has(bdi) {
+      align-content: center;
+      font-size: 0.6875rem;
+    }
+    [role='gridcell']:has(bdi) span {
+      font-weight: 400;
+    }
+    bdi {
+      max-inline-size: 100%;
+      overflow: hidden;
+      text-overflow: ellipsis;
+      white-space: nowrap;
+      line-height: 1.2;
+      letter-spacing: -0.04em;
+    }
+    /* The writes of clients stand out. */
+    .internal {
+      border-width: 1px;
+      color: var(--ink-soft);
+      font-weight: 400;
+    }
+    .internal:is(.applied, .committed) {
+      --tint: light-dark(
+        oklch(0.95 0.03 calc(var(--term) * 137.5)),
+        oklch(0.29 0.03 calc(var(--term) * 137.5))
+      );
+      border-color: var(--line);
     }
   `,
 ];

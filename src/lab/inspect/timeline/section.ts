@@ -5,6 +5,8 @@ import { controls } from '../../common/controls.ts';
 import { InSight } from '../../common/in-sight.ts';
 import type { Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
+import { flightsAt } from '../../diagram/ring/flights.ts';
+import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
 import type { PageView } from '../../view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import './timeline.ts';
@@ -31,6 +33,10 @@ export class TimelineSection extends LitElement {
       :host {
         scroll-margin-block-start: 4rem;
       }
+      /* Growing numbers move nothing. */
+      .flights {
+        min-block-size: 2lh;
+      }
     `,
   ];
 
@@ -43,7 +49,7 @@ export class TimelineSection extends LitElement {
   }
 
   override willUpdate(): void {
-    this.#unsubscribe ??= this.playback?.subscribe(() => this.#animate()) ?? null;
+    this.#unsubscribe ??= this.playback?.subscribe(() => this.requestUpdate()) ?? null;
   }
 
   override updated(): void {
@@ -75,6 +81,7 @@ export class TimelineSection extends LitElement {
           .read=${this.read}
           @tabraft-seek=${({ detail }: SeekEvent) => playback.seek(detail)}
         ></tabraft-timeline>
+        <p class="small soft number flights">${flightCounts(view, playback)}</p>
       </section>
     `;
   }
@@ -97,6 +104,16 @@ export class TimelineSection extends LitElement {
       this.#animate();
     });
   }
+}
+
+/** How many messages the ring draws at this moment, and how many it leaves out. */
+function flightCounts({ live }: PageView, { at, slowness, mode }: Playback): string {
+  const { flights, skipped } = flightsAt(live.events, at, slowness);
+  return text.inPicture(
+    isCalm() && mode !== 'paused'
+      ? noneDrawn(flights.length + skipped, live.skipped)
+      : drawn(flights.length, skipped, live.skipped),
+  );
 }
 
 declare global {

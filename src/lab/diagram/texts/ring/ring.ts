@@ -2,7 +2,7 @@ import type { FlightKind } from '../../ring/flights.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 
 export const nobody = 'At that moment this tab knew of no member.';
-export const hint = 'Choose a tab or a link to break it.';
+export const hint = 'Choose a tab or scissors to break something.';
 
 /** Each kind of message has its own shape as well as its own colour. */
 export const flights: Readonly<Record<FlightKind, string>> = {

@@ -17,3 +17,8 @@ export function cellText(
 ): string {
   return `${name}, entry ${index}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }
+
+/** `cell`: what `cellText` says. The end repeats the visible words in their order, so that voice control finds them. */
+export function withContent(cell: string, term: number | null, content: string): string {
+  return `${cell}, shown as ${term} ${content}`;
+}

@@ -2,7 +2,7 @@ import type { CellKind } from '../../logs/grid.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 export { noMembers } from '../../../diagram/texts/members.ts';
 
-export const about = 'an entry a cell; the number in it is its term';
+export const about = 'an entry a cell: its term, and what it writes';
 
 export const legend = 'What the cells mean';
 export const cells: readonly (readonly [kind: CellKind, word: string])[] = [

@@ -62,23 +62,23 @@ function placed(voters: number, learners: number): [number, number, boolean][] {
 it('members stand in a circle, the first on top, and one alone in the middle', () => {
   expect(placed(1, 0)).toEqual([[50, 50, false]]);
   expect(placed(3, 1)).toEqual([
-    [50, 10, false],
-    [86, 46, false],
-    [50, 82, false],
-    [14, 46, false],
+    [50, 8, false],
+    [92, 50, false],
+    [50, 92, false],
+    [8, 50, false],
   ]);
 });
 
 it('the learners of a large cluster are small, and stand around the voters', () => {
-  const [first, , , learner] = placed(3, 4);
+  const [first, , , learner] = placed(3, 7);
   expect([first, learner]).toEqual([
-    [50, 31, false],
-    [50, 2, true],
+    [50, 23, false],
+    [50, 3, true],
   ]);
-  expect(placed(7, 0).some(([, , isSmall]) => isSmall)).toBe(false);
+  expect(placed(3, 6).some(([, , isSmall]) => isSmall)).toBe(false);
 });
 
-it('links of small members are drawn to the leader, and to voters if a rule disturbs them', () => {
+it('links of the learners of a larger cluster are drawn to the leader, and to voters if a rule disturbs them', () => {
   const names = ['A', 'B', 'C', 'D', 'E', 'F', 'G'];
   const members = names.map((name, at) => ({
     ...{ id: name, name, kind: at < 3 ? ('voter' as const) : ('learner' as const), reachable: true },

@@ -27,7 +27,7 @@ export function elected(
   victim: string,
   { name, term, voters, ms }: { name: string; term: number; voters: readonly string[]; ms: number },
 ): string {
-  return `${victim} fell silent, and the timers of the others ran out. The first one to notice asked for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}. The boxes in the picture carry the term of their entry.`;
+  return `${victim} fell silent, and the timers of the others ran out. The first one to notice asked for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}. The number and the colour of a box in the picture tell the term of its entry.`;
 }
 
 export const isEnough = 'Two of the three tabs are left. Is that enough to write?';

@@ -1,6 +1,6 @@
-import type { ColourOf } from '../../common/palette.ts';
-import type { Flight, FlightKind } from './flights.ts';
-import type { Place } from './places.ts';
+import type { ColourOf } from '../../../common/palette.ts';
+import type { Flight, FlightKind } from '../flights.ts';
+import type { Place } from '../places.ts';
 
 type Form = (path: Path2D, x: number, y: number) => void;
 type Look = FlightKind | Exclude<Flight['end'], 'arrives'>;
@@ -18,8 +18,8 @@ const LOOKS: Readonly<
   held: { form: lines([-2.5, -5, -2.5, 5], [2.5, -5, 2.5, 5]), token: '--bad', by: 'stroke' },
 };
 
-/** A dropped message goes half of the way and ends in a cross. */
-const DROPPED_AT = 0.5;
+/** A dropped message ends in a cross, before the handle in the middle of the link would hide it. */
+const DROPPED_AT = 0.3;
 
 /** Draws all messages of one look as one path, which takes no longer than drawing one message. */
 export function drawFlights(
@@ -32,7 +32,7 @@ export function drawFlights(
   const context = canvas.getContext('2d');
   if (context === null) return;
   const scale = devicePixelRatio;
-  if (canvas.width !== Math.round(width * scale)) {
+  if (canvas.width !== Math.round(width * scale) || canvas.height !== Math.round(height * scale)) {
     canvas.width = Math.round(width * scale);
     canvas.height = Math.round(height * scale);
   }

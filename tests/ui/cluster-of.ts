@@ -1,0 +1,58 @@
+import type { LogEntryView } from '../../src/lab/api.ts';
+import type { LiveNode, Marks, PageView } from '../../src/lab/view.ts';
+import { liveNode, member, readyView } from './fake-controller.ts';
+
+export const written = (index: number, term: number, key: string, val: string): LogEntryView => ({
+  ...{ index, term, kind: 'transaction' },
+  data: [{ op: 'SET', key, val }],
+});
+
+const ENTRIES: readonly LogEntryView[] = [
+  { index: 1, term: 1, kind: 'configuration', data: null },
+  { index: 2, term: 2, kind: 'noop', data: null },
+  { index: 3, term: 2, kind: 'configuration', data: null },
+  { index: 4, term: 2, kind: 'session', data: null },
+  written(5, 2, 'lesson-colour', 'blue'),
+  written(6, 2, 'x', '1'),
+  { index: 7, term: 3, kind: 'noop', data: null },
+  written(8, 3, 'y', '2'),
+];
+
+/** A leads term 3 and has not committed `y=2`. C lags behind, and B has an entry whose content is not known. */
+function nodeOf(name: string, role: LiveNode['role']): LiveNode {
+  const node = liveNode(name, { role, term: 3 });
+  const last = name === 'C' ? 5 : name === 'B' ? 7 : 8;
+  const commitIndex = Math.min(last, name === 'B' ? 6 : 7);
+  const terms: [number, number][] = [
+    [1, 1],
+    [2, 2],
+  ];
+  if (name !== 'B' && name !== 'C') terms.push([7, 3]);
+  const log = { ...node.detail.log, last, commitIndex, appliedIndex: commitIndex, durableIndex: last, terms };
+  return { ...node, detail: { ...node.detail, votedFor: name === 'C' ? 'B' : 'A', log } };
+}
+
+/** A cluster whose members report their logs. The members after the first `voters` are learners. */
+export function clusterOf(
+  count: number,
+  voters = count,
+  marks?: Marks,
+): Pick<PageView, 'status' | 'nodes' | 'live'> {
+  const { status, live } = readyView();
+  const names = Array.from({ length: count }, (_, at) => (at < 26 ? String.fromCharCode(65 + at) : `N${at}`));
+  return {
+    status: {
+      ...status,
+      members: names.map((name, at) => member(name, { kind: at < voters ? 'voter' : 'learner' })),
+    },
+    nodes: names.map((name) => ({ name, state: 'running' })),
+    live: {
+      ...live,
+      nodes: names.map((name, at) =>
+        nodeOf(name, at === 0 ? 'leader' : at < voters ? 'follower' : 'learner'),
+      ),
+      entries: ENTRIES,
+      ...(marks !== undefined && { marks }),
+    },
+  };
+}
