@@ -63,7 +63,7 @@ export function createApi(deps: ApiDeps): Tabraft {
     trace: createTrace({
       node: () => running(member()).node,
       self: () => member()?.status?.memberId ?? '',
-      lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? 0,
+      lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? null,
       firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
       others: () => {
         const { memberId = '', members = [] } = member()?.status ?? {};

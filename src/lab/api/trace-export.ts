@@ -19,8 +19,8 @@ export interface TraceDeps {
   self(): string;
   /** The other members of the cluster. */
   others(): readonly RemoteMember[];
-  /** The number of the newest event before `time` that this page has seen from a node. 0: it has seen none. */
-  lastBefore(memberId: string, time: number): number;
+  /** The newest event before `time` that this page has seen from a node. Null: it has seen none. */
+  lastBefore(memberId: string, time: number): Seen | null;
   /** The first event after `time` that this page has seen from a node. Null: it has seen none. */
   firstAfter(memberId: string, time: number): Seen | null;
   call(
@@ -44,9 +44,13 @@ export async function exportTraces(
   if (!FORMATS.includes(format)) throw new TypeError(`format: expected one of ${FORMATS.join(', ')}`);
   if (!SCOPES.includes(scope)) throw new TypeError('scope: expected node or cluster');
   if (!(span.from <= span.to)) throw new TypeError('span: expected { from, to }, where from is not after to');
+  const before = (memberId: string): Seen | null => deps.lastBefore(memberId, span.from - MARGIN_MS);
+  // An idle node may have no event in the span that this page has seen yet. Then an earlier one relates the clocks.
+  const seen = deps.firstAfter(deps.self(), span.from) ?? before(deps.self());
   const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
     pagesFrom(
-      deps.lastBefore(memberId, span.from - MARGIN_MS),
+      // Read that earlier event, too: the length of a sleep counts from the last event before it.
+      Math.max(0, (before(memberId)?.seq ?? 0) - 1),
       deps.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
       pageOf,
     );
@@ -60,7 +64,7 @@ export async function exportTraces(
       }),
     ),
   ]);
-  return exportTrace(texts, format, span, deps.firstAfter(deps.self(), span.from));
+  return exportTrace(texts, format, span, seen);
 }
 
 /**

@@ -99,17 +99,16 @@ export class LiveFeed {
     return this.#events;
   }
 
-  /** The number of a node's newest known event before `time`, by the device's clock. 0: none is known. */
-  lastBefore(memberId: string, time: number): number {
+  /** A node's newest known event before `time`, by the device's clock. Null: none is known. */
+  lastBefore(memberId: string, time: number): Seen | null {
     const isBefore = (event: TraceEvent): boolean => deviceTime(event.time) < time;
-    return this.#allEvents().findLast((event) => event.node === memberId && isBefore(event))?.seq ?? 0;
+    return seenOf(this.#allEvents().findLast((event) => event.node === memberId && isBefore(event)));
   }
 
   /** The first known event after `time`, by the device's clock. Null: none is known. */
   firstAfter(memberId: string, time: number): Seen | null {
     const isAfter = (event: TraceEvent): boolean => deviceTime(event.time) > time;
-    const found = this.#allEvents().find((event) => event.node === memberId && isAfter(event));
-    return found === undefined ? null : { node: found.node, seq: found.seq, time: deviceTime(found.time) };
+    return seenOf(this.#allEvents().find((event) => event.node === memberId && isAfter(event)));
   }
 
   /** Whether this page watches the nodes. */
@@ -248,6 +247,10 @@ export function newest(events: readonly TraceEvent[], count: number): TraceEvent
     return false;
   });
   return kept.slice(-count);
+}
+
+function seenOf(event: TraceEvent | undefined): Seen | null {
+  return event === undefined ? null : { node: event.node, seq: event.seq, time: deviceTime(event.time) };
 }
 
 function judge(invariants: TraceInvariants, one: News): void {

@@ -32,7 +32,11 @@ function setup(known: number) {
     node: () => ({ tracePage: (after: number) => Promise.resolve(own(after)) }) as never,
     self: () => id('A'),
     others: () => [{ id: id('B'), name: 'B' }],
-    lastBefore: (_, time) => (time < known ? 0 : RUN_LENGTH + Math.ceil((time - BEGIN) / 1000)),
+    lastBefore: (member, time) => {
+      const at = Math.ceil((time - BEGIN) / 1000) - 1;
+      const event = { node: id(member.slice(7, 8)), seq: RUN_LENGTH + at + 1, time: BEGIN + 1000 * at };
+      return time < known ? null : event;
+    },
     firstAfter: (member, time) => {
       const at = Math.floor((time - BEGIN) / 1000) + 1;
       const event = { node: id(member.slice(7, 8)), seq: RUN_LENGTH + at + 1, time: BEGIN + 1000 * at };
@@ -42,7 +46,7 @@ function setup(known: number) {
       Promise.resolve({ kind: 'answered', answer: other(after as number) }),
     onWarning: (text) => asked.push(text),
   };
-  return { trace: createTrace(deps), asked };
+  return { trace: createTrace(deps), asked, deps };
 }
 
 describe('a part of a trace', () => {
@@ -70,5 +74,33 @@ describe('a part of a trace', () => {
     expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(2 * PAGE * PAGES);
     const backwards = trace.export('jsonl', 'node', { from: span.to, to: span.from });
     await expect(backwards).rejects.toThrow('span: expected { from, to }, where from is not after to');
+  });
+});
+
+describe('a lone node whose device slept for an hour', () => {
+  const HOUR_MS = 3_600_000;
+  const details = [{ kind: 'campaign' }, { kind: 'gap', ms: HOUR_MS + 1000 }, { kind: 'campaign' }] as const;
+  const events = details.map((detail, at) => {
+    const seq = RUN_LENGTH + at + 1;
+    return { seq, node: id('A'), name: 'A', time: BEGIN + 1000 * at, clock: { [id('A')]: seq }, ...detail };
+  });
+  const tracePage = (after: number) => {
+    const lines = events.filter(({ seq }) => seq > after).map((event) => `${formatEvent(event)}\n`);
+    return Promise.resolve({ lines: lines.join(''), next: null });
+  };
+
+  it.each([
+    ['once', 0],
+    ['for the second time', HOUR_MS],
+  ])('%s exports its last seconds before the page has seen them', async (_, earlierMs) => {
+    const trace = createTrace({
+      ...setup(BEGIN).deps,
+      node: () => ({ tracePage }) as never,
+      lastBefore: () => ({ node: id('A'), seq: RUN_LENGTH + 1, time: BEGIN + earlierMs }),
+      firstAfter: () => null,
+    });
+    const now = BEGIN + earlierMs + HOUR_MS + 2500;
+    const exported = parseTrace(await trace.export('jsonl', 'node', { from: now - 5000, to: now }));
+    expect(exported.events.map(({ kind }) => kind)).toEqual(['gap', 'campaign']);
   });
 });
