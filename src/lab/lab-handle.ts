@@ -228,6 +228,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onOpen: (mesh) => this.#open(mesh),
       onPeers: () => {
         this.#remotes?.onPages();
+        this.#gossip?.onPages();
         this.live.keep(this.#others().map((other) => other.memberId));
       },
       onConnected: (page) => {

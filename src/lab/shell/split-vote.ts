@@ -1,8 +1,9 @@
+import type { FaultRule } from '../api.ts';
+import { SPLIT_VOTE } from '../tabs/split-vote-rules.ts';
 import type { PageController } from '../view.ts';
 import { isAway, stateOf } from '../view.ts';
 import * as text from './texts/split-vote.ts';
 
-const RULE = 'split-vote';
 /** The leader is cut off for no longer, also if the others are too few for another election. */
 const CUT_OFF_MS = 10_000;
 
@@ -17,16 +18,26 @@ export async function splitVote(controller: PageController): Promise<void> {
     .filter(({ kind, name }) => kind === 'voter' && name !== leader && !isAway(stateOf(view.nodes, name)))
     .map(({ name }) => name);
   if (leader === null || rivals.length < 2) throw new Error(text.impossible);
-  const rules = [RULE];
+  // The ids differ from those of the preset `isolate`, whose rules stay until a person clears them.
+  const cuts: FaultRule[] = [
+    { id: `isolate:${leader}:out:${SPLIT_VOTE}`, kind: 'drop', from: leader },
+    { id: `isolate:${leader}:in:${SPLIT_VOTE}`, kind: 'drop', to: leader },
+  ];
   try {
-    await api.faults.set({ id: RULE, kind: 'hold', from: rivals, to: rivals, messages: ['voteRequest'] });
-    rules.push(...(await api.faults.preset('isolate', leader)));
+    await api.faults.set({
+      id: SPLIT_VOTE,
+      kind: 'hold',
+      from: rivals,
+      to: rivals,
+      messages: ['voteRequest'],
+    });
+    await Promise.all(cuts.map((rule) => api.faults.set(rule)));
     await Promise.all(rivals.map((name) => api.node.campaign(name)));
-    await api.faults.clear([RULE]);
+    await api.faults.clear([SPLIT_VOTE]);
     // A request leaves only when its sender's vote is durable. So the leader could get one until this term is over.
     await untilTerm(controller, term + 2);
   } finally {
-    await api.faults.clear(rules);
+    await api.faults.clear([SPLIT_VOTE, ...cuts.map(({ id }) => id)]);
   }
 }
 

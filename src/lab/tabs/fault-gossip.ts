@@ -1,6 +1,7 @@
 import type { FaultRule } from '../api.ts';
 import { MAX_RULE_ENTRIES, type RuleEntry } from './messages.ts';
 import { RollCall } from './roll-call.ts';
+import { isOfSplitVote } from './split-vote-rules.ts';
 
 /** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
 const CONFIRM_TIMEOUT_MS = 3000;
@@ -27,6 +28,8 @@ export class FaultGossip {
   readonly #entries = new Map<string, RuleEntry>();
   readonly #unconfirmed = new Map<number, RollCall>();
   #nextToken = 1;
+  /** The other pages, as of the last `onPages`. */
+  #pages: readonly string[] = [];
   #applied: Promise<void> = Promise.resolve();
 
   constructor(
@@ -52,6 +55,18 @@ export class FaultGossip {
     const cleared = this.rules().filter((rule) => ids?.includes(rule.id) ?? true);
     await this.#write(cleared.map(({ id }) => ({ id, rule: null })));
     return cleared.map(({ id }) => id);
+  }
+
+  /** A page has come or gone. A page that closed during its split vote can no longer clear the rules itself. */
+  onPages(): void {
+    const pages = this.deps.allPages();
+    const gone = this.#pages.filter((page) => !pages.includes(page));
+    this.#pages = pages;
+    const left = [...this.#entries.values()].filter(
+      ({ id, author }) => isOfSplitVote(id) && gone.includes(author),
+    );
+    // This fails only if this tab's node does. Its next run gets the rules anew.
+    this.clear(left.map(({ id }) => id)).catch(() => undefined);
   }
 
   greet(page: string): void {

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { splitVote } from '../../../../src/lab/shell/split-vote.ts';
+import { isOfSplitVote } from '../../../../src/lab/tabs/split-vote-rules.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 describe('a split vote that a person asks for', () => {
@@ -29,10 +30,17 @@ describe('a split vote that a person asks for', () => {
     await vi.advanceTimersByTimeAsync(0);
     controller.changeStatus({ term: 4 });
     await vi.advanceTimersByTimeAsync(3000);
-    expect(rules()).toEqual(['isolate:A:out', 'isolate:A:in']);
+    expect(rules()).toEqual(['isolate:A:out:split-vote', 'isolate:A:in:split-vote']);
     controller.changeStatus({ term: 5 });
     await done;
     expect(rules()).toEqual([]);
+  });
+
+  it('sets only rules that other tabs clear if this one closes', async () => {
+    controller.api.node.campaign = () => new Promise(() => undefined);
+    void splitVote(controller);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(rules().map(isOfSplitVote)).toEqual([true, true, true]);
   });
 
   it('lets the leader back if the others hold no further election', async () => {

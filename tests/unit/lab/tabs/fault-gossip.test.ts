@@ -340,3 +340,31 @@ describe('rules on the control channel', () => {
     expect(control(entries)).toBeNull();
   });
 });
+
+describe('the rules of a split vote', () => {
+  it('go with the tab that set them, and other rules stay', async () => {
+    const tabs = new Tabs();
+    const [a, b, c] = [tabs.open('a'), tabs.open('b'), tabs.open('c')];
+    tabs.open('d');
+    const leave = async (name: string): Promise<string[][]> => {
+      tabs.connected = tabs.connected.filter((other) => other !== name);
+      b.gossip.onPages();
+      await tabs.settle();
+      return [b, c].map(({ inForce }) => inForce.at(-1) ?? []);
+    };
+    b.gossip.onPages();
+    const ids = ['isolate:B:out', 'split-vote', 'isolate:A:out:split-vote'];
+    void a.gossip.set(ids.map((id) => drop(id)));
+    await tabs.settle();
+    expect(await leave('d')).toEqual([ids, ids]);
+    expect(await leave('a')).toEqual([['isolate:B:out'], ['isolate:B:out']]);
+  });
+
+  it('stay when a tab gets them before it has met their author', async () => {
+    const tabs = new Tabs();
+    const late = tabs.open('late');
+    await late.gossip.receive(page('b'), [entry('split-vote', 1, 'a', drop('split-vote'))], 1);
+    late.gossip.onPages();
+    expect(late.inForce).toEqual([['split-vote']]);
+  });
+});
