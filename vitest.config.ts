@@ -65,6 +65,7 @@ export default defineConfig({
             'lean-qr/extras/svg',
             'lit',
             'lit/decorators.js',
+            'lit/directive-helpers.js',
             'lit/directives/guard.js',
             'lit/directives/repeat.js',
             'lit/directives/unsafe-html.js',

@@ -5,3 +5,5 @@
  */
 import '@awesome.me/webawesome/dist/components/button/button.js';
 import '@awesome.me/webawesome/dist/components/callout/callout.js';
+// Every page that shows components imports this module.
+import '../common/replaced-text.ts';
