@@ -302,7 +302,7 @@ test('a lesson leaves what the person has set alone, and says what it lacks', as
   const { page } = first;
   await first.show();
   const lessons = page.locator('tabraft-lessons');
-  await expect(lessons.getByRole('button', { name: 'Open one more tab' })).toBeVisible();
+  await expect(lessons.getByRole('button', { name: 'Open another tab' })).toBeVisible();
   await expect(lessons.getByRole('button', { name: 'Begin: Figure 8' })).toBeDisabled();
   const [third] = await openCluster(context, server.url, 1);
   if (third === undefined) throw new Error('a third tab');

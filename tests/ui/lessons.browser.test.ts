@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
 import '../../src/lab/shell/app.ts';
@@ -64,7 +64,11 @@ describe('the list', () => {
 
   test('says why none can begin, and offers what helps', async () => {
     controller.changeStatus({ members: [member('A')] });
-    await expect.element(button('Open two more tabs')).toBeVisible();
+    // A popup blocker allows one tab for each click.
+    const open = vi.spyOn(window, 'open').mockReturnValue(null);
+    await button('Open another tab').click();
+    expect(open).toHaveBeenCalledOnce();
+    open.mockRestore();
     await expect.element(button('Begin: The leader dies')).toBeDisabled();
     controller.changeStatus({ members: [member('A'), member('B'), member('C')] });
     await expect.element(button('Begin: The leader dies')).toBeEnabled();

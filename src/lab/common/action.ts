@@ -50,8 +50,8 @@ export type Action =
   | { kind: 'lesson'; act: LessonAct }
   /** Others follow this page, or no longer do, or get clusters of their own. */
   | { kind: 'open-class' | 'close-class' | 'form-groups' }
-  /** `tabs`: how many. Without it, one. */
-  | { kind: 'open-tab'; tabs?: number }
+  /** Opens one tab, because popup blockers allow one for each click. */
+  | { kind: 'open-tab' }
   /** Moves this tab to the cluster that the fragment of a join link names. */
   | { kind: 'follow-link'; fragment: string }
   | { kind: 'reload' }

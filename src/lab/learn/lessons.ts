@@ -10,6 +10,7 @@ import type { LessonView, PageView } from '../view.ts';
 import './lesson.ts';
 import { rememberLesson, seenLessons } from './seen.ts';
 import * as text from './texts/lessons/lessons.ts';
+import { openTab } from '../common/texts/actions.ts';
 import * as views from '../shell/texts/views.ts';
 
 const READY: Hindrance = {
@@ -227,13 +228,11 @@ export class Lessons extends LitElement {
   }
 }
 
-function offerOf({ tabs }: NonNullable<Hindrance['remedy']>): { label: string; action: Action } {
-  return { label: text.openTabs(tabs), action: { kind: 'open-tab', tabs } };
-}
+const OPEN_TAB = { label: openTab, action: { kind: 'open-tab' } } as const;
 
 function stateBox(state: Hindrance, act: (action: Action) => void): unknown {
   const { remedy } = state;
-  const offer = remedy === null ? null : offerOf(remedy);
+  const offer = remedy === null ? null : OPEN_TAB;
   const isReady = state === READY;
   return html`<wa-callout
     variant=${isReady ? 'neutral' : 'brand'}

@@ -91,10 +91,8 @@ export class PageActions implements ReactiveController {
         this.tell({ level: 'done', text: text.groupsFormed(this.class?.formGroups() ?? 0) });
         return;
       case 'open-tab':
-        // Without an opener, the new tab gets no copy of this tab's session storage, and so not its member. Some
-        // browsers open one tab only for each click. The page then goes on offering the others.
-        for (let tab = 0; tab < (action.tabs ?? 1); tab += 1)
-          window.open(this.#controller?.view.joinLink, '_blank', 'noopener');
+        // Without an opener, the new tab gets no copy of this tab's session storage, and so not its member.
+        window.open(this.#controller?.view.joinLink, '_blank', 'noopener');
         return;
       case 'follow-link':
         location.hash = action.fragment; // the page reloads itself

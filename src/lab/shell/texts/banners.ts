@@ -313,8 +313,8 @@ function noQuorum(view: PageView): Banner {
 
 /** A new tab becomes one of the members that this browser has stored. */
 function openMissing(tabs: number): Banner['action'] {
-  const label = tabs === 1 ? 'Open the missing tab' : `Open ${tabs} missing tabs`;
-  return { label, action: { kind: 'open-tab', tabs } };
+  const label = tabs === 1 ? 'Open the missing tab' : 'Open a missing tab';
+  return { label, action: { kind: 'open-tab' } };
 }
 
 const START_ANEW: Banner['action'] = { label: 'Start anew…', action: { kind: 'start-anew' } };

@@ -26,10 +26,6 @@ export function lessonMinutes(minutes: number, source: string): string {
   return `${minutes} min · ${source}`;
 }
 
-export function openTabs(tabs: number): string {
-  return tabs === 1 ? 'Open one more tab' : `Open ${tabs === 2 ? 'two' : tabs} more tabs`;
-}
-
 export function sections(paper: string): TemplateResult {
   return html`Sections are those of
     <a href=${paper} target="_blank" rel="noreferrer">the extended Raft paper</a> by Ongaro and Ousterhout.`;
