@@ -8,7 +8,8 @@ import indexHtml from '../../index.html?raw';
 import '../../src/lab/shell/app.ts';
 import './all-views.ts';
 import type { App } from '../../src/lab/shell/app.ts';
-import { bannersOf } from '../../src/lab/shell/texts/banners.ts';
+import type { Banner } from '../../src/lab/shell/banner.ts';
+import { bannersOf } from '../../src/lab/shell/banners.ts';
 import { faultSentence } from '../../src/lab/inspect/texts/fault-rule.ts';
 import { GoToEvent } from '../../src/lab/shell/header.ts';
 import { saveText } from '../../src/lab/common/save.ts';
@@ -71,6 +72,7 @@ async function openData(): Promise<void> {
   for (const folded of [data, form].flatMap((root) => [...(root?.querySelectorAll('details') ?? [])]))
     folded.open = true;
 }
+const wordsOf = (banner?: Banner): string => `${banner?.text ?? ''} ${banner?.more ?? ''}`.trim();
 const openMembers = () => page.getByText('Members, and this node').click();
 const lastCall = () => controller.calls.filter(({ name }) => name !== 'excerpt').at(-1);
 
@@ -92,7 +94,7 @@ describe('what the page says', () => {
       'Joining the cluster',
       /Looking\. It happens by itself/,
     ],
-    ['no quorum', { phase: 'no-quorum' }, 'No quorum', /2 of the 3 voters.*reads and writes wait/],
+    ['no quorum', { phase: 'no-quorum' }, 'No quorum', /^Reads and writes wait until 2 of the 3 voters/],
     ['paused', { paused: true }, 'Paused', /neither sends/],
     [
       'signaling lost',
@@ -104,7 +106,7 @@ describe('what the page says', () => {
       'a full room of the signaling server',
       { signaling: { state: 'full', url: 'ws://x', detail: 'a room has at most 32 peers' } },
       'This cluster is full',
-      /takes no more of its tabs: a room has at most 32 peers\. Close a tab/,
+      /^Close a tab.*takes no more of its tabs: a room has at most 32 peers\./,
     ],
     [
       'refused by the signaling server',
@@ -112,7 +114,7 @@ describe('what the page says', () => {
         signaling: { state: 'refused', url: 'ws://x', detail: 'pages of https://y may not use this server' },
       },
       'Refused by the signaling server',
-      /^It says: pages of https:\/\/y may not use this server\. Until the server lets this tab in/,
+      /^Until the server lets this tab in.*It says: pages of https:\/\/y may not use this server\./,
     ],
     [
       'stopped',
@@ -124,7 +126,7 @@ describe('what the page says', () => {
       'too old for its cluster',
       { phase: 'stopped', phaseDetail: new NewerVersionError().message },
       'This tab is too old',
-      /^This cluster uses a newer version\. Reload the page\. What it has stored stays/,
+      /This cluster uses a newer version\. Reload the page\. What it has stored stays/,
     ],
     [
       'starting',
@@ -169,7 +171,7 @@ describe('what the page says', () => {
     [
       'a link that may have lost its case',
       { phase: 'joining', joinLink: 'https://example.test/#c=aaecawqfbgcicqolda0odw' },
-      'Joining the cluster',
+      'Joining, but the link may be damaged',
       /ask for the link again/,
     ],
   ] satisfies [string, Partial<PageView>, string, RegExp][])(
@@ -177,7 +179,7 @@ describe('what the page says', () => {
     (_, change, title, text) => {
       const [banner] = bannersOf({ ...readyView(), ...change });
       expect(banner?.title).toBe(title);
-      expect(banner?.text).toMatch(text);
+      expect(wordsOf(banner)).toMatch(text);
     },
   );
 
@@ -186,11 +188,11 @@ describe('what the page says', () => {
       bannersOf({ ...readyView(), signaling: { state: 'lost', url, detail: null } })[0];
     for (const host of ['192.168.1.7:5173', '[2001:db8::7]', 'table', 'table.local']) {
       const banner = bannerFor(`wss://${host}/signaling`);
-      expect(banner?.text).toContain('Open this page in another tab, and accept the certificate again.');
+      expect(banner?.text).toContain('open this page in another tab, and accept the certificate again.');
       expect(banner?.action?.action).toEqual({ kind: 'open-tab' });
     }
-    expect(bannerFor('wss://example.org/signaling')?.text).not.toContain('certificate');
-    expect(bannerFor('ws://localhost:5173/signaling')?.text).not.toContain('certificate');
+    expect(wordsOf(bannerFor('wss://example.org/signaling'))).not.toContain('certificate');
+    expect(wordsOf(bannerFor('ws://localhost:5173/signaling'))).not.toContain('certificate');
   });
 
   test('what a lesson breaks is the lesson’s to explain', () => {
@@ -211,7 +213,7 @@ describe('what the page says', () => {
       const nodes = view.nodes.map(({ name }, at) => ({ name, state: states[at] ?? 'running' }));
       const members = ['A', 'B', 'C'].map((name) => member(name, { reachable: name === 'A' }));
       const status = { ...view.status, members, peers: [] };
-      return bannersOf({ ...view, phase: 'no-quorum', nodes, status })[0]?.text;
+      return wordsOf(bannersOf({ ...view, phase: 'no-quorum', nodes, status })[0]);
     };
     const [asleep, closed] = [/The tab of B is asleep.*click on it.*pin them/, /Open the missing tabs again/];
     expect(textWith('running', 'asleep', 'gone')).toMatch(asleep);

@@ -2,7 +2,8 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
-import { bannersOf, type Banner } from './texts/banners.ts';
+import type { Banner } from './banner.ts';
+import { bannersOf } from './banners.ts';
 import type { PageView } from '../view.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
@@ -70,13 +71,13 @@ export class BannerList extends LitElement {
     return repeat(
       this.#banners,
       ({ id }) => id,
-      ({ level, title, text, action, otherwise = null }) => html`
+      ({ level, title, text, more, action, otherwise = null }) => html`
         <wa-callout variant=${VARIANTS[level]}>
           ${icon(level, 'icon')}
           <div class="banner">
             <div class="text">
               <strong>${title}</strong>
-              <p>${text}</p>
+              <p>${text} ${more}</p>
             </div>
             <div class="row">${this.#button(action)} ${this.#button(otherwise)}</div>
           </div>

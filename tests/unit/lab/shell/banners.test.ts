@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { bannersOf, type Banner } from '../../../../src/lab/shell/texts/banners.ts';
+import type { Banner } from '../../../../src/lab/shell/banner.ts';
+import { bannersOf } from '../../../../src/lab/shell/banners.ts';
 import { statusText } from '../../../../src/lab/shell/texts/status.ts';
 import type { PageView } from '../../../../src/lab/view.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
@@ -46,7 +47,7 @@ describe('a cluster of one', () => {
 describe('the advice for a node that has stopped', () => {
   const adviceFor = (members: string, room?: 'short'): string => {
     const status = { stoppedReason: 'Its log is damaged.', members: voters(members), ...(room && { room }) };
-    return bannerOf('stopped', 'stopped', status)?.text ?? '';
+    return bannerOf('stopped', 'stopped', status)?.more ?? '';
   };
 
   it('is to wipe its storage only if a majority of the voters remains without it', () => {

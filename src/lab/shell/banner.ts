@@ -1,0 +1,17 @@
+import type { Action } from '../common/action.ts';
+import type { Words } from './texts/banners.ts';
+
+/** A button of a banner. */
+export interface Offer {
+  readonly label: string;
+  readonly action: Action;
+}
+
+/** A state that needs an explanation. */
+export interface Banner extends Words {
+  readonly id: string;
+  readonly level: 'info' | 'warning' | 'error';
+  readonly action: Offer | null;
+  /** What helps if the action does not. */
+  readonly otherwise?: Offer;
+}
