@@ -58,6 +58,7 @@ test('pages of a static host use a signaling server elsewhere if it knows them',
 
     const { page } = await Tab.open(await visit(), `https://foreign.test:${host.port}/${query}`);
     await expect(page.getByText('Refused by the signaling server')).toBeVisible();
+    await page.locator('tabraft-banner-list summary').last().click();
     await expect(
       page.getByText(
         `It says: pages of https://foreign.test:${host.port} may not use this server; to let them, start`,

@@ -98,7 +98,7 @@ test('the page takes a changed configuration once the server answers again', asy
   try {
     const tab = await Tab.open(context, server.url);
     const expectServers = async (servers: number): Promise<void> =>
-      expect(tab.page.getByText(`With ${servers} tabs open`)).toBeVisible();
+      expect(tab.page.getByText(`With ${servers} tabs open`)).toBeAttached();
     await goTo(tab.page, 'Use');
     await expectServers(3);
     await kept(tab);

@@ -4,13 +4,14 @@ import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
 import type { Banner } from './banner.ts';
 import { bannersOf } from './banners.ts';
+import * as words from './texts/banners.ts';
 import type { PageView } from '../view.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
 
 const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;
 
-/** The states that need an explanation, one box each. */
+/** The states that need an explanation, one box each: a sentence and its buttons, with the rest folded. */
 @customElement('tabraft-banner-list')
 export class BannerList extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -51,9 +52,17 @@ export class BannerList extends LitElement {
         max-inline-size: 85ch;
       }
       @media (max-width: 40rem) {
-        wa-callout::part(icon) {
-          align-items: start;
+        wa-callout {
+          padding: var(--gap-2) var(--gap-3);
         }
+        /* Two buttons need the whole width to stand side by side. */
+        wa-callout::part(icon) {
+          display: none;
+        }
+      }
+      summary {
+        inline-size: fit-content;
+        color: var(--tone);
       }
       strong {
         font-weight: 650;
@@ -77,9 +86,17 @@ export class BannerList extends LitElement {
           <div class="banner">
             <div class="text">
               <strong>${title}</strong>
-              <p>${text} ${more}</p>
+              <p>${text}</p>
+              ${
+                more === undefined
+                  ? nothing
+                  : html`<details>
+                      <summary>${words.more}</summary>
+                      <p>${more}</p>
+                    </details>`
+              }
             </div>
-            <div class="row">${this.#button(action)} ${this.#button(otherwise)}</div>
+            ${action === null ? nothing : html`<div class="row">${this.#button(action)} ${this.#button(otherwise)}</div>`}
           </div>
         </wa-callout>
       `,

@@ -1,0 +1,83 @@
+import { afterEach, expect, test } from 'vitest';
+import { page } from 'vitest/browser';
+import { NewerVersionError } from '../../src/core/level.ts';
+import '../../src/lab/shell/banner-list.ts';
+import '../../src/lab/shell/library.ts';
+import '../../src/lab/shell/theme.css';
+import type { PageView } from '../../src/lab/view.ts';
+import { member, readyView } from './fake-controller.ts';
+import { untilPainted } from './painting.ts';
+
+const { status } = readyView();
+const cutOff: Partial<PageView> = {
+  phase: 'no-quorum',
+  phaseDetail: '2 of the voters cannot be reached',
+  status: {
+    ...{ ...status, role: 'follower', peers: [] },
+    members: ['A', 'B', 'C'].map((name) => member(name, { reachable: name === 'A' })),
+  },
+};
+const server = (state: PageView['signaling']['state'], url = 'ws://localhost/'): Partial<PageView> => ({
+  signaling: { state, url, detail: 'It gave a reason. The reason has two sentences' },
+});
+
+const STATES: Readonly<Record<string, Partial<PageView>>> = {
+  'closed tabs': cutOff,
+  'sleeping tabs': { ...cutOff, nodes: ['B', 'C'].map((name) => ({ name, state: 'asleep' })) },
+  faults: { ...cutOff, rules: [{ id: 'mine', kind: 'drop' }] },
+  'no leader': { phase: 'no-quorum', status: { ...status, role: 'follower' } },
+  alone: { phase: 'alone' },
+  'one voter': { status: { ...status, members: [member('A'), member('B', { kind: 'learner' })] } },
+  observer: { status: { ...status, role: 'observer' } },
+  joining: { phase: 'joining', phaseDetail: 'Waiting for the leader to add this tab' },
+  'no room': { phase: 'joining', isRefused: true },
+  paused: { paused: true },
+  crashed: { phase: 'crashed' },
+  stopped: { phase: 'stopped' },
+  outdated: { phase: 'stopped', phaseDetail: new NewerVersionError().message },
+  removed: { phase: 'removed' },
+  replaced: { isReplaced: true },
+  discarded: { wasDiscarded: true },
+  'little space': { status: { ...status, room: 'low' } },
+  'no space': { status: { ...status, room: 'short' } },
+  'no space elsewhere': { status: { ...status, fullMembers: ['B'] } },
+  'a lost server': server('lost'),
+  'a forgotten certificate': server('lost', 'wss://table.local/'),
+  'a refusal': server('refused'),
+  'a full server': server('full'),
+  'a prompt': { blockedBy: 'prompt' },
+  'a denial': { blockedBy: 'denied' },
+  'no WebRTC': { blockedBy: 'no-webrtc' },
+  'a new version': { offline: { state: 'ready', detail: null, update: 'version' } },
+};
+
+const list = document.createElement('tabraft-banner-list');
+afterEach(() => list.remove());
+
+async function show(change: Partial<PageView>): Promise<void> {
+  await page.viewport(390, 800);
+  list.view = { ...readyView(), ...change };
+  // The page's margins.
+  list.style.marginInline = '1rem';
+  document.body.append(list);
+  await untilPainted();
+}
+
+test.each(Object.entries(STATES))(
+  'the banner for %s is one sentence, and a quarter of a phone',
+  async (_, change) => {
+    await show(change);
+    expect(list.shadowRoot?.querySelector('p')?.textContent.trim()).toMatch(/^[^.]+\.$/);
+    expect(list.offsetHeight).toBeLessThanOrEqual(200);
+  },
+);
+
+test('the rest of a banner unfolds, and stays open while the view changes', async () => {
+  await show(cutOff);
+  const rest = page.getByText('Local reads still answer');
+  await expect.element(page.getByRole('button', { name: 'Open the missing tab' })).toBeVisible();
+  await expect.element(rest).not.toBeVisible();
+  await page.getByText('More', { exact: true }).click();
+  await show({ ...cutOff, phaseDetail: 'No leader is known' });
+  await expect.element(rest).toBeVisible();
+});
