@@ -1,9 +1,9 @@
-import type { FaultRule } from '../api.ts';
-import { SPLIT_VOTE } from '../tabs/split-vote-rules.ts';
+import { TRANSIENT, transientIsolation } from '../tabs/transient-rules.ts';
 import type { PageController } from '../view.ts';
 import { isAway, stateOf } from '../view.ts';
 import * as text from './texts/split-vote.ts';
 
+const RULE = `split-vote${TRANSIENT}`;
 /** The leader is cut off for no longer, also if the others are too few for another election. */
 const CUT_OFF_MS = 10_000;
 
@@ -18,14 +18,10 @@ export async function splitVote(controller: PageController): Promise<void> {
     .filter(({ kind, name }) => kind === 'voter' && name !== leader && !isAway(stateOf(view.nodes, name)))
     .map(({ name }) => name);
   if (leader === null || rivals.length < 2) throw new Error(text.impossible);
-  // The ids differ from those of the preset `isolate`, whose rules stay until a person clears them.
-  const cuts: FaultRule[] = [
-    { id: `isolate:${leader}:out:${SPLIT_VOTE}`, kind: 'drop', from: leader },
-    { id: `isolate:${leader}:in:${SPLIT_VOTE}`, kind: 'drop', to: leader },
-  ];
+  const cuts = transientIsolation(leader);
   try {
     await api.faults.set({
-      id: SPLIT_VOTE,
+      id: RULE,
       kind: 'hold',
       from: rivals,
       to: rivals,
@@ -33,11 +29,11 @@ export async function splitVote(controller: PageController): Promise<void> {
     });
     await Promise.all(cuts.map((rule) => api.faults.set(rule)));
     await Promise.all(rivals.map((name) => api.node.campaign(name)));
-    await api.faults.clear([SPLIT_VOTE]);
+    await api.faults.clear([RULE]);
     // A request leaves only when its sender's vote is durable. So the leader could get one until this term is over.
     await untilTerm(controller, term + 2);
   } finally {
-    await api.faults.clear([SPLIT_VOTE, ...cuts.map(({ id }) => id)]);
+    await api.faults.clear([RULE, ...cuts.map(({ id }) => id)]);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { FaultRule } from '../api.ts';
 import { MAX_RULE_ENTRIES, type RuleEntry } from './messages.ts';
 import { RollCall } from './roll-call.ts';
-import { isOfSplitVote } from './split-vote-rules.ts';
+import { TRANSIENT } from './transient-rules.ts';
 
 /** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
 const CONFIRM_TIMEOUT_MS = 3000;
@@ -57,13 +57,13 @@ export class FaultGossip {
     return cleared.map(({ id }) => id);
   }
 
-  /** A page has come or gone. A page that closed during its split vote can no longer clear the rules itself. */
+  /** A page has come or gone. A page that has gone can no longer clear its transient rules itself. */
   onPages(): void {
     const pages = this.deps.allPages();
     const gone = this.#pages.filter((page) => !pages.includes(page));
     this.#pages = pages;
     const left = [...this.#entries.values()].filter(
-      ({ id, author }) => isOfSplitVote(id) && gone.includes(author),
+      ({ id, author }) => id.endsWith(TRANSIENT) && gone.includes(author),
     );
     // This fails only if this tab's node does. Its next run gets the rules anew.
     this.clear(left.map(({ id }) => id)).catch(() => undefined);

@@ -3,6 +3,7 @@ import type { Written } from '../../cluster/index.ts';
 import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { Story } from '../../trace/story/telling.ts';
+import { transientIsolation } from '../tabs/transient-rules.ts';
 
 export type { Algorithm };
 
@@ -79,13 +80,12 @@ async function putCutOff(
   { algorithm, key, value }: Operation & { kind: 'put' },
   { raft, abd, faults, status }: Algorithms,
 ): Promise<Outcome> {
-  const before = await faults.list();
   const { name } = await status();
-  const ids = await faults.preset('isolate', name ?? '');
+  const cuts = transientIsolation(name ?? '');
   try {
+    await Promise.all(cuts.map((rule) => faults.set(rule)));
     return await (algorithm === 'abd' ? abd : raft).put(key, value, { timeoutMs: CUT_OFF_MS });
   } finally {
-    // Rules that were set before stay in force.
-    await faults.clear(ids.filter((id) => before.every((rule) => rule.id !== id)));
+    await faults.clear(cuts.map(({ id }) => id));
   }
 }

@@ -50,7 +50,7 @@ const GONE_MS = 1500;
 /** `isolate:B:out` is what people know as “isolate B”. */
 function ruleName(event: TraceEvent): string {
   const [id = ''] = event.kind === 'faults' ? event.own : [];
-  const isolated = /^isolate:(.+):(?:in|out)$/.exec(id)?.[1];
+  const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];
   if (isolated !== undefined) return `“isolate ${isolated}”`;
   if (id.startsWith('test:')) return 'of a test';
   return id.startsWith('lesson:') ? 'of a lesson' : `“${id}”`;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { splitVote } from '../../../../src/lab/shell/split-vote.ts';
-import { isOfSplitVote } from '../../../../src/lab/tabs/split-vote-rules.ts';
+import { TRANSIENT } from '../../../../src/lab/tabs/transient-rules.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 describe('a split vote that a person asks for', () => {
@@ -20,9 +20,9 @@ describe('a split vote that a person asks for', () => {
       new Promise((resolve) => setTimeout(resolve, name === 'C' ? 2000 : 0));
     void splitVote(controller);
     await vi.advanceTimersByTimeAsync(1999);
-    expect(controller.view.rules[0]).toMatchObject({ id: 'split-vote', kind: 'hold' });
+    expect(controller.view.rules[0]).toMatchObject({ id: 'split-vote:transient', kind: 'hold' });
     await vi.advanceTimersByTimeAsync(1);
-    expect(rules()).not.toContain('split-vote');
+    expect(rules()).not.toContain('split-vote:transient');
   });
 
   it('keeps the leader cut off until the term of the split is over', async () => {
@@ -30,7 +30,7 @@ describe('a split vote that a person asks for', () => {
     await vi.advanceTimersByTimeAsync(0);
     controller.changeStatus({ term: 4 });
     await vi.advanceTimersByTimeAsync(3000);
-    expect(rules()).toEqual(['isolate:A:out:split-vote', 'isolate:A:in:split-vote']);
+    expect(rules()).toEqual(['isolate:A:out:transient', 'isolate:A:in:transient']);
     controller.changeStatus({ term: 5 });
     await done;
     expect(rules()).toEqual([]);
@@ -40,7 +40,7 @@ describe('a split vote that a person asks for', () => {
     controller.api.node.campaign = () => new Promise(() => undefined);
     void splitVote(controller);
     await vi.advanceTimersByTimeAsync(0);
-    expect(rules().map(isOfSplitVote)).toEqual([true, true, true]);
+    expect(rules().map((id) => id.endsWith(TRANSIENT))).toEqual([true, true, true]);
   });
 
   it('lets the leader back if the others hold no further election', async () => {

@@ -341,7 +341,7 @@ describe('rules on the control channel', () => {
   });
 });
 
-describe('the rules of a split vote', () => {
+describe('transient rules', () => {
   it('go with the tab that set them, and other rules stay', async () => {
     const tabs = new Tabs();
     const [a, b, c] = [tabs.open('a'), tabs.open('b'), tabs.open('c')];
@@ -353,7 +353,7 @@ describe('the rules of a split vote', () => {
       return [b, c].map(({ inForce }) => inForce.at(-1) ?? []);
     };
     b.gossip.onPages();
-    const ids = ['isolate:B:out', 'split-vote', 'isolate:A:out:split-vote'];
+    const ids = ['isolate:B:out', 'split-vote:transient', 'isolate:A:out:transient'];
     void a.gossip.set(ids.map((id) => drop(id)));
     await tabs.settle();
     expect(await leave('d')).toEqual([ids, ids]);
@@ -363,8 +363,12 @@ describe('the rules of a split vote', () => {
   it('stay when a tab gets them before it has met their author', async () => {
     const tabs = new Tabs();
     const late = tabs.open('late');
-    await late.gossip.receive(page('b'), [entry('split-vote', 1, 'a', drop('split-vote'))], 1);
+    await late.gossip.receive(
+      page('b'),
+      [entry('split-vote:transient', 1, 'a', drop('split-vote:transient'))],
+      1,
+    );
     late.gossip.onPages();
-    expect(late.inForce).toEqual([['split-vote']]);
+    expect(late.inForce).toEqual([['split-vote:transient']]);
   });
 });

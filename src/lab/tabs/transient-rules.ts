@@ -1,0 +1,12 @@
+import type { FaultRule } from '../api.ts';
+
+/** Ends the id of a rule that its tab will clear in a moment. If that tab closes first, the others clear it. */
+export const TRANSIENT = ':transient';
+
+/** Cuts a member off. The ids differ from those of the preset `isolate`, whose rules stay until a person clears them. */
+export function transientIsolation(name: string): FaultRule[] {
+  return [
+    { id: `isolate:${name}:out${TRANSIENT}`, kind: 'drop', from: name },
+    { id: `isolate:${name}:in${TRANSIENT}`, kind: 'drop', to: name },
+  ];
+}
