@@ -4,6 +4,7 @@ import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteRes
 import { messageOf } from '../../core/error-text.ts';
 import type { Story } from '../../trace/story/telling.ts';
 import { transientIsolation } from '../tabs/transient-rules.ts';
+import { onlyMembers } from './texts/operation-records.ts';
 
 export type { Algorithm };
 
@@ -81,7 +82,9 @@ async function putCutOff(
   { raft, abd, faults, status }: Algorithms,
 ): Promise<Outcome> {
   const { name } = await status();
-  const cuts = transientIsolation(name ?? '');
+  // Fault rules name members. An observer and a joining tab have no name.
+  if (name === null) return { outcome: 'failed', code: 'error', reason: onlyMembers };
+  const cuts = transientIsolation(name);
   try {
     await Promise.all(cuts.map((rule) => faults.set(rule)));
     return await (algorithm === 'abd' ? abd : raft).put(key, value, { timeoutMs: CUT_OFF_MS });

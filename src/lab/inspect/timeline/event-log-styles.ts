@@ -48,6 +48,12 @@ export const styles = css`
     overflow-wrap: anywhere;
     cursor: pointer;
   }
+  /* A node without a name, such as an observer, shows its long id. */
+  .row strong {
+    overflow: hidden;
+    white-space: nowrap;
+    text-overflow: ellipsis;
+  }
   .row:hover {
     background: color-mix(in oklab, var(--sunken), var(--ink) 7%);
   }

@@ -233,7 +233,7 @@ export class EventLog extends LitElement {
       <time class="number" datetime=${new Date(deviceTime(event.time)).toISOString()}
         >${timeLabel(event.time, 1)}</time
       >
-      <strong>${this.#names.of(event.node)}</strong>
+      <strong title=${this.#names.of(event.node)}>${this.#names.of(event.node)}</strong>
       <span class="words">${describeTraceEvent(event, this.#names.of)}${relationText(relation)}</span>
     </div>`;
   }

@@ -13,7 +13,7 @@ export function tooMany(voters: number): string {
 }
 
 export function noVote(voters: readonly string[]): string {
-  return `Begin a lesson in the tab of ${listed(voters)}: this tab has no vote.`;
+  return `Begin a lesson in the tab of ${listed(voters, 'or')}: this tab has no vote.`;
 }
 
 export function away(nodes: readonly { readonly name: string; readonly state: NodeState }[]): string {

@@ -20,9 +20,9 @@ export function shownRead(result: ReadResult): string {
 const LEAST_LENGTH = 12;
 
 /** `A and B`, `A, B and C`. */
-export function listed(names: readonly string[]): string {
+export function listed(names: readonly string[], conjunction = 'and'): string {
   if (names.length < 2) return names.join('');
-  return `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
+  return `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1) ?? ''}`;
 }
 
 /** What a lesson waits for. */

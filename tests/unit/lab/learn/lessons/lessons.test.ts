@@ -424,7 +424,7 @@ describe('what is in the way of a lesson', () => {
       /has 5/,
       null,
     ],
-    ['a learner’s tab', { status: { ...status, name: 'D' } }, /has no vote/, null],
+    ['a learner’s tab', { status: { ...status, name: 'D' } }, /A, B or C: this tab has no vote/, null],
     [
       'nodes that do not run',
       {
