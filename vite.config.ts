@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { defineConfig, type Plugin } from 'vite';
 import { keepFormerBuilds } from './scripts/former-builds.ts';
 import { offlineBuild } from './scripts/offline-build.ts';
+import { translation } from './scripts/translation.ts';
 import { startServices } from './signaling/services.ts';
 
 /** In `npm run dev`, what `npm start` serves beside the page: signaling, configuration, health. */
@@ -74,8 +75,14 @@ const texts = process.env['TEXTS'];
 export default defineConfig({
   // The build may be served beneath any path.
   base: './',
-  resolve: { alias: texts ? [{ find: /^(\.\.?\/)+(\w+\/)?texts(?=\/)/, replacement: resolve(texts) }] : [] },
-  plugins: [signalingPlugin(), shortStyles(), noEmptyFiles(), keepFormerBuilds(), offlineBuild()],
+  plugins: [
+    texts ? translation(texts) : null,
+    signalingPlugin(),
+    shortStyles(),
+    noEmptyFiles(),
+    keepFormerBuilds(),
+    offlineBuild(),
+  ],
   build: {
     target: 'es2022',
     sourcemap: true,

@@ -1,0 +1,18 @@
+// The part of translation.ts that runs in a translated page.
+
+/** A translated table of texts, with the English text for each key that it lacks, at any depth. */
+export function withFallback(translated: unknown, english: unknown): unknown {
+  if (!isTable(translated) || !isTable(english)) return translated === undefined ? english : translated;
+  const keys = Object.keys({ ...english, ...translated });
+  return Object.fromEntries(keys.map((key) => [key, withFallback(translated[key], english[key])]));
+}
+
+/** The English banners, each replaced by the translated one with its id. */
+export function withFormerBanners<B extends { readonly id: string }>(translated: B[], english: B[]): B[] {
+  return english.map((banner) => translated.find(({ id }) => id === banner.id) ?? banner);
+}
+
+/** A template of Lit is a plain object, too, but it is one text. */
+function isTable(value: unknown): value is Record<string, unknown> {
+  return value instanceof Object && value.constructor === Object && !('_$litType$' in value);
+}

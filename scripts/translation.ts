@@ -1,0 +1,118 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, posix, resolve } from 'node:path';
+import { normalizePath, parseSync, type Plugin } from 'vite';
+import { ROOT } from './setup.mjs';
+
+const LAB = normalizePath(join(ROOT, 'src/lab'));
+/** The folder of all texts before the lab was grouped by feature. Older translations import relative to it. */
+const FORMER_TEXTS = `${LAB}/texts`;
+const BANNERS = `${LAB}/shell/banners.ts`;
+const FALLBACK = normalizePath(join(ROOT, 'scripts/translation-fallback.ts'));
+/** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
+const MERGED = '\0translated:';
+const FORMER_BANNERS = '\0translated-banners';
+
+/** The English modules, by their path below `texts`. A translation has the same paths in one folder. */
+export function englishModules(): [path: string, file: string][] {
+  return readdirSync(LAB, { recursive: true, encoding: 'utf8' }).flatMap((file) => {
+    const [match, path] = /^[^/]+\/texts\/(.+\.ts)$/.exec(normalizePath(file)) ?? [];
+    return path === undefined ? [] : [[path, `${LAB}/${match ?? ''}`] satisfies [string, string]];
+  });
+}
+
+/** Builds the page with the texts in `folder`. Each text that it lacks stays English (docs/decisions/0052). */
+export function translation(folder: string): Plugin {
+  const root = normalizePath(resolve(folder));
+  if (!existsSync(root)) throw new Error(`TEXTS: there is no folder ${folder}`);
+  const english = new Map(englishModules());
+  const paths = new Map([...english].map(([path, file]) => [file, path]));
+  const has = (path: string): boolean => existsSync(`${root}/${path}`);
+  const hasBannerLogic = has('banners.ts') && exportsOf(`${root}/banners.ts`).has('bannersOf');
+  const moduleAt = (path: string): string | undefined => {
+    if (!has(path)) return english.get(path);
+    return english.has(path) ? `${MERGED}${path}.js` : `${root}/${path}`;
+  };
+
+  /** A translated module imports as the English one does, or as that did in its former place. */
+  const importOf = (path: string, source: string): string | undefined => {
+    const sibling = moduleAt(posix.join(posix.dirname(path), source));
+    const places = [english.get(path) ?? [], `${FORMER_TEXTS}/${path}`].flat();
+    const files = places.flatMap((place) => currentPlaces(posix.join(dirname(place), source)));
+    const file = files.find((each) => existsSync(each));
+    const other = paths.get(file ?? '');
+    return sibling ?? (other === undefined ? file : moduleAt(other));
+  };
+
+  return {
+    name: 'tabraft-translation',
+    enforce: 'pre',
+    resolveId(source, importer) {
+      // English texts import English helpers, so that no sentence mixes two languages.
+      if (importer === undefined || paths.has(importer)) return null;
+      if (importer.startsWith(`${root}/`))
+        return source.startsWith('.')
+          ? importOf(posix.relative(root, importer), source)
+          : this.resolve(source, BANNERS);
+      if (!source.startsWith('.')) return null;
+      const file = posix.join(dirname(importer), source);
+      if (file === BANNERS && hasBannerLogic) return FORMER_BANNERS;
+      const path = paths.get(file);
+      return path === undefined ? null : moduleAt(path);
+    },
+    load(id) {
+      if (id === FORMER_BANNERS) return formerBanners(`${root}/banners.ts`);
+      if (!id.startsWith(MERGED)) return null;
+      const path = id.slice(MERGED.length, -'.js'.length);
+      return merged(english.get(path) ?? '', `${root}/${path}`);
+    },
+  };
+}
+
+/** Where a file may be now. The folders `components`, `lessons` and `class` have become features. */
+function currentPlaces(file: string): string[] {
+  const [, folder, rest = ''] = /^(components|lessons|class)\/(.+)/.exec(posix.relative(LAB, file)) ?? [];
+  if (folder === undefined) return [file];
+  const features = { lessons: ['learn/lessons'], class: ['classroom'] }[folder] ?? readdirSync(LAB);
+  return features.map((feature) => `${LAB}/${feature}/${rest}`);
+}
+
+/** The names of a module's exported values. True: the value is a table of texts, which is an object literal. */
+function exportsOf(file: string): Map<string, boolean> {
+  const code = readFileSync(file, 'utf8');
+  const { module, program } = parseSync(file, code);
+  const values = module.staticExports.flatMap(({ entries }) => entries).filter(({ isType }) => !isType);
+  const names = new Map(values.flatMap(({ exportName: { name } }) => (name === null ? [] : [[name, false]])));
+  for (const node of program.body) {
+    if (node.type !== 'ExportNamedDeclaration' || node.declaration?.type !== 'VariableDeclaration') continue;
+    for (const { id, init } of node.declaration.declarations)
+      if (id.type === 'Identifier' && init !== null) names.set(id.name, code[init.start] === '{');
+  }
+  return names;
+}
+
+/** A module with the translated texts, and the English ones for all other names. Constants can still be inlined. */
+function merged(englishFile: string, translatedFile: string): string {
+  const [english, translated] = [JSON.stringify(englishFile), JSON.stringify(translatedFile)];
+  const isTable = exportsOf(englishFile);
+  return [
+    `import { withFallback } from ${JSON.stringify(FALLBACK)};`,
+    `import * as $english from ${english};`,
+    `import * as $translated from ${translated};`,
+    `export * from ${english};`,
+    ...[...exportsOf(translatedFile).keys()].map((name) =>
+      isTable.get(name) === true
+        ? `export const ${name} = /* @__PURE__ */ withFallback($translated.${name}, $english.${name});`
+        : `export { ${name} } from ${translated};`,
+    ),
+  ].join('\n');
+}
+
+/** An older translation's `banners.ts` builds whole banners. The page chooses which appear, and takes those. */
+function formerBanners(translatedFile: string): string {
+  return [
+    `import { bannersOf as english } from ${JSON.stringify(BANNERS)};`,
+    `import { bannersOf as translated } from ${JSON.stringify(translatedFile)};`,
+    `import { withFormerBanners } from ${JSON.stringify(FALLBACK)};`,
+    'export const bannersOf = (...given) => withFormerBanners(translated(...given), english(...given));',
+  ].join('\n');
+}

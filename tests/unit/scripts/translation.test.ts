@@ -1,0 +1,102 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { build } from 'vite';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ROOT } from '../../../scripts/setup.mjs';
+import { englishModules, translation } from '../../../scripts/translation.ts';
+import { readyView } from '../../ui/fake-controller.ts';
+
+const TRANSLATION = {
+  'actions.ts': `export const resume = 'Fortsetzen';`,
+  'roles.ts': `export const roles = { leader: 'Anführer' };`,
+  'format.ts': `export const plural = (count: number, one: string, many: string) => count === 1 ? one : many;`,
+  // These two import as modules did when all texts had one folder.
+  'lessons/hindrance.ts': `
+    import type { Action } from '../../components/action.ts';
+    import { hueOf } from '../../components/names.ts';
+    import { plural, sentence } from '../format.ts';
+    export const broken = sentence(plural(2, 'Fehler', 'Viele Fehler') + ' ' + typeof hueOf);`,
+  'banners.ts': `
+    import { isOfLesson } from '../lessons/rule-prefix.ts';
+    import { hasEnded } from '../view.ts';
+    export const bannersOf = (view) =>
+      hasEnded(view.phase) || view.rules.some(isOfLesson) ? [] : [{ id: 'paused', title: 'Angehalten' }];`,
+  // This one imports as its English original does.
+  'announcer.ts': `
+    import { plural } from '../../common/texts/format.ts';
+    export const noRules = plural(0, 'Keine Regel', 'Keine Regeln');`,
+};
+
+const PAGE = `
+  export * as actions from './common/texts/actions.ts';
+  export * as announcer from './shell/texts/announcer.ts';
+  export * as hindrance from './learn/texts/lessons/hindrance.ts';
+  export * as views from './shell/texts/views.ts';
+  export { roles } from './common/texts/roles.ts';
+  export { bannersOf } from './shell/banners.ts';`;
+
+let folder: string;
+let page: Record<'actions' | 'announcer' | 'hindrance' | 'views' | 'roles', Record<string, unknown>> & {
+  bannersOf(view: unknown): { title: string }[];
+};
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
+  for (const [path, code] of Object.entries(TRANSLATION)) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), code);
+  }
+  const entry = join(ROOT, 'src/lab/page-of-test.js');
+  const built = await build({
+    ...{ configFile: false, root: ROOT, logLevel: 'error' },
+    plugins: [
+      translation(folder),
+      {
+        name: 'page',
+        resolveId: (id) => (id === entry ? id : null),
+        load: (id) => (id === entry ? PAGE : null),
+      },
+    ],
+    build: {
+      ...{ write: false, minify: false, lib: { entry, formats: ['iife'], name: 'page' } },
+      rolldownOptions: { treeshake: { moduleSideEffects: false } },
+    },
+  });
+  const [result] = [built].flat();
+  const code = result !== undefined && 'output' in result ? result.output[0].code : '';
+  page = runInNewContext(`${code}; page`, { URL, TextEncoder, TextDecoder }) as typeof page;
+});
+
+afterAll(() => rm(folder, { recursive: true }));
+
+test('a translation shows its texts, with imports of the former layout or the current one', () => {
+  expect(page.actions['resume']).toBe('Fortsetzen');
+  expect(page.hindrance['broken']).toBe('Viele Fehler function.');
+  expect(page.announcer['noRules']).toBe('Keine Regeln');
+});
+
+test('a missing module, text or key of a table stays English', () => {
+  expect(page.views['learn']).toBe('Learn');
+  expect(page.actions['restart']).toBe('Restart');
+  expect(page.roles).toMatchObject({ leader: 'Anführer', follower: 'Follower' });
+});
+
+test('an English sentence does not use the grammar of the translation', () => {
+  expect((page.announcer['rules'] as (count: number) => string)(2)).toBe('2 fault rules active.');
+});
+
+test('an older translation that builds whole banners shows those that it knows', () => {
+  const banners = page.bannersOf({ ...readyView(), paused: true, wasDiscarded: true });
+  expect(banners.map(({ title }) => title)).toEqual(['Angehalten', 'This tab was asleep']);
+});
+
+test('no two features have texts at the same path, because a translation is one folder', () => {
+  const paths = englishModules().map(([path]) => path);
+  expect(paths.filter((path, at) => paths.indexOf(path) !== at)).toEqual([]);
+});
+
+test('a folder that does not exist is an error, and not an English page', () => {
+  expect(() => translation('src/lab/texts-xx')).toThrow('TEXTS: there is no folder src/lab/texts-xx');
+});
