@@ -7,3 +7,4 @@ import '../diagram/ring/link-panel.ts';
 import '../diagram/ring/member-panel.ts';
 
 export { confirmationOf } from './texts/confirmation.ts';
+export { perform } from './perform.ts';

@@ -2,11 +2,13 @@ import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { TestRunOptions } from '../api.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { PageController } from '../view.ts';
-import { isAsked, perform, type Action, type Command } from '../common/action.ts';
+import { isAsked, type Action, type Command } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
 import type { Confirmation } from './texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';
+import type * as Later from './later.ts';
+import { whenVisible } from './when-visible.ts';
 import type { Report } from './report-bar.ts';
 import type { Question } from '../common/reveal.ts';
 import * as text from './texts/page-actions.ts';
@@ -28,6 +30,7 @@ export class PageActions implements ReactiveController {
   class: ClassHost | null = null;
   readonly operations: OperationRecords;
   #isToReload = false;
+  #later: typeof Later | null = null;
 
   constructor(
     private readonly host: ReactiveControllerHost,
@@ -36,6 +39,13 @@ export class PageActions implements ReactiveController {
   ) {
     this.operations = new OperationRecords(host, !deps.isSimulated);
     host.addController(this);
+    // The app reports a failure to load it, and the first command tries again.
+    whenVisible(() => void this.#loadLater().catch(() => undefined));
+  }
+
+  /** Keeps the module, so that a command starts in the task of its click. */
+  async #loadLater(): Promise<typeof Later> {
+    return (this.#later ??= await import('./later.ts'));
   }
 
   hostUpdated(): void {
@@ -151,7 +161,7 @@ export class PageActions implements ReactiveController {
     if (controller === null || !(await this.#isConfirmed(command))) return;
     const running: Report = { level: 'running', text: text.running(command) };
     this.tell(running);
-    const report = await runCommand(command, controller);
+    const report = await this.#perform(command, controller);
     // A later command has taken the bar. Failures are reported in any case.
     if (this.report === running || report?.level === 'error') this.tell(report);
     if (report?.level !== 'done') return;
@@ -162,16 +172,17 @@ export class PageActions implements ReactiveController {
 
   async #isConfirmed(command: Command): Promise<boolean> {
     if (!isAsked(command)) return true;
-    const { confirmationOf } = await import('./later.ts');
+    const { confirmationOf } = await this.#loadLater();
     return this.deps.ask(confirmationOf(command));
   }
-}
 
-async function runCommand(command: Command, controller: PageController): Promise<Report | null> {
-  try {
-    const done = await perform(command, controller);
-    return done === null ? null : { level: 'done', text: done };
-  } catch (error) {
-    return { level: 'error', text: text.failed(command, messageOf(error)) };
+  async #perform(command: Command, controller: PageController): Promise<Report | null> {
+    try {
+      const { perform } = await this.#loadLater();
+      const done = await perform(command, controller);
+      return done === null ? null : { level: 'done', text: done };
+    } catch (error) {
+      return { level: 'error', text: text.failed(command, messageOf(error)) };
+    }
   }
 }

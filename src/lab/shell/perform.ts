@@ -1,0 +1,103 @@
+import { isolationRules, type Command } from '../common/action.ts';
+import { saveText } from '../common/save.ts';
+import * as text from '../common/texts/action.ts';
+import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import type { PageController } from '../view.ts';
+
+/** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
+export async function perform(command: Command, controller: PageController): Promise<string | null> {
+  const { api } = controller;
+  switch (command.kind) {
+    case 'isolate':
+      await api.faults.preset('isolate', command.name);
+      return null;
+    case 'heal':
+      await api.faults.clear(isolationRules(controller.view.rules, command.name));
+      return null;
+    case 'promote':
+      return expectOk(await api.raft.promote(command.name), text.promoted(command.name));
+    case 'lead':
+      return expectOk(await api.raft.transferLeadership(command.name), text.leads(command.name));
+    case 'remove':
+      return expectOk(await api.raft.removeMember(command.name), text.removed(command.name));
+    case 'pause':
+    case 'resume':
+    case 'restart':
+    case 'crash':
+    case 'campaign':
+    case 'wipe':
+      await api.node[command.kind](command.name);
+      return null;
+    case 'rejoin':
+      await api.node.wipe();
+      return null;
+    case 'preset':
+      await api.faults.preset(command.preset, ...command.names);
+      return null;
+    case 'snapshot':
+      await api.raft.snapshot();
+      return text.snapshot((await api.status()).snapshotIndex);
+    case 'keep-data':
+      await controller.keepData();
+      return null;
+    case 'set-rule':
+      await api.faults.set(command.rule);
+      return null;
+    case 'clear-rule':
+      await api.faults.clear([command.id]);
+      return null;
+    case 'clear-all-rules': {
+      // A lesson heals what it has broken itself, and would end without its rules.
+      const { rules } = controller.view;
+      if (rules.some(isOfLesson))
+        await api.faults.clear(rules.filter((rule) => !isOfLesson(rule)).map(({ id }) => id));
+      else {
+        await api.faults.clear();
+        await bringBack(controller);
+      }
+      return null;
+    }
+    case 'split-vote': {
+      const { splitVote } = await import('./split-vote.ts');
+      await splitVote(controller);
+      return null;
+    }
+    case 'cancel-test':
+      await api.tests.cancel();
+      return text.cancelled;
+    case 'save-history':
+      return saveHistory(controller);
+    case 'new-cluster':
+      await controller.newCluster();
+      return text.newCluster;
+    case 'start-anew':
+      await api.startAnew();
+      return text.startedAnew;
+  }
+}
+
+async function bringBack({ api, view }: PageController): Promise<void> {
+  const back = { paused: 'resume', stopped: 'restart' } as const;
+  await Promise.all(
+    view.nodes.map(async ({ name, state }) => {
+      if (state === 'paused' || state === 'stopped') await api.node[back[state]](name);
+    }),
+  );
+}
+
+/** Saves the history as a file for `npm run check`. */
+async function saveHistory({ api, view }: PageController): Promise<string> {
+  const { formatHistory } = await import('../../check/history.ts');
+  const history = formatHistory(await api.tests.history());
+  const name = `history-${view.test?.algorithm ?? 'raft'}-${view.test?.name ?? 'test'}-${view.test?.seed ?? 0}.jsonl`;
+  saveText(history, name);
+  return text.saved(name);
+}
+
+function expectOk(
+  result: Awaited<ReturnType<PageController['api']['raft']['promote']>>,
+  done: string,
+): string {
+  if (result.outcome === 'ok') return done;
+  throw new Error(`${result.outcome}: ${result.reason}`);
+}
