@@ -56,7 +56,7 @@ export async function deleteCluster(options: {
 
 export { ClusterError, type ErrorCode, type Outcome } from './cluster-error.ts';
 export type * from './types.ts';
-export type { LockMode } from '../core/kv/locks.ts';
+export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';
 export type { MemberView, Role } from '../node/contract.ts';
 export type { Consistency } from '../runtime/results.ts';

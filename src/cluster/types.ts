@@ -1,5 +1,5 @@
 import type { Consistency } from '../runtime/results.ts';
-import type { LockMode } from '../core/kv/locks.ts';
+import type { LockMode } from '../core/kv/lock-mode.ts';
 import type { ClusterError } from './cluster-error.ts';
 import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './data/schemas.ts';
 import type { Diagnosis } from './diagnosis.ts';

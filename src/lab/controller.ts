@@ -183,6 +183,7 @@ export class LabController implements PageController {
       status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
       view: () => this.#buildView(),
       startedAt: () => this.tab.supervisor.startedAt,
+      isFounding: () => this.tab.supervisor.isFounding,
       restart: (wipe) => this.tab.supervisor.restart(wipe),
       startAnew: () => this.tab.supervisor.startAnew(),
       isTesting: () =>

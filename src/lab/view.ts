@@ -6,7 +6,7 @@ import type { TraceVerdict } from '../check/trace-invariants.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { KeepingView } from './persistence.ts';
-import type { SimulatedView, Simulator } from './simulated/contract.ts';
+import type { SimulatedView, Steer } from './simulated/contract.ts';
 import { pageTime } from './page-time.ts';
 import type { LiveRole } from './node/live-role.ts';
 import type { NodeDetail, StatesExcerpt } from './node/contract.ts';
@@ -266,5 +266,5 @@ export interface PageController {
   /** Acts for the reader of a lesson. The view shows the result. */
   lesson(act: LessonAct): void;
   /** Absent: the nodes are real tabs. */
-  readonly simulator?: Simulator;
+  steer?(steer: Steer): void;
 }

@@ -4,7 +4,7 @@ import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { decodeResult } from '../core/kv/transaction.ts';
 import type { Clock } from './clock.ts';
 import { type Lease, LEASE_TTL_MS } from './lease.ts';
-import type { Failure } from './results.ts';
+import { OUT_OF_TOUCH, type Failure } from './results.ts';
 import { isWorthTrying, type CommandResult, type NodeSession } from './session.ts';
 import type { OrderedCalls } from './ordered-calls.ts';
 import type { QueuedCall } from './call-queue.ts';
@@ -14,9 +14,6 @@ const RELEASE_MS = 5000;
 const RETRY_MS = 1000;
 
 const lost = (reason: string): Failure => ({ outcome: 'failed', code: 'session-expired', reason });
-export const OUT_OF_TOUCH = lost(
-  'This tab has lost the lock: it was not in touch with the cluster for too long.',
-);
 const STOLEN = lost('Somebody else has taken the lock.');
 
 /** Tests replace a rule by a mutant. */

@@ -17,3 +17,10 @@ export type SessionResult = { outcome: 'ok'; session: number } | Failure;
 
 /** `linearizable`: confirmed by a majority. `local`: this node's own copy, which may be behind. */
 export type Consistency = 'linearizable' | 'local';
+
+/** Both the worker and the page notice this. The page must not import the worker's code for it. */
+export const OUT_OF_TOUCH: Failure = {
+  outcome: 'failed',
+  code: 'session-expired',
+  reason: 'This tab has lost the lock: it was not in touch with the cluster for too long.',
+};

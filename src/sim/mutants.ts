@@ -20,8 +20,8 @@ import type { Algorithm } from './schedule.ts';
 import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
- * A bug that a real implementation has had, as the smallest change that reproduces it. Only the simulator and the
- * tests use mutants. The library and the page do not contain them.
+ * A bug that a real implementation has had, as the smallest change that reproduces it. Only the simulator uses
+ * mutants, also where the page runs it. No real node contains them.
  */
 export interface Mutant extends CoordinationMutant {
   /** Changes the code of whole tabs. Returns the function that changes it back. */

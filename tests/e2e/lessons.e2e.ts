@@ -1,6 +1,7 @@
-import type { Locator, Page } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
 import { agreedLeader, expect, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
+import { answers, goOn, lesson, next, sentence } from './support/lesson-reader.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
 interface Reader {
@@ -28,12 +29,6 @@ async function begin(tabs: readonly Tab[], title: string, where: 'leader' | 'fol
   const others = ['A', 'B', 'C'].filter((name) => name !== leader);
   return { page, tabs, own, leader, others };
 }
-
-const lesson = (page: Page): Locator => page.locator('tabraft-lesson');
-/** The sentence that the reader looks at. */
-const sentence = (page: Page): Locator => lesson(page).getByRole('status', { name: 'Lesson' });
-const answers = (page: Page): Locator => lesson(page).getByRole('group', { name: 'Answers' });
-const next = (page: Page): Locator => lesson(page).getByRole('button', { name: 'Next', exact: true });
 
 /** Reads on until the reader has to act or to wait, and returns all that was said. */
 async function readOn(page: Page): Promise<string> {
@@ -75,34 +70,6 @@ async function answer(page: Page, name: string): Promise<string> {
   await answers(page).getByRole('button', { name, exact: true }).click();
   await expect(sentence(page)).toContainText('Right.');
   return readOn(page);
-}
-
-/** Presses whatever comes next, and tries one answer after the other, until the lesson is over. */
-async function goOn(page: Page): Promise<void> {
-  const over = sentence(page).filter({ hasText: 'That was it.' });
-  // Not the one that begins the next lesson.
-  const forward = lesson(page)
-    .locator('.foot wa-button.next')
-    .filter({ hasNotText: /^\s*(Next: |Once more)/ });
-  for (;;) {
-    await expect(over.or(forward).or(answers(page)).first()).toBeVisible();
-    if (await over.isVisible()) return;
-    const before = await sentence(page).innerText();
-    if (!(await answers(page).isVisible())) {
-      await forward.click();
-      await expect(sentence(page)).not.toHaveText(before);
-      continue;
-    }
-    for (const name of await answers(page).locator('wa-button').allInnerTexts()) {
-      await answers(page).getByRole('button', { name, exact: true }).click();
-      const wrong = lesson(page)
-        .locator('.wrong')
-        .filter({ hasText: `${name}: Not so.` });
-      const right = sentence(page).filter({ hasText: 'Right.' });
-      await expect(wrong.or(right)).toBeVisible();
-      if (await right.isVisible()) break;
-    }
-  }
 }
 
 /** It was seen to its end, its rules are gone, and whoever it stopped is back. */
@@ -303,7 +270,7 @@ test('a lesson leaves what the person has set alone, and says what it lacks', as
   await first.show();
   const lessons = page.locator('tabraft-lessons');
   await expect(lessons.getByRole('button', { name: 'Open another tab' })).toBeVisible();
-  await expect(lessons.getByRole('button', { name: 'Begin: Figure 8' })).toBeDisabled();
+  await expect(lessons.getByRole('button', { name: 'Simulate: Figure 8' })).toBeVisible();
   const [third] = await openCluster(context, server.url, 1);
   if (third === undefined) throw new Error('a third tab');
   await first.show();

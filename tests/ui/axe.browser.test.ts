@@ -3,9 +3,11 @@ import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { TraceInvariants } from '../../src/check/trace-invariants.ts';
 import { formatEvent, RUN_LENGTH } from '../../src/trace/event.ts';
-import '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import type { App } from '../../src/lab/shell/app.ts';
+import { App } from '../../src/lab/shell/app.ts';
+import { SimulatedController } from '../../src/lab/simulated/controller.ts';
+import '../../src/lab/simulated/page.ts';
+import { SAFETY_RULES, setupWithout } from '../../src/lab/simulated/safety-rules.ts';
 import '../../src/lab/shell/theme.css';
 import { questionOf, sceneOf } from '../../src/lab/classroom/scene.ts';
 import { chooseTheme } from '../../src/lab/shell/theme.ts';
@@ -264,6 +266,19 @@ const STATES: Readonly<Record<string, State>> = {
     await button('Connect').click();
     await expect.element(page.getByText('Show this to the first device')).toBeVisible();
   },
+  'simulated: free play': async (app) => {
+    const controller = new SimulatedController('');
+    await controller.perform({ do: 'next', until: 'election' });
+    Object.assign(app, { controller, here: 'play' });
+    await expect.element(page.getByRole('button', { name: /^Drop: / }).first()).toBeVisible();
+  },
+  'simulated: a rule that is off': async (app) => {
+    const controller = new SimulatedController('');
+    for (const rule of SAFETY_RULES.slice(0, 1))
+      await controller.perform({ do: 'break', setup: setupWithout(rule) });
+    Object.assign(app, { controller, here: 'rules' });
+    await expect.element(page.getByText(/^The invariant .* is violated/)).toBeVisible();
+  },
 };
 
 /** Where the page shows what the state is about. The others are at the lessons. */
@@ -317,7 +332,7 @@ async function open(name: string): Promise<void> {
   // As a reloaded tab finds it.
   sessionStorage.setItem('tabraft.typed.place', JSON.stringify({ here: PLACES[name] ?? 'lessons' }));
   sessionStorage.setItem('tabraft.typed.cluster', JSON.stringify({ isOpen: true }));
-  const opened = document.createElement('tabraft-app');
+  const opened = new App(name.startsWith('simulated'));
   app = opened;
   document.body.append(opened);
   await state(opened, (change) => {

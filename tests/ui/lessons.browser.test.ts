@@ -69,7 +69,7 @@ describe('the list', () => {
     await button('Open another tab').click();
     expect(open).toHaveBeenCalledOnce();
     open.mockRestore();
-    await expect.element(button('Begin: The leader dies')).toBeDisabled();
+    await expect.element(button('Simulate: The leader dies')).toBeVisible();
     controller.changeStatus({ members: [member('A'), member('B'), member('C')] });
     await expect.element(button('Begin: The leader dies')).toBeEnabled();
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] });

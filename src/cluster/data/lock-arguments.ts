@@ -1,4 +1,4 @@
-import { LOCK_MODES } from '../../core/kv/locks.ts';
+import { LOCK_MODES } from '../../core/kv/lock-mode.ts';
 import type { Wish } from '../../runtime/held-locks.ts';
 import { invalid } from '../cluster-error.ts';
 import type { Lock, LockOptions } from '../types.ts';

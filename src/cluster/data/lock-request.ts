@@ -1,5 +1,5 @@
 import type { DeviceClock } from '../../runtime/clock.ts';
-import { OUT_OF_TOUCH } from '../../runtime/held-locks.ts';
+import { OUT_OF_TOUCH } from '../../runtime/results.ts';
 import type { Lock } from '../types.ts';
 import type { LeaseGuard } from './lease-guard.ts';
 import type { LockArguments } from './lock-arguments.ts';

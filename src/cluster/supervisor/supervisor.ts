@@ -34,6 +34,8 @@ export class Supervisor<R extends Supervised> {
   run: R | null = null;
   /** When the newest run began (`clock.now`). */
   startedAt = 0;
+  /** This tab founds a cluster that the catalog does not have yet. Another tab would found a second one. */
+  isFounding = false;
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
   readonly #recovery: Recovery;
@@ -70,6 +72,7 @@ export class Supervisor<R extends Supervised> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
     const { initialState } = this;
+    this.isFounding = bootstrap;
     if (!bootstrap) deps.onNamed(keys.secret);
     this.startedAt = this.deps.platform.clock.now();
     const run: R = deps.createRun({
@@ -95,7 +98,7 @@ export class Supervisor<R extends Supervised> {
     this.bootstrap = false;
     this.initialState = null;
     deps.onNamed(keys.secret);
-    await this.#remember();
+    await this.#remember().finally(() => (this.isFounding = false));
     return true;
   }
 

@@ -9,7 +9,8 @@ import {
   UnknownKindError,
 } from '../level.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
-import { LOCK_MODES, type LockWish } from './locks.ts';
+import { LOCK_MODES } from './lock-mode.ts';
+import type { LockWish } from './locks.ts';
 
 /** The conditions and changes that a transaction consists of. */
 

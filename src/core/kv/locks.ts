@@ -1,10 +1,8 @@
 import { DecodeError, type Reader, type Writer } from '../bytes.ts';
 import { entryBytes } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
+import { LOCK_MODES, type LockMode } from './lock-mode.ts';
 import { OwnerIndex } from './owner-index.ts';
-
-export const LOCK_MODES = ['exclusive', 'shared'] as const;
-export type LockMode = (typeof LOCK_MODES)[number];
 
 /** A lock that somebody holds or waits for. */
 export interface LockRequest {

@@ -1,8 +1,9 @@
 import type { MemberId } from '../ids.ts';
-import { isVoter, promotedTogether, voters } from './configuration.ts';
+import { isVoter, voters } from './configuration.ts';
 import type { Configuration, Member } from './log-entry.ts';
 import type { ConfigurationChange } from './message.ts';
 import type { Progress } from './progress.ts';
+import { promotedTogether } from './promotion.ts';
 import { configurationInForce, type Leadership, type Raft } from './state.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { promotedTogether } from '../../core/raft/configuration.ts';
+import { promotedTogether } from '../../core/raft/promotion.ts';
 import type { Status } from '../api.ts';
 import type { PageView } from '../view.ts';
 
@@ -13,6 +13,7 @@ export interface ReadyDeps {
   status(): Promise<Status>;
   /** When this tab's member was started (`performance.now`). */
   startedAt(): number;
+  isFounding(): boolean;
   /** Calls `listener` after each change. The returned function ends this. */
   onChange(listener: () => void): () => void;
 }
@@ -26,7 +27,7 @@ export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<St
   return new Promise((resolve, reject) => {
     const check = (): void => {
       const view = deps.view();
-      if (isReady(view, deps.startedAt())) {
+      if (!deps.isFounding() && isReady(view, deps.startedAt())) {
         finish();
         resolve(deps.status());
       } else if (performance.now() >= deadline) {

@@ -46,7 +46,9 @@ export class Cluster extends LitElement {
 
   /** On a small screen, the page must not hold on to a picture that is as long as this. */
   override updated(): void {
-    this.toggleAttribute('unfolded', this.isOpen);
+    const { status, live } = this.view ?? {};
+    const isLong = this.isOpen || (status?.members.length ?? 0) > 3 || live?.marks !== undefined;
+    this.toggleAttribute('unfolded', isLong);
   }
 
   override render(): unknown {

@@ -154,7 +154,7 @@ export class Lessons extends LitElement {
         .lesson=${lesson}
         .about=${LESSONS[at] ?? null}
         .next=${LESSONS[at + 1] ?? null}
-        .follows=${this.#isFollowed}
+        .follows=${this.#isFollowed || this.view?.simulated !== undefined}
         .tally=${this.tally}
         @tabraft-close-lesson=${() => void this.#close(lesson)}
       ></tabraft-lesson>
@@ -188,10 +188,10 @@ export class Lessons extends LitElement {
         `;
       })}
       <div class="course">
-        <h3>${text.whyRules}</h3>
+        <h3>${views.whyRules}</h3>
         <wa-button
           appearance="outlined"
-          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'simulate', place: 'play' }))}
+          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'simulate', place: 'rules' }))}
           >${text.switchOff}</wa-button
         >
       </div>

@@ -41,10 +41,16 @@ const SECTIONS = '.columns [id]';
 /** These sections grow with everything that the cluster does. */
 const LISTS = ['timeline', 'logs', 'promises'];
 
+/** The controller of a simulated cluster keeps the time itself. A rewind replaces its moments. */
+interface Timekeeper {
+  readonly playback: Playback;
+  readonly moments: Moments;
+}
+
 /** The page. Only this component calls the controller. The others get properties and send events. */
 @customElement('tabraft-app')
 export class App extends LitElement {
-  @property({ attribute: false }) controller: PageController | null = null;
+  @property({ attribute: false }) controller: (PageController & Partial<Timekeeper>) | null = null;
   @property({ attribute: false }) fatal: Fatal | null = null;
   @state() private isPresenting = false;
   @query('tabraft-confirm-dialog') private readonly dialog?: ConfirmDialog;
@@ -97,11 +103,11 @@ export class App extends LitElement {
   static override readonly styles = styles;
 
   get #playback(): Playback {
-    return (this.controller?.simulator ?? this.#own).playback;
+    return this.controller?.playback ?? this.#own.playback;
   }
 
   get #moments(): Moments {
-    return (this.controller?.simulator ?? this.#own).moments;
+    return this.controller?.moments ?? this.#own.moments;
   }
 
   get #shownView(): View {
@@ -203,7 +209,7 @@ export class App extends LitElement {
   }
 
   #nav({ live }: PageView): unknown {
-    const { places } = this.#shownView;
+    const { id, places } = this.#shownView;
     if (places.length === 1) return nothing;
     return html`<tabraft-section-nav
         .places=${places}
@@ -211,6 +217,7 @@ export class App extends LitElement {
         @tabraft-go-to=${this.#goTo}
       ></tabraft-section-nav>
       <tabraft-search
+        ?hidden=${id !== 'inspect'}
         .events=${live.events}
         .playback=${this.#playback}
         .wanted=${this.wanted}
@@ -248,7 +255,9 @@ export class App extends LitElement {
       <tabraft-logs
         id="logs"
         ?hidden=${isElsewhere('logs')}
-        .view=${this.#atMoment(view('logs'))}
+        .view=${view('logs')}
+        .moments=${this.#moments}
+        .at=${this.#playback.mode === 'live' || isElsewhere('logs') ? null : this.#playback.at}
         .read=${this.#readEntry}
       ></tabraft-logs>
       <tabraft-faults
@@ -276,7 +285,7 @@ export class App extends LitElement {
         ?hidden=${isElsewhere('events')}
         .notices=${view('events').notices}
       ></tabraft-notice-list>
-      ${this.isSimulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play>` : nothing}
+      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .mutant=${current.simulated.setup.mutant}></tabraft-rule-switches>` : nothing}
       <tabraft-join
         id="join"
         ?hidden=${isElsewhere('join')}
@@ -289,23 +298,15 @@ export class App extends LitElement {
     `;
   }
 
-  /** The logs as they were at the moment that the picture and the timeline show. */
-  #atMoment(view: PageView): PageView {
-    const { live, status } = view;
-    if (this.#playback.mode === 'live' || this.here !== 'logs') return view;
-    const moment = this.#moments.at(this.#playback.at, live.events);
-    if (moment === null) return view;
-    const { nodes, members } = moment;
-    return { ...view, live: { ...live, nodes }, status: { ...status, members: [...members] } };
-  }
-
   #renderFatal(): unknown {
     return this.fatal === null
       ? nothing
       : html`<tabraft-fatal-error .fatal=${this.fatal}></tabraft-fatal-error>`;
   }
 
-  readonly #goTo = ({ detail: id }: GoToEvent): void => {
+  readonly #goTo = ({ detail }: GoToEvent): void => this.showPlace(detail);
+
+  showPlace(id: string): void {
     this.here = id;
     void this.updateComplete.then(() => {
       const place = this.renderRoot.querySelector(`#${id}`);
@@ -314,7 +315,7 @@ export class App extends LitElement {
       const covered = Number.parseFloat(document.documentElement.style.scrollPaddingBlockStart) || 0;
       if (top < covered || top > innerHeight / 2) place?.scrollIntoView();
     });
-  };
+  }
 
   readonly #present = async (): Promise<void> => {
     try {

@@ -58,6 +58,13 @@ export class Header extends LitElement {
       .end {
         margin-inline-start: auto;
       }
+      /* The header must fit into one row. */
+      @media (max-width: 28rem) {
+        .brand {
+          gap: 0;
+          font-size: 0;
+        }
+      }
       @media (max-width: 40rem) {
         /* It is for a large screen. */
         .present,

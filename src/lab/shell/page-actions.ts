@@ -84,7 +84,7 @@ export class PageActions implements ReactiveController {
         this.#controller?.lesson(action.act);
         return;
       case 'steer':
-        this.#controller?.simulator?.steer(action.steer);
+        this.#controller?.steer?.(action.steer);
         return;
       case 'simulate':
       case 'show-real':

@@ -57,7 +57,10 @@ export const SIMULATED_VIEWS: readonly View[] = VIEWS.map((view) =>
     ? {
         id: 'play',
         label: text.play,
-        places: [{ id: 'play', label: text.freePlay }],
+        places: [
+          { id: 'play', label: text.freePlay },
+          { id: 'rules', label: text.whyRules },
+        ],
         load: () => Promise.resolve(),
       }
     : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [Place] },

@@ -1,7 +1,5 @@
 import type { Act, Setup } from '../../sim/steered/script.ts';
 import type { Milestone } from '../../sim/steered/steered-run.ts';
-import type { Moments } from '../common/playback/moments.ts';
-import type { Playback } from '../common/playback/playback.ts';
 
 /** What a page with a simulated cluster has beside the usual view and controller. */
 
@@ -47,15 +45,6 @@ export type Steer =
   /** Runs a seed up to its violation. */
   | { readonly do: 'break'; readonly setup: Setup }
   | { readonly do: 'open'; readonly link: string };
-
-export interface Simulator {
-  readonly playback: Playback;
-  /** A rewind replaces them. */
-  readonly moments: Moments;
-  /** The virtual time as a date. */
-  now(): number;
-  steer(steer: Steer): void;
-}
 
 /** With what the simulated page opens. */
 export interface SimulateWish {

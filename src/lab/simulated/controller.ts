@@ -16,7 +16,7 @@ import { excerptOf } from '../node/excerpt.ts';
 import { pageTime } from '../page-time.ts';
 import { stateOf, type LessonAct, type PageController, type PageView } from '../view.ts';
 import { createSimulatedApi } from './api.ts';
-import type { SimulatedView, Simulator, Steer } from './contract.ts';
+import type { SimulatedView, Steer } from './contract.ts';
 import { Observer } from './observer.ts';
 import { FIRST_SETUP, Player } from './player.ts';
 import * as text from './texts/player.ts';
@@ -40,8 +40,7 @@ const OF_REAL_TABS = {
 const refuse = (): Promise<never> => Promise.reject(new Error(text.needsRealTabs));
 
 /** A simulated cluster behind the lab's views. It needs no document: `page.ts` gives it frames and shows it. */
-export class SimulatedController implements PageController, Simulator {
-  readonly simulator = this;
+export class SimulatedController implements PageController {
   readonly carriedLink = null;
   readonly pairing = refuse;
   readonly openClass = refuse;
@@ -138,8 +137,10 @@ export class SimulatedController implements PageController, Simulator {
     if (['start', 'break', 'open'].includes(steer.do)) this.#seat = 'A';
     switch (steer.do) {
       case 'play':
-      case 'pause':
-        return player.setPaused(steer.do === 'pause');
+      case 'pause': {
+        player.setPaused(steer.do === 'pause');
+        return;
+      }
       case 'speed':
         return (player.speed = steer.speed);
       case 'seat':
@@ -198,8 +199,14 @@ export class SimulatedController implements PageController, Simulator {
     const port: ClusterPort = {
       status: () => this.api.status(),
       call: (member, method, args) => inLesson(() => invoke(this.#apiAt(member), method, args)),
-      setRules: (rules) => inLesson(async () => void (await player.act(['set-rules', [...rules]]))),
-      clearRules: (ids) => inLesson(async () => void (await this.api.faults.clear([...ids]))),
+      setRules: (rules) =>
+        inLesson(async () => {
+          await player.act(['set-rules', [...rules]]);
+        }),
+      clearRules: (ids) =>
+        inLesson(async () => {
+          await this.api.faults.clear([...ids]);
+        }),
       links: () => this.api.faults.links(),
       act: (action, member) => inLesson(() => this.api.node[action as keyof Tabraft['node']](member)),
     };

@@ -1,3 +1,4 @@
+import '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { NODES, type Setup } from '../../sim/steered/script.ts';
@@ -5,7 +6,7 @@ import { controls } from '../common/controls.ts';
 import * as views from '../shell/texts/views.ts';
 import { stateOf, type PageView } from '../view.ts';
 import type { SimulatedView } from './contract.ts';
-import { SAFETY_RULES, setupWithout } from './safety-rules.ts';
+import { FIRST_SETUP } from './player.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as text from './texts/free-play.ts';
 
@@ -14,7 +15,7 @@ const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;
 
-/** What only a simulated cluster offers: its setup, single messages and timers, a link, and rules to switch off. */
+/** What only a simulated cluster offers: its setup, single messages and timers, and a link. */
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -44,9 +45,6 @@ export class FreePlay extends LitElement {
         flex: 1;
         min-inline-size: 0;
         overflow-wrap: anywhere;
-      }
-      li[aria-current='true'] strong {
-        color: var(--bad);
       }
       .link wa-input {
         flex: 1 1 12rem;
@@ -78,20 +76,12 @@ export class FreePlay extends LitElement {
         <h3>${text.inFlight}</h3>
         ${messagesOf(simulated)}
       </div>
-      <div class="part">
-        <h3>${text.whyRules}</h3>
-        <p class="small soft">${text.aboutRules}</p>
-        ${rulesOf(simulated)}
-      </div>
     </section>`;
   }
 
   /** Each change starts another run. */
   #setup({ status }: PageView, { setup, seat }: SimulatedView): unknown {
-    const free =
-      setup.kind === 'free'
-        ? setup
-        : ({ kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const);
+    const free = setup.kind === 'free' ? setup : FIRST_SETUP;
     const start = (change: Partial<Setup & { kind: 'free' }>): void =>
       steer(this, { do: 'start', setup: { ...free, ...change } });
     const choice = <T extends string | number>(
@@ -180,21 +170,6 @@ function messagesOf({ isPaused, messages }: SimulatedView): unknown {
       })}
     </ul>
     ${messages.length > MAX_MESSAGES ? html`<p class="small soft">${text.moreMessages(messages.length - MAX_MESSAGES)}</p>` : nothing}`;
-}
-
-function rulesOf({ setup }: SimulatedView): unknown {
-  return html`<ul>
-    ${SAFETY_RULES.map(
-      (rule) =>
-        html`<li aria-current=${rule.mutant === setup.mutant ? 'true' : 'false'}>
-          <div>
-            <strong>${rule.rule}</strong>
-            <p class="small soft">${rule.without} ${rule.source}</p>
-          </div>
-          ${steerButton(text.switchOff, { do: 'break', setup: setupWithout(rule) }, `${text.switchOff}: ${rule.rule}`)}
-        </li>`,
-    )}
-  </ul>`;
 }
 
 declare global {

@@ -39,7 +39,7 @@ export class Observer {
     run.onNodeEvent = ({ id }, event) => {
       const notice = describeEvent(event, nameOf);
       if (notice === null) return;
-      const text = `${nameOf(id)}: ${notice.text.replace('This tab', 'This node')}`;
+      const text = `${nameOf(id)}: ${notice.text}`;
       const added = { ...notice, text, id: (this.notices.at(-1)?.id ?? 0) + 1, time: run.now() };
       this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
     };

@@ -3,6 +3,7 @@ import { App } from '../shell/app.ts';
 import type { SimulateWish } from './contract.ts';
 import { SimulatedController } from './controller.ts';
 import './free-play.ts';
+import './rule-switches.ts';
 import * as text from './texts/player.ts';
 import './time-bar.ts';
 
@@ -19,10 +20,14 @@ export async function showSimulated(real: App, { lesson, place, link }: Simulate
   const { app, controller } = shown;
   if (real.controller === null) document.title = text.title;
   if (link !== undefined) app.here = 'play';
-  else if (lesson !== undefined) app.here = 'lessons';
-  else if (place !== undefined) app.here = place;
   if (!real.hidden) await swap(real, app);
-  if (lesson !== undefined) controller.lesson({ do: 'begin', name: lesson });
+  if (place !== undefined) app.showPlace(place);
+  if (lesson !== undefined) {
+    // A lesson gives the focus to its button, unless something else has it.
+    app.blur();
+    app.showPlace('lessons');
+    controller.lesson({ do: 'begin', name: lesson });
+  }
   if (link !== undefined) controller.steer({ do: 'open', link });
 }
 
@@ -33,6 +38,8 @@ function createPage(real: App): NonNullable<typeof shown> {
   app.hidden = true;
   controller.playback.subscribe(() => app.requestUpdate());
   app.addEventListener('tabraft-action', ({ detail }: ActionEvent) => {
+    // On a small screen, the violation would be out of sight.
+    if (detail.kind === 'steer' && detail.steer.do === 'break') scrollTo(0, 0);
     if (detail.kind !== 'show-real') return;
     // A page that was opened by the link to a moment has no node yet.
     if (real.controller === null) location.assign(location.pathname + location.search);

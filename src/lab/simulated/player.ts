@@ -128,9 +128,15 @@ export class Player {
   open(link: string): Promise<void> {
     return this.#jump(async () => {
       const script = scriptIn(link);
-      if (typeof script === 'string') return this.#reject(script);
+      if (typeof script === 'string') {
+        this.#reject(script);
+        return;
+      }
       const { setup, steps, at, hash } = script;
-      if (setup.mutant !== null && findMutant(setup.mutant) === null) return this.#reject('other-version');
+      if (setup.mutant !== null && findMutant(setup.mutant) === null) {
+        this.#reject('other-version');
+        return;
+      }
       this.timeline = this.#create(setup, steps);
       await this.timeline.seek({ events: at[0], ms: at[1] });
       const reached = this.timeline.script;

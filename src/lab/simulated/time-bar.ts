@@ -47,6 +47,12 @@ export class TimeBar extends LitElement {
       .notice.bad {
         font-weight: 600;
       }
+      /* The picture must leave room for a lesson. */
+      @media (max-width: 40rem) {
+        .jumps:not([data-paused]) {
+          display: none;
+        }
+      }
     `,
   ];
 
@@ -82,7 +88,7 @@ export class TimeBar extends LitElement {
         </select>
         ${this.#slider(view)}
       </div>
-      <div class="row">
+      <div class="row jumps" ?data-paused=${isPaused || this.playback?.mode === 'paused'}>
         ${this.playback?.mode === 'paused' ? this.#lookingBack(view, this.playback) : NEXT}
       </div>
     </div>`;

@@ -27,7 +27,8 @@ export class OperationRecords {
     return this.list.some(({ result }) => result === null);
   }
 
-  async run(operation: Operation, { api, view, simulator }: PageController): Promise<void> {
+  async run(operation: Operation, controller: PageController): Promise<void> {
+    const { api, view } = controller;
     const { leader, term } = view.status;
     const record: OperationRecord = {
       ...{ id: this.#nextId, operation, startedAt: timeOf(view), result: null },
@@ -35,10 +36,10 @@ export class OperationRecords {
     };
     this.#nextId += 1;
     this.#change([record, ...this.list].slice(0, MAX_RECORDS));
-    const clock = simulator ?? performance;
-    const start = clock.now();
+    const now = (): number => controller.view.simulated?.date ?? performance.now();
+    const start = now();
     const outcome = await runOperation(operation, api);
-    const result = { outcome, durationMs: Math.max(0, clock.now() - start) };
+    const result = { outcome, durationMs: Math.max(0, now() - start) };
     this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
   }
 

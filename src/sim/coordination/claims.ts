@@ -1,4 +1,5 @@
-import type { LockMode, LockRequest } from '../../core/kv/locks.ts';
+import type { LockMode } from '../../core/kv/lock-mode.ts';
+import type { LockRequest } from '../../core/kv/locks.ts';
 import type { Process } from '../scheduler.ts';
 
 /** A client believes that it holds a lock. */

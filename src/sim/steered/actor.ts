@@ -89,13 +89,19 @@ function actOn(world: World, node: SimNode, act: NodeAct, done: Done): void {
   const [kind, name] = act;
   if (kind === 'restart') node.restart();
   else if (kind === 'wipe') {
-    if (world.members().length === 1) return done(refusal('invalid', 'The last node cannot be wiped.'));
+    if (world.members().length === 1) {
+      done(refusal('invalid', 'The last node cannot be wiped.'));
+      return;
+    }
     world.wipe(node);
   } else if (kind === 'crash') node.crash();
-  else if (!node.isUp) return done(refusal('not-running', `${name} has crashed. Restart it first.`));
-  else {
+  else if (!node.isUp) {
+    done(refusal('not-running', `${name} has crashed. Restart it first.`));
+    return;
+  } else {
     if (kind === 'resume') node.process.thaw();
-    return node.process.run(() => actInProcess(world, node, act, done));
+    node.process.run(() => actInProcess(world, node, act, done));
+    return;
   }
   done(null);
 }
@@ -105,34 +111,49 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
   const follow = node.trace?.operations.follow.bind(node.trace.operations) ?? null;
   const operations = new NodeOperations({ ...node.replica, clock: node.process, follow });
   switch (act[0]) {
-    case 'write':
-      return operations.transact(
+    case 'write': {
+      operations.transact(
         done,
         { method: 'transact', command: encodeTransaction(act[2]), session: null },
         act[3],
       );
-    case 'read':
-      return operations.items(done, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
-    case 'write-register':
-      return operations.writeRegister(done, { method: 'writeRegister', key: act[2], value: act[3] }, act[4]);
-    case 'read-register':
-      return operations.readRegister(done, { method: 'readRegister', key: act[2] }, act[3]);
+      return;
+    }
+    case 'read': {
+      operations.items(done, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
+      return;
+    }
+    case 'write-register': {
+      operations.writeRegister(done, { method: 'writeRegister', key: act[2], value: act[3] }, act[4]);
+      return;
+    }
+    case 'read-register': {
+      operations.readRegister(done, { method: 'readRegister', key: act[2] }, act[3]);
+      return;
+    }
     case 'promote':
     case 'remove':
     case 'transfer': {
       const [kind, , name, timeoutMs] = act;
       const id =
         findNode(world, name)?.id ?? world.configuration().members.find((one) => nameOf(one.id) === name)?.id;
-      if (id === undefined) return done(refusal('invalid', `There is no member "${name}".`));
+      if (id === undefined) {
+        done(refusal('invalid', `There is no member "${name}".`));
+        return;
+      }
       const operation: Operation =
         kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
-      return driver.request(operation, timeoutMs, (result) =>
+      driver.request(operation, timeoutMs, (result) =>
         done(result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result),
       );
+      return;
     }
     case 'campaign':
     case 'time-out':
-      if (ownKind(raft) !== 'voter') return done(refusal('invalid', 'Only a voter can be elected.'));
+      if (ownKind(raft) !== 'voter') {
+        done(refusal('invalid', 'Only a voter can be elected.'));
+        return;
+      }
       if (act[0] === 'campaign') driver.campaign();
       else if (raft.leadership === null)
         driver.skipTicks(Math.max(1, patienceTicks(raft) - raft.electionElapsedTicks - driver.untoldTicks));

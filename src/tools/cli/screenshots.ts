@@ -12,7 +12,7 @@ import { exitStatusOf } from './usage.ts';
 const HELP = `Usage: npm run screenshots [-- --output DIR]
 
 Builds the page, forms a cluster of three tabs and writes some values. Then it takes pictures of a lesson at
-widths of 390, 1280 and 1920 pixels, light and dark, and one each of the other views.
+widths of 390, 1280 and 1920 pixels, light and dark, and one each of the other views and of a simulated cluster.
 
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
@@ -82,7 +82,7 @@ async function somethingToSee(context: BrowserContext, url: string): Promise<Pag
   // Waits until this page has the state of every member.
   await page.getByText('not heard').first().waitFor({ state: 'hidden' });
   await page.getByRole('button', { name: /^Begin: One value/ }).click();
-  await page.getByRole('status', { name: 'Lesson' }).getByText('Three browser tabs').waitFor();
+  await page.getByRole('status', { name: 'Lesson' }).getByText('Three tabs').waitFor();
   return page;
 }
 
@@ -111,4 +111,9 @@ async function takeAll(page: Page, directory: string): Promise<void> {
     await page.locator(view === 'Use' ? 'tabraft-states-table' : 'tabraft-event-log').waitFor();
     await take(view.toLowerCase());
   }
+  for (const name of ['Simulated', 'Switch off a rule', 'Switch off: A node votes once in a term'])
+    await page.getByRole('button', { name, exact: true }).click();
+  await page.getByText('is violated').first().waitFor();
+  await page.getByText('Violation:').first().waitFor();
+  await take('simulated');
 }

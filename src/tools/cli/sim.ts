@@ -230,7 +230,9 @@ function printSweep(result: SweepResult, realMs: number, failure: Explanation | 
   console.log(
     `\nVIOLATED: ${result.failure.violation?.invariant ?? ''}: ${result.failure.violation?.detail ?? ''}`,
   );
-  console.log(`\nThe last events of seed ${result.failure.seed}:`);
+  console.log(
+    `\nThe last events of seed ${result.failure.seed}, whose trace hash is ${result.failure.hash}:`,
+  );
   for (const line of failure.lastEvents) console.log(`  ${line}`);
   console.log(`\nThese faults are enough to cause it:`);
   for (const fault of failure.faults) console.log(`  ${JSON.stringify(fault)}`);

@@ -1,10 +1,8 @@
 import type { FaultRule, MemberStatus } from '../../api.ts';
 import type { LiveRole } from '../../node/live-role.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
 import { firstAt } from '../../../trace/first-at.ts';
 import type { FirstRoles, LaneRole } from '../../inspect/timeline/model.ts';
 import type { LiveNode, PageView, Picture } from '../../view.ts';
-import { stateAfter } from './state-after.ts';
 
 /** The state of the cluster, as this page knew it. */
 export interface Moment {
@@ -21,8 +19,6 @@ export interface Moment {
 const LEAST_MS = 100;
 /** Enough for more than five minutes. */
 const MAX_MOMENTS = 4000;
-/** A moment has no older report of a node that runs. */
-const MAX_AGE_MS = 3000;
 
 export function momentOf({ status, rules, nodes, live }: Picture, at: number): Moment {
   return { at, members: status.members, rules, states: nodes, nodes: live.nodes, leader: status.leader };
@@ -58,26 +54,6 @@ export class Moments {
   before(at: number): Moment | null {
     const place = firstAt(this.#moments, (moment) => moment.at, at + 1e-6);
     return this.#moments[Math.max(0, place - 1)] ?? null;
-  }
-
-  /** The state at `at`. It follows from the reports of the nodes, and from their events since. */
-  at(at: number, events: readonly TraceEvent[]): Moment | null {
-    const moment = this.before(at);
-    if (moment === null) return null;
-    const nodes = new Map(moment.nodes.map((node) => [node.memberId, node]));
-    const nameOf = (memberId: string): string | null =>
-      moment.members.find(({ id }) => id === memberId)?.name ?? null;
-    const begin = firstAt(events, ({ time }) => time, moment.at - MAX_AGE_MS);
-    for (let place = begin; place < events.length; place += 1) {
-      const event = events[place];
-      if (event === undefined || event.time > at) break;
-      const node = nodes.get(event.node);
-      // The report of the node has the event already.
-      if (node === undefined || event.seq <= node.seq) continue;
-      const next = stateAfter(node, event, nameOf);
-      if (next !== null) nodes.set(event.node, next);
-    }
-    return { ...moment, nodes: [...nodes.values()] };
   }
 }
 

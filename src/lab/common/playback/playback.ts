@@ -1,5 +1,6 @@
 import { pageTime } from '../../page-time.ts';
-import type { Flight } from '../../diagram/ring/flights.ts';
+import type { TraceEvent } from '../../../trace/event.ts';
+import { flightsAt, type Flight, type InFlight } from '../../diagram/ring/flights.ts';
 import type { Span } from '../../view.ts';
 
 /**
@@ -72,6 +73,13 @@ export class Playback {
     if (this.#mode === 'live') return edge;
     if (this.#mode === 'paused') return this.#anchor.at;
     return Math.min(edge, this.#anchor.at + (this.wall() - this.#anchor.wall) / this.#slowness);
+  }
+
+  /** The messages that are in flight at the shown moment. */
+  inFlight(events: readonly TraceEvent[]): InFlight {
+    if (this.#mode === 'live' && this.present !== null)
+      return { flights: this.present.flights(), skipped: 0 };
+    return flightsAt(events, this.at, this.#slowness);
   }
 
   live(): void {

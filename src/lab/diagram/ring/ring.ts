@@ -11,7 +11,7 @@ import { timeOf, type Picture } from '../../view.ts';
 import type { Chosen } from './details/below.ts';
 import type * as Details from './details/details.ts';
 import { figuresOf } from './figures.ts';
-import { flightsAt, type InFlight } from './flights.ts';
+import type { InFlight } from './flights.ts';
 import { nodeAt } from './node.ts';
 import { drawnLinks } from './links.ts';
 import { areFew, isCrowd, placesOf } from './places.ts';
@@ -191,15 +191,13 @@ export class Ring extends LitElement {
     if (view === null) return null;
     if (playback === null || moments === null || playback.mode === 'live')
       return momentOf(view, timeOf(view));
-    return moments.at(playback.at, view.live.events);
+    return this.details?.momentAt(moments, playback.at, view.live.events) ?? moments.before(playback.at);
   }
 
   #inFlight(): InFlight {
     const { view, playback } = this;
     if (view === null || playback === null) return { flights: [], skipped: 0 };
-    if (playback.mode === 'live' && playback.present !== null)
-      return { flights: playback.present.flights(), skipped: 0 };
-    return flightsAt(view.live.events, playback.at, playback.slowness);
+    return playback.inFlight(view.live.events);
   }
 
   /** Watches the canvas, which comes and goes with the members. */

@@ -4,6 +4,8 @@ import type { LogEntryView } from '../../api.ts';
 import { messageOf } from '../../../core/error-text.ts';
 import { controls } from '../../common/controls.ts';
 import { label } from '../../common/label.ts';
+import { momentAt } from '../../common/playback/moment-at.ts';
+import type { Moments } from '../../common/playback/moments.ts';
 import type { PageView } from '../../view.ts';
 import { entryContent, type ReadEntry } from './entry.ts';
 import { cellAt, lastIndexOf, logRows, type Cell, type LogRow } from './grid.ts';
@@ -32,6 +34,9 @@ interface Opened {
 @customElement('tabraft-logs')
 export class Logs extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) moments: Moments | null = null;
+  /** The past moment that the diagram and the timeline show. Null: the present. */
+  @property({ attribute: false }) at: number | null = null;
   /** Reads an entry of this tab's own log. */
   @property({ attribute: false }) read: ReadEntry | null = null;
   @state() private isFollowing = true;
@@ -68,8 +73,17 @@ export class Logs extends LitElement {
     `,
   ];
 
+  #shownView(): PageView | null {
+    const { view, moments, at } = this;
+    if (view === null || moments === null || at === null) return view;
+    const moment = momentAt(moments, at, view.live.events);
+    if (moment === null) return view;
+    const { nodes, members } = moment;
+    return { ...view, live: { ...view.live, nodes }, status: { ...view.status, members: [...members] } };
+  }
+
   override render(): TemplateResult | null {
-    const { view } = this;
+    const view = this.#shownView();
     if (view === null) return null;
     const rows = logRows(view.status.members, view.live.nodes);
     return html`

@@ -5,7 +5,6 @@ import { controls } from '../../common/controls.ts';
 import { InSight } from '../../common/in-sight.ts';
 import type { Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
-import { flightsAt } from '../../diagram/ring/flights.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
 import type { PageView } from '../../view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
@@ -107,10 +106,10 @@ export class TimelineSection extends LitElement {
 }
 
 /** How many messages the ring draws at this moment, and how many it leaves out. */
-function flightCounts({ live }: PageView, { at, slowness, mode }: Playback): string {
-  const { flights, skipped } = flightsAt(live.events, at, slowness);
+function flightCounts({ live }: PageView, playback: Playback): string {
+  const { flights, skipped } = playback.inFlight(live.events);
   return text.inPicture(
-    isCalm() && mode !== 'paused'
+    isCalm() && !playback.isStill
       ? noneDrawn(flights.length + skipped, live.skipped)
       : drawn(flights.length, skipped, live.skipped),
   );

@@ -20,3 +20,4 @@ export const join = 'Join';
 
 export const play = 'Play';
 export const freePlay = 'Free play';
+export const whyRules = 'Why each rule exists';

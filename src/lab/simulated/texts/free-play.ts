@@ -22,11 +22,6 @@ export const noMessages = 'No message is in flight. Go to the next one.';
 export const drop = 'Drop';
 export const delay = 'Delay 1 s';
 
-export const whyRules = 'Why each rule exists';
-export const aboutRules =
-  'Switch off a safety rule. A run with faults then goes to the moment at which an invariant breaks. Rewind it to see how.';
-export const switchOff = 'Switch off';
-
 export function run(seed: number): string {
   return `Seed ${seed}, trace hash`;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { perform } from '../../../../src/lab/common/action.ts';
+import { perform } from '../../../../src/lab/shell/perform.ts';
 import { LESSONS } from '../../../../src/lab/learn/lessons/catalog.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';

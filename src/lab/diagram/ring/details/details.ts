@@ -4,3 +4,4 @@ export { drawFlights } from './draw.ts';
 export { handles } from './handles.ts';
 export { Reports } from './reports.ts';
 export { styles } from './styles.ts';
+export { momentAt } from '../../../common/playback/moment-at.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceEvent } from '../../../../../src/trace/event.ts';
+import { momentAt } from '../../../../../src/lab/common/playback/moment-at.ts';
 import { Moments, type Moment } from '../../../../../src/lab/common/playback/moments.ts';
 import { LIVE_DELAY_MS, Playback } from '../../../../../src/lab/common/playback/playback.ts';
 import type { LiveNode } from '../../../../../src/lab/view.ts';
@@ -76,7 +77,7 @@ describe('moments', () => {
     moments.add(moment(1000, 'follower'));
     moments.add(moment(2000, 'leader'));
     const events = [became(1400, 'candidate', 2, 1), became(1600, 'leader', 2, 2)];
-    const roleAt = (at: number): string | undefined => moments.at(at, events)?.nodes[0]?.role;
+    const roleAt = (at: number): string | undefined => momentAt(moments, at, events)?.nodes[0]?.role;
     expect([500, 1000, 1399, 1400, 1599, 1600, 2500].map(roleAt)).toEqual([
       'follower',
       'follower',
@@ -86,7 +87,7 @@ describe('moments', () => {
       'leader',
       'leader',
     ]);
-    expect(moments.at(1700, events)?.nodes[0]?.term).toBe(2);
+    expect(momentAt(moments, 1700, events)?.nodes[0]?.term).toBe(2);
     expect(moments.firstRoles.get(A)).toBe('follower');
   });
 

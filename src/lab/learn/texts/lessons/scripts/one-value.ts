@@ -2,7 +2,7 @@ import { listed } from '../words.ts';
 
 /** The leader comes first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
-  return `Three browser tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: the boxes in the picture are its newest entries. ${leader} is the leader, and every write goes through it. Write the colour blue, and watch the boxes.`;
+  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: the boxes in the picture are its newest entries. ${leader} is the leader, and every write goes through it. Write the colour blue, and watch the boxes.`;
 }
 
 export const writeBlue = 'Write “blue”';
