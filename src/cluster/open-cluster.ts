@@ -1,4 +1,4 @@
-import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from '../config/node-config.ts';
+import { APP_DEFAULTS, SIGNALING_RECONNECT_MS } from '../config/node-config.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
@@ -22,7 +22,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     ...parsed,
     ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
     platform,
-    config: { ...NODE_DEFAULTS, voting },
+    config: { ...APP_DEFAULTS, voting },
     network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
     onNotice: tell,
   };

@@ -15,6 +15,8 @@ export interface NodeConfig {
   readonly timing: {
     readonly tickMs: number;
     readonly heartbeatMs: number;
+    /** The same for a leader that has nothing to do. Absent: twice as long, as in the lab. */
+    readonly idleHeartbeatMs?: number;
     readonly electionTimeoutMs: readonly [min: number, max: number];
     readonly requestTimeoutMs: number;
     /** Null: a lost voter is never replaced. */
@@ -60,6 +62,12 @@ export const NODE_DEFAULTS = {
     snapshotBytes: 8_388_608,
     retainedEntries: 1000,
   },
+} as const satisfies NodeConfig;
+
+/** An app may stay open all day on a metered connection, so its idle leader sends fewer heartbeats. */
+export const APP_DEFAULTS = {
+  ...NODE_DEFAULTS,
+  timing: { ...NODE_DEFAULTS.timing, idleHeartbeatMs: 400 },
 } as const satisfies NodeConfig;
 
 /** Bounds of the pause before a page dials a lost signaling server again. The pause doubles from one to the other. */

@@ -38,6 +38,9 @@ export const VOTING_LEVEL = 5;
 /** From this level on, one instruction deletes all keys with a prefix. */
 export const PREFIX_LEVEL = 5;
 
+/** From this level on, a leader sends commit offers. */
+export const OFFER_LEVEL = 5;
+
 /** The level of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
 

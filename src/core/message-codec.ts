@@ -23,6 +23,7 @@ import { MAX_ANCESTORS, MAX_COMMAND_BYTES, MAX_MEMBERS } from './raft/log-entry.
 import {
   CHANGE_KINDS,
   FAILURE_CODES,
+  MAX_PLACEMENTS,
   type AppendResult,
   type ConfigurationChange,
   type LeaderOperation,
@@ -60,6 +61,7 @@ const TAGS = {
   registerStoreResponse: 23,
   registerTransferRequest: 24,
   registerTransferResponse: 25,
+  commitOffer: 32,
 } as const satisfies Record<MessageType, number>;
 
 /** The tag of a joinRequest from a server that knows it was a member. The older form has no `memberAt`. */
@@ -115,10 +117,16 @@ export function encodeMessage(message: Message): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeMessage(writer, message));
 }
 
-export function writeMessage(writer: Writer, message: Message): void {
+/** The sender and the receiver. */
+export type Ends = Pick<Message, 'from' | 'to'>;
+
+/** `omitsEnds`: the reader knows them from its link. */
+export function writeMessage(writer: Writer, message: Message, omitsEnds = false): void {
   writer.byte(tagOf(message));
-  writeMemberId(writer, message.from);
-  writeMemberId(writer, message.to);
+  if (!omitsEnds) {
+    writeMemberId(writer, message.from);
+    writeMemberId(writer, message.to);
+  }
   writeFields(writer, message);
 }
 
@@ -207,6 +215,15 @@ function writeFields(writer: Writer, message: Message): void {
       writer.integer(message.attempt);
       writeResult(writer, message.result);
       return;
+    case 'commitOffer':
+      writer.integer(message.storedIndex);
+      writer.integer(message.placements.length);
+      for (const { request, attempt, index } of message.placements) {
+        writer.integer(request);
+        writer.integer(attempt);
+        writer.integer(index);
+      }
+      return;
     case 'joinRequest':
       writeMemberId(writer, message.joiner);
       if (message.memberAt > 0 || message.after !== undefined) writer.integer(message.memberAt);
@@ -254,24 +271,22 @@ export function decodeMessage(bytes: Uint8Array): Message {
   return readMessage(new Reader(bytes));
 }
 
-/** Reads a message that fills the rest of the input. */
-export function readMessage(reader: Reader): Message {
-  const message = readNextMessage(reader);
+/** Reads a message that fills the rest of the input. `ends`: the writer has omitted them. */
+export function readMessage(reader: Reader, ends: Ends | null = null): Message {
+  const message = readNextMessage(reader, ends);
   reader.end();
   return message;
 }
 
 /** Reads one message, and leaves the bytes after it unread. */
-export function readNextMessage(reader: Reader): Message {
+export function readNextMessage(reader: Reader, ends: Ends | null = null): Message {
   const tag = reader.byte();
   const type = TYPES.get(tag);
   if (type === undefined) throw new DecodeError(`${tag} is not a type of message`);
-  return readFields(reader, type, tag);
+  return readFields(reader, type, tag, ends ?? { from: readMemberId(reader), to: readMemberId(reader) });
 }
 
-function readFields(reader: Reader, type: MessageType, tag: number): Message {
-  const from = readMemberId(reader);
-  const to = readMemberId(reader);
+function readFields(reader: Reader, type: MessageType, tag: number, { from, to }: Ends): Message {
   if (type === 'ping' || type === 'pong')
     return {
       type,
@@ -319,6 +334,8 @@ function readFields(reader: Reader, type: MessageType, tag: number): Message {
       return { type, ...envelope, ...readAttempt(reader), operation: readOperation(reader) };
     case 'forwardResponse':
       return { type, ...envelope, ...readAttempt(reader), result: readResult(reader) };
+    case 'commitOffer':
+      return readCommitOffer(reader, envelope);
     case 'joinRequest': {
       const joiner = readMemberId(reader);
       const memberAt = tag === TAGS.joinRequest ? 0 : reader.integer();
@@ -410,6 +427,17 @@ function readAppendRequest(reader: Reader, envelope: Envelope): Message {
     throw new DecodeError('an entry is newer than the leader’s term');
   }
   return { type: 'appendRequest', ...envelope, prevIndex, prevTerm, entries, commitIndex };
+}
+
+function readCommitOffer(reader: Reader, envelope: Envelope): Message {
+  const storedIndex = reader.integer();
+  const placements = Array.from({ length: reader.count(MAX_PLACEMENTS) }, () => ({
+    ...readAttempt(reader),
+    index: reader.integer(),
+  }));
+  if (placements.some(({ index }) => index > storedIndex))
+    throw new DecodeError('an offer names an entry that the leader does not store');
+  return { type: 'commitOffer', ...envelope, storedIndex, placements };
 }
 
 function readSnapshotRequest(reader: Reader, envelope: Envelope): Message {

@@ -31,6 +31,7 @@ export const MESSAGE_TYPES = [
   'snapshotResponse',
   'forwardRequest',
   'forwardResponse',
+  'commitOffer',
   'readIndexRequest',
   'readIndexResponse',
   'timeoutNow',

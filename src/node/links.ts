@@ -17,6 +17,8 @@ export interface LinkTableHandlers<S> {
   onReads(member: MemberId, reads: Capabilities): void;
   /** The member must be asked for an answer now. */
   onProbe(member: MemberId): void;
+  /** The typical round trip to the member. */
+  roundTripMs?(member: MemberId): number;
   onHint?(hint: DepartureHint): void;
   onRefused(reason: string): void;
 }
@@ -28,6 +30,7 @@ export interface LinkTableHandlers<S> {
 const RULES_TIMEOUT_MS = 1000;
 /** How long a probed link may stay silent. An answer takes a round trip, unless the other worker is busy. */
 const PROBE_TIMEOUT_MS = 1000;
+const PROBE_ROUND_TRIPS = 4;
 /** How many messages to keep while a link is not in use yet. More are dropped. */
 const MAX_WITHHELD = 1000;
 
@@ -174,7 +177,11 @@ export class LinkTable<S = never> {
       this.#probed.delete(link);
       this.#tell(link, 'silent');
     };
-    this.#probed.set(link, this.platform.clock.after(PROBE_TIMEOUT_MS, report));
+    const timeoutMs = Math.max(
+      PROBE_TIMEOUT_MS,
+      PROBE_ROUND_TRIPS * (this.handlers.roundTripMs?.(member) ?? 0),
+    );
+    this.#probed.set(link, this.platform.clock.after(timeoutMs, report));
     this.handlers.onProbe(member);
   }
 

@@ -2,10 +2,11 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
 import { FULL_DISK_LEVEL } from '../core/level.ts';
 import type { Message } from '../core/message.ts';
-import { allMembers, findMember } from '../core/raft/configuration.ts';
+import { allMembers, findMember, voters } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { joinRefusal } from '../core/raft/membership.ts';
 import { levelInForce, levelOf } from '../core/raft/levels.ts';
+import { timeoutsFor } from '../core/raft/pace.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
@@ -121,6 +122,7 @@ export class NetworkedReplica<S = never> {
       onHint: (hint) => this.#departures?.onHint(hint),
       onReads: (member, { level, observers = false }) => this.core.driver.setLevel(member, level, observers),
       onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
+      roundTripMs: (member) => this.pinger.typicalMs(member),
       onRefused: (reason) => this.#refused('frames', reason),
     });
     const send = (message: Message): void => {
@@ -271,6 +273,7 @@ export class NetworkedReplica<S = never> {
     this.extension?.onReceived(message, stamp);
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
+      if (message.type === 'pong') this.#followRoundTrips();
       // An observer or a tab that still waits to be added holds nobody back.
       if (this.nameOf(message.from) !== null) this.#fullDisks.receive(message);
       return;
@@ -279,6 +282,17 @@ export class NetworkedReplica<S = never> {
     this.#noteAbsence(message);
     if (message.type === 'appendRequest' && message.route) this.#joinedAt ??= message.commitIndex;
     this.core.receive(message);
+  }
+
+  /** The slowest voter counts: after the loss of another one, the quorum needs it. */
+  #followRoundTrips(): void {
+    const { raft, driver } = this.core;
+    const peers = [
+      ...voters(configurationInForce(raft).configuration),
+      ...(raft.leader === null ? [] : [raft.leader]),
+    ];
+    const ms = Math.round(Math.max(0, ...peers.map((id) => this.pinger.typicalMs(id))));
+    if (timeoutsFor(raft.options, ms)[0] !== raft.timeoutTicks[0]) driver.setRoundTrip(ms);
   }
 
   /**

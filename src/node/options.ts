@@ -28,6 +28,7 @@ export function raftOptions(
     electionTimeoutTicks: [ticks(min), ticks(max)],
     tickMs: timing.tickMs,
     heartbeatTicks: ticks(timing.heartbeatMs),
+    ...(timing.idleHeartbeatMs !== undefined && { idleHeartbeatTicks: ticks(timing.idleHeartbeatMs) }),
     joinTicks: ticks(JOIN_PERIOD_MS),
     maxAppendBytes: limits.appendBytes,
     maxInflightAppends: limits.inflightAppends,
@@ -43,6 +44,7 @@ export function raftOptions(
     targetVoters: servers.length,
     ...(voting !== undefined && { isPlacedByDriver: true }),
     commitsOnAnswers: true,
+    offersCommit: true,
     level: LEVEL,
     memberNames: servers.map(({ name }) => name),
   };

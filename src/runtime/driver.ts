@@ -128,6 +128,11 @@ export class Driver {
     this.#feed({ type: 'level', member, level, observers });
   }
 
+  /** The longest typical round trip to a voter. */
+  setRoundTrip(ms: number): void {
+    this.#feed({ type: 'roundTrip', ms });
+  }
+
   campaign(): void {
     this.#feed({ type: 'campaign' });
   }

@@ -15,7 +15,13 @@ const MAX_UNANSWERED = 8;
 /** A member needs no ping if it sent another message within this fraction of a period. */
 const RECENT = 0.75;
 /** Every member is still pinged once in this many periods, to measure the round trip. */
-const MEASURED_PERIODS = 5;
+const MEASURED_PERIODS = 10;
+/** The typical round trip is the shortest of the last ones. A retransmission or a busy worker makes single ones long. */
+const SAMPLES = 3;
+/** A round trip that exceeds the typical one by more than this is measured again in the next period. */
+const SURPRISE_MS = 100;
+/** On a slow link, a member may be silent for this many round trips. */
+const SILENT_ROUND_TRIPS = 12;
 
 /** With more members than this, one ping in a period is enough for a pair. Each of the others goes on pinging. */
 const FEW_PEERS = 8;
@@ -24,7 +30,8 @@ interface Peer {
   /** When each unanswered ping was sent, by nonce. */
   readonly sentAt: Map<number, number>;
   pingedAt: number;
-  roundTripMs: number | null;
+  /** The last round trips, oldest first. */
+  samples: number[];
   heardAt: number;
   /**
    * When the last message came that was neither a ping nor a pong. If those counted, two members would spare each
@@ -60,7 +67,7 @@ export class Pinger {
       this.#peers.set(id, {
         sentAt: new Map(),
         pingedAt: now,
-        roundTripMs: null,
+        samples: [],
         heardAt: now,
         talkedAt: now,
       });
@@ -90,8 +97,9 @@ export class Pinger {
     const sentAt = peer?.sentAt.get(message.nonce);
     if (peer === undefined || sentAt === undefined) return;
     peer.sentAt.delete(message.nonce);
-    peer.roundTripMs = this.clock.now() - sentAt;
-    this.#waiting.get(message.nonce)?.(peer.roundTripMs);
+    const roundTripMs = this.clock.now() - sentAt;
+    peer.samples = [...peer.samples.slice(1 - SAMPLES), roundTripMs];
+    this.#waiting.get(message.nonce)?.(roundTripMs);
     this.#waiting.delete(message.nonce);
   }
 
@@ -117,7 +125,8 @@ export class Pinger {
 
   isReachable(id: MemberId): boolean {
     const heardAt = this.#peers.get(id)?.heardAt;
-    return heardAt !== undefined && this.clock.now() - heardAt <= this.options.silenceMs;
+    const limitMs = Math.max(this.options.silenceMs, SILENT_ROUND_TRIPS * this.typicalMs(id));
+    return heardAt !== undefined && this.clock.now() - heardAt <= limitMs;
   }
 
   /** For how long a linked member has sent nothing. Null: there is no link. */
@@ -127,7 +136,13 @@ export class Pinger {
   }
 
   roundTripMs(id: MemberId): number | null {
-    return this.#peers.get(id)?.roundTripMs ?? null;
+    return this.#peers.get(id)?.samples.at(-1) ?? null;
+  }
+
+  /** The typical round trip. 0: none was measured. */
+  typicalMs(id: MemberId): number {
+    const samples = this.#peers.get(id)?.samples ?? [];
+    return samples.length === 0 ? 0 : Math.min(...samples);
   }
 
   close(): void {
@@ -145,9 +160,11 @@ export class Pinger {
   #pingSilentMembers(): void {
     const now = this.clock.now();
     const { periodMs } = this.options;
-    for (const [id, { talkedAt, pingedAt }] of this.#peers) {
+    for (const [id, { talkedAt, pingedAt, samples }] of this.#peers) {
       const isHeard = now - talkedAt < RECENT * periodMs;
-      if (!isHeard || now - pingedAt >= MEASURED_PERIODS * periodMs) this.#ping(id);
+      const isInDoubt =
+        (samples.at(-1) ?? 0) > (samples.length < SAMPLES ? 0 : this.typicalMs(id)) + SURPRISE_MS;
+      if (!isHeard || isInDoubt || now - pingedAt >= MEASURED_PERIODS * periodMs) this.#ping(id);
     }
   }
 

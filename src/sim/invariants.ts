@@ -154,8 +154,10 @@ export class Invariants {
     }
     seen.checkedIndex = Math.max(seen.checkedIndex, raft.commitIndex);
     this.#checkConfiguration(node);
-    if (raft.role !== 'leader' || !seen.isLeader) return;
-    if (isFirst) this.#checkDurable(node);
+    const isLeading = raft.role === 'leader' && seen.isLeader;
+    // A follower is the first to commit if it has an offer.
+    if (isFirst && (isLeading || raft.role === 'follower')) this.#checkDurable(node);
+    if (!isLeading) return;
     const term = raft.log.termAt(raft.commitIndex);
     if (term !== null && term !== raft.term)
       this.violate(

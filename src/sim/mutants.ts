@@ -341,6 +341,26 @@ export const MUTANTS: readonly Mutant[] = [
     rules: () => ({ ownMatchIndex: (_durable, last) => last }),
   },
   {
+    name: 'offers-before-durable',
+    bug: 'a leader offers entries that it has sent, but does not store yet',
+    rules: () => ({ offeredIndex: (_durable, last) => last }),
+  },
+  {
+    name: 'offer-without-own-write',
+    bug: 'a follower commits an offer before its own write is durable',
+    rules: () => ({ storedByBoth: (offered, _durable, last) => Math.min(offered, last) }),
+  },
+  {
+    name: 'offers-to-anybody',
+    bug: 'a leader makes an offer to a learner, or to one of five voters',
+    rules: () => ({ isQuorumOfTwo: () => true }),
+  },
+  {
+    name: 'read-ignores-offers',
+    bug: 'a read index leaves out what a follower has committed by an offer',
+    rules: () => ({ readIndex: (commitIndex) => commitIndex }),
+  },
+  {
     name: 'reports-waiting-writes',
     bug: 'group commit: what waits for the write under way is reported as durable with it',
     disk: reportWaiting,

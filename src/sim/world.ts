@@ -619,6 +619,8 @@ function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level,
+    commitsOnAnswers: true,
+    offersCommit: true,
     memberNames: [],
     // What only large states have in a browser.
     ...(mix.pieceBytes !== null && { pieceBytes: mix.pieceBytes, runEntries: 4 }),

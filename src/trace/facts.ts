@@ -37,6 +37,8 @@ export function messageFacts(message: Message): MessageFacts {
       return { term: message.term, operation: message.operation.kind, attempt: message.attempt };
     case 'forwardResponse':
       return { term: message.term, outcome: message.result.outcome, attempt: message.attempt };
+    case 'commitOffer':
+      return { term: message.term, index: message.storedIndex };
     case 'readIndexRequest':
       return { term: message.term };
     case 'readIndexResponse':

@@ -57,6 +57,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'compact':
     case 'campaign':
     case 'hurry':
+    case 'roundTrip':
       return input.type;
   }
 }

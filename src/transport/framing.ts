@@ -5,7 +5,9 @@ import { MAX_FRAME_BYTES } from './link.ts';
  * The first byte of every frame is the version of its layout and of the messages in it. This release reads all from the
  * oldest to the newest. Two tabs use the highest that both read. The first release reads version 2 alone.
  */
-export const FRAME_VERSIONS = { oldest: 2, newest: 2 };
+export const FRAME_VERSIONS = { oldest: 2, newest: 3 };
+/** From this version on, a message omits its sender and receiver. They are most of a heartbeat. */
+export const COMPACT_VERSION = 3;
 const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
 const PART_HEADER_BYTES = 6;
@@ -62,6 +64,7 @@ export function* framesOf(
 
 interface Received {
   readonly kind: 'hello' | 'message';
+  readonly version: number;
   readonly body: Uint8Array;
 }
 
@@ -89,15 +92,15 @@ export class Assembler {
     const body = bytes.subarray(HEADER_BYTES);
     switch (kind) {
       case FrameKind.hello:
-        return { kind: 'hello', body };
+        return { kind: 'hello', version, body };
       case FrameKind.whole:
-        return { kind: 'message', body };
+        return { kind: 'message', version, body };
       case FrameKind.part:
         this.#add(body);
         return null;
       case FrameKind.last:
         this.#add(body);
-        return { kind: 'message', body: this.#join() };
+        return { kind: 'message', version, body: this.#join() };
       default:
         this.#fail(`${kind ?? 'nothing'} is not a kind of frame`);
     }

@@ -3,7 +3,15 @@ import type { MemberId } from '../core/ids.ts';
 import type { Message } from '../core/message.ts';
 import { readMemberId, writeMemberId } from '../core/raft/entry-codec.ts';
 import { BulkQueue } from './bulk-queue.ts';
-import { Assembler, beginFrame, commonVersion, FRAME_VERSIONS, FrameKind, framesOf } from './framing.ts';
+import {
+  Assembler,
+  beginFrame,
+  commonVersion,
+  COMPACT_VERSION,
+  FRAME_VERSIONS,
+  FrameKind,
+  framesOf,
+} from './framing.ts';
 import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
 import { readMessage, writeMessage } from '../core/message-codec.ts';
 import type { LinkStamps } from './stamps.ts';
@@ -96,7 +104,7 @@ export class MemberLink<S = never> {
       (writer) => {
         beginFrame(writer, FrameKind.whole, this.#version);
         this.options.stamps.write(writer, stamp);
-        writeMessage(writer, message);
+        writeMessage(writer, message, this.#version >= COMPACT_VERSION);
       },
       (frame) => {
         if (frame.length > MAX_FRAME_BYTES) return this.#sendBulk(message, stamp);
@@ -116,7 +124,7 @@ export class MemberLink<S = never> {
     return lendEncoded(
       (writer) => {
         this.options.stamps.writeWhole(writer, stamp);
-        writeMessage(writer, message);
+        writeMessage(writer, message, this.#version >= COMPACT_VERSION);
       },
       (bytes) => {
         if (!this.#bulk.hasRoom(bytes.length)) return false;
@@ -148,7 +156,7 @@ export class MemberLink<S = never> {
     try {
       const received = this.#assembler.receive(frame);
       if (received?.kind === 'hello') this.#onHello(readHello(received.body));
-      if (received?.kind === 'message') this.#onMessage(new Reader(received.body));
+      if (received?.kind === 'message') this.#onMessage(new Reader(received.body), received.version);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.handlers.onRefused(error.message);
@@ -171,10 +179,11 @@ export class MemberLink<S = never> {
     if (isNew) this.handlers.onOpen(member);
   }
 
-  #onMessage(reader: Reader): void {
+  #onMessage(reader: Reader, version: number): void {
     const stamp = this.options.stamps.read(reader);
-    const message = readMessage(reader);
     if (this.#member === null) throw new DecodeError('a message comes before the hello');
+    const ends = { from: this.#member, to: this.options.self };
+    const message = readMessage(reader, version >= COMPACT_VERSION ? ends : null);
     if (message.from !== this.#member)
       throw new DecodeError('a message names another sender than the link’s member');
     if (message.to !== this.options.self) throw new DecodeError('a message is meant for another member');

@@ -103,8 +103,8 @@ export function mayPropose(raft: Raft, id: MemberId): boolean {
 }
 
 /** The observer has another parent by now. */
-function isSilent({ ticks, options }: Raft, { heardAtTick }: Child): boolean {
-  return heardAtTick < ticks - 2 * options.electionTimeoutTicks[1];
+function isSilent({ ticks, timeoutTicks }: Raft, { heardAtTick }: Child): boolean {
+  return heardAtTick < ticks - 2 * timeoutTicks[1];
 }
 
 /** A snapshot must not stay in memory for an observer that is gone. All others matter only once their places are needed. */

@@ -151,7 +151,7 @@ export function handleHurry(raft: Raft, gone: MemberId | null): void {
   const turn = order.includes(raft.id) ? order.indexOf(raft.id) : order.length;
   raft.hurry = {
     term: raft.term,
-    untilTick: raft.ticks + raft.options.electionTimeoutTicks[0],
+    untilTick: raft.ticks + raft.timeoutTicks[0],
     askAtTick: raft.ticks + turn * turnTicks(raft),
   };
   askInHurry(raft);
@@ -181,7 +181,7 @@ function passTurn(raft: Raft, canWin: boolean): void {
 
 function isLoyalToLeader(raft: Raft): boolean {
   if (raft.leadership !== null) return true;
-  const [minTimeoutTicks] = raft.options.electionTimeoutTicks;
+  const [minTimeoutTicks] = raft.timeoutTicks;
   return raft.leader !== null && raft.rules.isLoyal(raft.ticks - raft.leaderHeardAtTick, minTimeoutTicks);
 }
 

@@ -39,10 +39,10 @@ function ticksToElection(raft: Raft): number {
 }
 
 /** An observer asks its parent again from time to time, and gives up one that is silent. */
-function ticksToAsk({ ticks, commitIndex, options }: Raft, parent: Parent): number {
+function ticksToAsk({ ticks, commitIndex, options, timeoutTicks }: Raft, parent: Parent): number {
   if (parent.neededIndex > commitIndex) return 0;
   const toAsk = parent.askedAtTick + options.joinTicks - ticks - 1;
-  return Math.max(0, Math.min(toAsk, parent.heardAtTick + options.electionTimeoutTicks[1] - ticks));
+  return Math.max(0, Math.min(toAsk, parent.heardAtTick + timeoutTicks[1] - ticks));
 }
 
 /**
@@ -54,7 +54,7 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
   const { index, configuration } = configurationInForce(raft);
   if (configuration.outgoing !== null || index > raft.commitIndex) return false;
   if (leadership.confirmedRound < leadership.readRound) return false;
-  const oldestTick = raft.ticks + ahead - raft.options.electionTimeoutTicks[0] / 2;
+  const oldestTick = raft.ticks + ahead - raft.timeoutTicks[0] / 2;
   const areAtRest = allMembers(configuration).every(({ id }) => {
     if (id === raft.id) return true;
     const progress = leadership.progress.get(id);

@@ -57,6 +57,8 @@ export type Input =
    * no effect on a server that follows another leader. A wrong hint costs at most an election.
    */
   | { readonly type: 'hurry'; readonly member: MemberId | null }
+  /** The longest typical round trip to a voter. The election timeouts follow it. */
+  | { readonly type: 'roundTrip'; readonly ms: number }
   /**
    * The servers to which a link is open. They matter only for joining, and for how soon a member hears from its
    * leader.
@@ -170,6 +172,8 @@ export interface RaftOptions {
   /** How much log time one tick adds. */
   readonly tickMs: number;
   readonly heartbeatTicks: number;
+  /** The same for an idle leader. It must be less than half of the shortest election timeout. Absent: see `pace.ts`. */
+  readonly idleHeartbeatTicks?: number;
   /** Ticks between two join requests of a server outside the configuration. */
   readonly joinTicks: number;
   /** Bytes of the entries in one append. A single larger entry is still sent. */
@@ -200,6 +204,8 @@ export interface RaftOptions {
   readonly isPlacedByDriver?: true;
   /** A follower takes the answer to its command as the news that the entry is committed (docs/decisions/0050). */
   readonly commitsOnAnswers?: true;
+  /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
+  readonly offersCommit?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

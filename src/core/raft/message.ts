@@ -196,6 +196,26 @@ export interface ForwardResponse extends Envelope {
   readonly result: OperationResult;
 }
 
+/** Where the leader has appended a forwarded command. */
+export interface Placement {
+  readonly request: RequestId;
+  readonly attempt: number;
+  readonly index: number;
+}
+
+export const MAX_PLACEMENTS = 1024;
+
+/**
+ * The leader stores its log up to `storedIndex`, and forms a quorum with the receiver. So the receiver commits these
+ * entries once it stores them too, and answers its own clients (docs/decisions/0054).
+ */
+export interface CommitOffer extends Envelope {
+  readonly type: 'commitOffer';
+  readonly storedIndex: number;
+  /** Commands of the receiver, none after `storedIndex`. */
+  readonly placements: readonly Placement[];
+}
+
 /** Asks for one read index for all reads that the sender had when it sent this message (dissertation §6.4). */
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'readIndexRequest';
@@ -253,6 +273,7 @@ export type RaftMessage =
   | SnapshotResponse
   | ForwardRequest
   | ForwardResponse
+  | CommitOffer
   | ReadIndexRequest
   | ReadIndexResponse
   | TimeoutNow

@@ -86,7 +86,7 @@ function takeCommitted(raft: Raft, message: AppendRequest): void {
 export function tickObserver(raft: Raft): void {
   const { parent, ticks, options } = raft;
   if (parent === null) return;
-  if (ticks - parent.heardAtTick > options.electionTimeoutTicks[1]) {
+  if (ticks - parent.heardAtTick > raft.timeoutTicks[1]) {
     leaveParent(raft);
     return;
   }

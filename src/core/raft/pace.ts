@@ -14,16 +14,46 @@ import { isAway } from './upkeep.ts';
 const IDLE_FACTOR = 2;
 /** An idle leader does not go below this many heartbeats in the shortest election timeout. */
 const HEARTBEATS_PER_TIMEOUT = 5;
-/** A learner among many gets one of so many heartbeats of an idle leader (docs/decisions/0040). */
-const CROWD_FACTOR = 3;
-/** Such a learner takes its leader for gone after so many election timeouts. */
+/** A learner among many takes its leader for gone after so many election timeouts. */
 const CROWD_PATIENCE = 2;
+
+/** The shortest election timeout outlasts a few retransmissions of one packet, which hold back all later ones. */
+const TIMEOUT_ROUND_TRIPS = 8;
+/** Timeouts differ by enough time for a pre-vote and a vote, so that votes rarely split. */
+const SPREAD_ROUND_TRIPS = 4;
+const MAX_ROUND_TRIP_MS = 1500;
+
+/** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/0055). */
+export function timeoutsFor(
+  { electionTimeoutTicks: [min, max], tickMs }: RaftOptions,
+  roundTripMs: number,
+): readonly [number, number] {
+  const ticks = Math.min(roundTripMs, MAX_ROUND_TRIP_MS) / tickMs;
+  const shortest = Math.max(min, Math.ceil(TIMEOUT_ROUND_TRIPS * ticks));
+  return [shortest, shortest + Math.max(max - min, Math.ceil(SPREAD_ROUND_TRIPS * ticks))];
+}
+
+/** The running timeout moves with its range. */
+export function handleRoundTrip(raft: Raft, roundTripMs: number): void {
+  const range = timeoutsFor(raft.options, roundTripMs);
+  raft.electionTimeoutTicks += range[0] - raft.timeoutTicks[0];
+  raft.timeoutTicks = range;
+}
 
 export function idleHeartbeatTicks({
   heartbeatTicks: usual,
   electionTimeoutTicks: [shortest],
+  idleHeartbeatTicks: configured,
 }: RaftOptions): number {
-  return Math.max(usual, Math.min(IDLE_FACTOR * usual, Math.floor(shortest / HEARTBEATS_PER_TIMEOUT)));
+  return (
+    configured ??
+    Math.max(usual, Math.min(IDLE_FACTOR * usual, Math.floor(shortest / HEARTBEATS_PER_TIMEOUT)))
+  );
+}
+
+/** A learner among many gets one of so many heartbeats of an idle leader (docs/decisions/0040). */
+function crowdFactor(options: RaftOptions): number {
+  return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }
 
 /** How many ticks must lie between two heartbeats to this member. 0: it gets all. */
@@ -33,7 +63,7 @@ export function quietTicks(
   id: MemberId,
   progress: Progress,
 ): number {
-  if (isAway(raft, configuration, id, progress)) return raft.options.electionTimeoutTicks[0];
+  if (isAway(raft, configuration, id, progress)) return raft.timeoutTicks[0];
   return crowdTicks(raft, configuration, id);
 }
 
@@ -43,12 +73,12 @@ export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberI
   const ticks = idleHeartbeatTicks(raft.options);
   // The first release has no more patience than a voter.
   const isPatient = levelOf(raft, id) > FIRST_LEVEL;
-  return isPatient ? CROWD_FACTOR * ticks : ticks;
+  return isPatient ? crowdFactor(raft.options) * ticks : ticks;
 }
 
 /** Brings the second heartbeat to a learner among many forward, so that they do not all answer at once. */
 export function headStartTicks({ options }: Raft, configuration: Configuration, id: MemberId): number {
-  return ((placeInCrowd(configuration, id) ?? 0) % CROWD_FACTOR) * idleHeartbeatTicks(options);
+  return ((placeInCrowd(configuration, id) ?? 0) % crowdFactor(options)) * idleHeartbeatTicks(options);
 }
 
 /** After how many ticks without a word from its leader this server takes it for gone. */

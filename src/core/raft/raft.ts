@@ -7,6 +7,8 @@ import { handleLevel, nextLevel } from './levels.ts';
 import * as membership from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import * as observer from './observer.ts';
+import * as offers from './offers.ts';
+import { handleRoundTrip } from './pace.ts';
 import * as reads from './reads.ts';
 import * as replication from './replication.ts';
 import * as requests from './requests.ts';
@@ -42,6 +44,7 @@ export function step(raft: Raft, inputs: readonly Input[]): Effect[] {
   requests.routeRequests(raft);
   reads.routeReads(raft);
   if (raft.leadership !== null) finishLeadersTurn(raft, raft.leadership);
+  else offers.commitOffered(raft);
   receiver.forgetCovered(raft);
   snapshots.askForSnapshot(raft);
   supplyChildren(raft);
@@ -109,6 +112,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'hurry':
       election.handleHurry(raft, input.member);
       return;
+    case 'roundTrip':
+      handleRoundTrip(raft, input.ms);
+      return;
     case 'links':
       membership.handleLinks(raft, input.linked);
       return;
@@ -158,6 +164,9 @@ function handleMessage(raft: Raft, message: RaftMessage): void {
       return;
     case 'forwardResponse':
       requests.handleForwardResponse(raft, message);
+      return;
+    case 'commitOffer':
+      offers.handleCommitOffer(raft, message);
       return;
     case 'readIndexRequest':
       reads.handleReadIndexRequest(raft, message);
@@ -273,7 +282,9 @@ function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   reads.confirmReadRound(raft, leadership);
   reads.startReadRound(raft, leadership);
   reads.confirmReadRound(raft, leadership);
+  reads.releaseHeldReads(raft, leadership);
   replication.replicate(raft, leadership);
+  offers.sendOffers(raft, leadership);
   transfer.advanceTransfer(raft, leadership);
 }
 

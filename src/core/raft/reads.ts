@@ -61,7 +61,7 @@ function markAsked(raft: Raft, request: RequestId): void {
 function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
   if (raft.leader === null) return false;
   if (askedOf !== raft.leader) return true;
-  const isSilent = raft.ticks - atTick >= raft.options.electionTimeoutTicks[0];
+  const isSilent = raft.ticks - atTick >= raft.timeoutTicks[0];
   if (askedOf === raft.id) return raft.leadership !== null && !isKnownTo(raft.leadership, raft);
   return isSilent;
 }
@@ -70,9 +70,9 @@ function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
  * Whether the leader still holds this server's own batch. A server that was deposed and elected again has a new
  * `Leadership`, which does not.
  */
-function isKnownTo({ waitingReads, roundReads }: Leadership, { id, reads }: Raft): boolean {
+function isKnownTo({ waitingReads, roundReads, heldReads }: Leadership, { id, reads }: Raft): boolean {
   const batch = reads.underWay?.batch;
-  return waitingReads.get(id) === batch || roundReads.get(id) === batch;
+  return waitingReads.get(id) === batch || roundReads.get(id) === batch || heldReads.get(id)?.batch === batch;
 }
 
 function requeue(raft: Raft): void {
@@ -145,9 +145,13 @@ function confirmByQuestion(raft: Raft, leadership: Leadership, asker: MemberId):
       const batch = reads.get(node);
       if (batch === undefined) continue;
       reads.delete(node);
-      grant(raft, leadership, { node, batch, readIndex: raft.commitIndex });
+      grant(raft, leadership, { node, batch, readIndex: readIndexOf(raft, leadership) });
     }
   }
+}
+
+function readIndexOf({ rules, commitIndex }: Raft, { offeredIndex }: Leadership): number {
+  return rules.readIndex(commitIndex, offeredIndex);
 }
 
 function mayServeReads({ rules, log, commitIndex, term }: Raft): boolean {
@@ -164,7 +168,7 @@ export function startReadRound(raft: Raft, leadership: Leadership): void {
   if (leadership.waitingReads.size === 0 || isUnderWay) return;
   if (!mayServeReads(raft)) return;
   leadership.readRound += 1;
-  leadership.roundReadIndex = raft.commitIndex;
+  leadership.roundReadIndex = readIndexOf(raft, leadership);
   leadership.roundReads = leadership.waitingReads;
   leadership.waitingReads = new Map();
   broadcastHeartbeat(raft, leadership);
@@ -185,12 +189,23 @@ export function confirmReadRound(raft: Raft, leadership: Leadership): void {
   leadership.roundReads = new Map();
 }
 
+export function releaseHeldReads(raft: Raft, leadership: Leadership): void {
+  for (const [node, held] of leadership.heldReads) {
+    if (held.readIndex > raft.commitIndex) continue;
+    leadership.heldReads.delete(node);
+    grant(raft, leadership, { node, ...held });
+  }
+}
+
+/** A read index is granted only once it is committed. After a change of the leader, the log might never reach it. */
 function grant(
   raft: Raft,
   leadership: Leadership,
   { node, batch, readIndex }: { node: MemberId; batch: RequestId; readIndex: number },
 ): void {
-  if (node !== raft.id) {
+  if (readIndex > raft.commitIndex) {
+    leadership.heldReads.set(node, { batch, readIndex });
+  } else if (node !== raft.id) {
     // The node answers the reads once it has applied the read index, so it must learn the commit index now.
     tellCommitIndex(raft, leadership, node);
     respond(raft, node, batch, readIndex);

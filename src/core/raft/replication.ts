@@ -77,6 +77,9 @@ export function becomeLeader(raft: Raft): void {
     roundReadIndex: 0,
     roundReads: new Map(),
     waitingReads: new Map(),
+    heldReads: new Map(),
+    unoffered: new Map(),
+    offeredIndex: 0,
   };
   setRole(raft, 'leader');
   setLeader(raft, raft.id);
@@ -235,8 +238,8 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
 }
 
 function recordRound(raft: Raft, progress: Progress): void {
-  const { log, ticks, options } = raft;
-  progressOf.recordRound(progress, log.lastIndex, ticks, options.electionTimeoutTicks[0]);
+  const { log, ticks, timeoutTicks } = raft;
+  progressOf.recordRound(progress, log.lastIndex, ticks, timeoutTicks[0]);
 }
 
 export function handleSnapshotResponse(raft: Raft, message: SnapshotResponse): void {
@@ -275,7 +278,7 @@ export function noteUse({ ticks }: Raft, { progress }: Leadership, id: MemberId)
 
 /** Whether the leader has recently heard from a quorum. Without one it can neither commit nor serve reads. */
 export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
-  const oldest = raft.ticks - raft.options.electionTimeoutTicks[1];
+  const oldest = raft.ticks - raft.timeoutTicks[1];
   // A new leader has not had time to hear from other members.
   if (leadership.electedAtTick >= oldest) return true;
   const { configuration } = configurationInForce(raft);

@@ -14,6 +14,7 @@ import type {
   Operation,
   OperationResult,
 } from './message.ts';
+import { planOffer } from './offers.ts';
 import { appendAsLeader, noteUse } from './replication.ts';
 import { transitTicks } from './retry.ts';
 import { whyNoRoom } from './size-limit.ts';
@@ -27,6 +28,7 @@ import {
   refuseStranger,
   send,
   stillPending,
+  waitFor,
   type Leadership,
   type Origin,
   type PendingRequest,
@@ -151,7 +153,7 @@ function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingReque
   if (operation.kind !== 'command' || !operation.repeatable) return false;
   if (stage.kind === 'accepted') return raft.leadership === null;
   if (stage.kind !== 'forwarded') return false;
-  const patienceTicks = raft.options.electionTimeoutTicks[0] + (stage.graceTicks ?? 0);
+  const patienceTicks = raft.timeoutTicks[0] + (stage.graceTicks ?? 0);
   return stage.to !== leader || stage.atTick + patienceTicks <= raft.ticks;
 }
 
@@ -245,9 +247,13 @@ function accept(raft: Raft, leadership: Leadership, origin: Origin, operation: L
     case 'command': {
       const { kind, command } = operation;
       const problem = whyNoRoom(raft, operation, origin.node !== raft.id);
-      if (problem === null)
-        waitFor(raft, appendAsLeader(raft, { kind, command, timeMs: raft.logTimeMs }), origin);
-      else answer(raft, origin, failed('too-large', problem));
+      if (problem !== null) {
+        answer(raft, origin, failed('too-large', problem));
+        return;
+      }
+      const index = appendAsLeader(raft, { kind, command, timeMs: raft.logTimeMs });
+      waitFor(raft, index, origin);
+      if (origin.node !== raft.id) planOffer(raft, leadership, origin, index);
       return;
     }
     case 'change':
@@ -286,13 +292,6 @@ function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: 
   if (changed?.ok === false)
     answer(raft, origin, failed('transfer-failed', `Nothing was done: ${changed.reason}.`));
   else beginTransfer(raft, origin, to);
-}
-
-function waitFor(raft: Raft, index: number, origin: Origin): void {
-  const waiter = { term: raft.term, origin };
-  const present = raft.waiters.get(index);
-  if (present === undefined) raft.waiters.set(index, [waiter]);
-  else present.push(waiter);
 }
 
 /**

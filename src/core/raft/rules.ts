@@ -124,6 +124,21 @@ export const RULES = {
     return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
   },
 
+  /** A leader offers only what its own disk holds, although it sends entries earlier (docs/decisions/0054). */
+  offeredIndex(durableIndex: number, lastIndex: number): number {
+    return Math.min(durableIndex, lastIndex);
+  },
+
+  /** Only a follower that forms a quorum with the leader gets an offer. */
+  isQuorumOfTwo(configuration: Configuration, leader: MemberId, follower: MemberId): boolean {
+    return isQuorum(this.electorates(configuration), (id) => id === leader || id === follower);
+  },
+
+  /** A follower commits only those entries of an offer that its own disk holds. */
+  storedByBoth(offeredIndex: number, durableIndex: number, lastIndex: number): number {
+    return Math.min(offeredIndex, durableIndex, lastIndex);
+  },
+
   /** After a rejection the next index moves back, but it stays above the match index. */
   nextIndexAfterRejection(
     matchIndex: number,
@@ -158,6 +173,11 @@ export const RULES = {
    */
   mayServeReads(termAtCommitIndex: number | null, term: number): boolean {
     return termAtCommitIndex === term;
+  },
+
+  /** A read must see every write that has ended. A follower may have ended one by an offer, before the leader knows. */
+  readIndex(commitIndex: number, offeredIndex: number): number {
+    return Math.max(commitIndex, offeredIndex);
   },
 
   /**

@@ -48,9 +48,9 @@ function leastLogBytes(raft: Raft): number {
   return Math.max(LARGE_STATE_BYTES, bytes / 2);
 }
 
-function isAnyCatchingUp({ leadership, children, ticks, options }: Raft): boolean {
+function isAnyCatchingUp({ leadership, children, ticks, timeoutTicks }: Raft): boolean {
   for (const { isCaughtUp, heardAtTick } of leadership?.progress.values() ?? [])
-    if (!isCaughtUp && heardAtTick >= ticks - options.electionTimeoutTicks[1]) return true;
+    if (!isCaughtUp && heardAtTick >= ticks - timeoutTicks[1]) return true;
   for (const { transfer } of children.values()) if (transfer !== null) return true;
   return false;
 }

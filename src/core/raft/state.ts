@@ -13,7 +13,14 @@ import {
   type Member,
   type SnapshotMetadata,
 } from './log-entry.ts';
-import type { Operation, OperationResult, RaftMessage, Route, SnapshotRequest } from './message.ts';
+import type {
+  Operation,
+  OperationResult,
+  Placement,
+  RaftMessage,
+  Route,
+  SnapshotRequest,
+} from './message.ts';
 import type { Progress } from './progress.ts';
 import { RULES, type Rules, type Vote } from './rules.ts';
 
@@ -93,12 +100,18 @@ export interface Leadership {
   readRound: number;
   /** The newest round that a quorum has confirmed. */
   confirmedRound: number;
-  /** The commit index when the newest round began. */
+  /** The read index when the newest round began. */
   roundReadIndex: number;
   /** Each member's batch that the current round answers. */
   roundReads: Map<MemberId, RequestId>;
   /** Each member's newest batch that waits for the next round. */
   waitingReads: Map<MemberId, RequestId>;
+  /** Each member's confirmed batch whose read index this leader has not committed yet. */
+  readonly heldReads: Map<MemberId, { readonly batch: RequestId; readonly readIndex: number }>;
+  /** Each follower's commands for which it gets an offer once this leader stores them (`offers.ts`). */
+  readonly unoffered: Map<MemberId, Placement[]>;
+  /** The highest index in any offer. A follower may have committed up to it. */
+  offeredIndex: number;
 }
 
 /** A leadership transfer that this node began as leader (dissertation §3.10). It outlives the leadership. */
@@ -212,6 +225,8 @@ export interface Raft {
   leadership: Leadership | null;
   transfer: Transfer | null;
   hurry: Hurry | null;
+  /** The newest commit offer that this follower has not used up. */
+  offer: { readonly term: number; readonly storedIndex: number } | null;
   /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
   readonly forwarded: Set<string>;
   /** The leader or the committed log said that this server is no longer a member. */
@@ -239,6 +254,8 @@ export interface Raft {
   incoming: IncomingSnapshot | null;
 
   ticks: number;
+  /** The shortest and the longest election timeout. They follow the round trips to the voters (`pace.ts`). */
+  timeoutTicks: readonly [number, number];
   electionElapsedTicks: number;
   electionTimeoutTicks: number;
   heartbeatElapsedTicks: number;
@@ -308,6 +325,7 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     leadership: null,
     transfer: null,
     hurry: null,
+    offer: null,
     forwarded: new Set(),
     removed: false,
     joinRefusal: null,
@@ -323,6 +341,7 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     failedSnapshotIndex: 0,
     incoming: null,
     ticks: 0,
+    timeoutTicks: options.electionTimeoutTicks,
     electionElapsedTicks: 0,
     electionTimeoutTicks: 0,
     heartbeatElapsedTicks: 0,
@@ -457,7 +476,7 @@ export function refuseStranger(raft: Raft, from: MemberId, what: string): void {
 }
 
 export function resetElectionTimer(raft: Raft): void {
-  const [min, max] = raft.options.electionTimeoutTicks;
+  const [min, max] = raft.timeoutTicks;
   raft.electionElapsedTicks = 0;
   raft.electionTimeoutTicks = nextInteger(raft.random, min, max);
 }
@@ -511,6 +530,14 @@ export function becomeFollower(raft: Raft, term: number, leader: MemberId | null
  */
 export function stillPending({ requests }: Raft, waiting: RequestId[]): RequestId[] {
   return waiting.length > 2 * requests.size ? waiting.filter((request) => requests.has(request)) : waiting;
+}
+
+/** The client gets its result once the entry at `index` is committed. It waits for an entry of the current term. */
+export function waitFor(raft: Raft, index: number, origin: Origin): void {
+  const waiter = { term: raft.term, origin };
+  const present = raft.waiters.get(index);
+  if (present === undefined) raft.waiters.set(index, [waiter]);
+  else present.push(waiter);
 }
 
 /**

@@ -27,7 +27,7 @@ export function beginTransfer(raft: Raft, origin: Origin, to: MemberId): void {
   } else if (to === raft.id) {
     answer(raft, origin, transferred(raft));
   } else {
-    const deadlineTick = raft.ticks + raft.options.electionTimeoutTicks[0];
+    const deadlineTick = raft.ticks + raft.timeoutTicks[0];
     raft.transfer = { to, origin, term: raft.term, deadlineTick, isSent: false };
     trace(raft, { kind: 'transfer', to, outcome: 'begun' });
   }

@@ -61,8 +61,8 @@ export function isCaughtUp(raft: Raft, { progress }: Leadership, id: MemberId, a
 }
 
 /** The member has not been heard from for the shortest election timeout. */
-function isSilent({ options }: Raft, { heardAtTick }: Progress, at: number): boolean {
-  return heardAtTick < at - options.electionTimeoutTicks[0];
+function isSilent({ timeoutTicks }: Raft, { heardAtTick }: Progress, at: number): boolean {
+  return heardAtTick < at - timeoutTicks[0];
 }
 
 /**
@@ -70,9 +70,7 @@ function isSilent({ options }: Raft, { heardAtTick }: Progress, at: number): boo
  * that members which never return cost next to nothing.
  */
 export function isAway(raft: Raft, configuration: Configuration, id: MemberId, progress: Progress): boolean {
-  return (
-    !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.options.electionTimeoutTicks[1]
-  );
+  return !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.timeoutTicks[1];
 }
 
 /** The learner that has been away for longest. Null: all are there. */
@@ -100,7 +98,7 @@ function spareVoter(
   };
   if (promotedOnRequest) return null;
   // A new leader does not know yet who is there.
-  if (at - electedAtTick <= raft.options.electionTimeoutTicks[1]) return null;
+  if (at - electedAtTick <= raft.timeoutTicks[1]) return null;
   if (!learners.every(({ id }) => isGone(id))) return null;
   const others = voters(configuration).filter((id) => id !== raft.id);
   return others.findLast(isGone) ?? others.at(-1) ?? null;

@@ -123,12 +123,13 @@ export class VotePlacer {
     const silentMs = silent * raft.options.tickMs;
     const hasAnswered = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
-    if (Math.max(silentMs, hasAnswered ? 0 : (pinger.silentMs(id) ?? SILENT_MS)) >= SILENT_MS) {
+    // Both limits grow with the election timeout, which follows the round trips.
+    const laterMs = (raft.timeoutTicks[1] - raft.options.electionTimeoutTicks[1]) * raft.options.tickMs;
+    if (Math.max(silentMs, hasAnswered ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
       roster.setAway(id, true);
-      return silentMs >= GONE_MS ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
+      return silentMs >= GONE_MS + laterMs ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
     }
-    if (!hasAnswered || silent > raft.options.electionTimeoutTicks[0] || !pinger.isReachable(id))
-      return 'quiet';
+    if (!hasAnswered || silent > raft.timeoutTicks[0] || !pinger.isReachable(id)) return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
     return 'here';
   }

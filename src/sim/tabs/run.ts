@@ -1,4 +1,4 @@
-import { NODE_DEFAULTS } from '../../config/node-config.ts';
+import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/random.ts';
 import type { RunOptions, RunResult } from '../result.ts';
 import { drawFaults, TAB_FAULT_KINDS, TABS_BUSY_MS, type Fault } from '../schedule.ts';
@@ -49,9 +49,9 @@ function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOpt
   return {
     seed,
     config: {
-      ...NODE_DEFAULTS,
+      ...APP_DEFAULTS,
       servers: Array.from(NAMES.slice(0, voters), (name) => ({ name })),
-      limits: { ...NODE_DEFAULTS.limits, ...(!hasBulk && snapshots) },
+      limits: { ...APP_DEFAULTS.limits, ...(!hasBulk && snapshots) },
     },
     portMs: [0, nextFraction(random) < 0.5 ? 2 : 30],
     networkMs: [1, nextInteger(random, 2, 60)],

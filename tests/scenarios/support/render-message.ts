@@ -119,6 +119,8 @@ function renderBody(message: RaftMessage): string {
       return '';
     case 'joinRequest':
       return `for ${nameOf(message.joiner)}${message.memberAt === 0 ? '' : `, a member at ${message.memberAt}`}`;
+    case 'commitOffer':
+      return `up to ${message.storedIndex}`;
     case 'removedNotice':
       return `by configuration ${message.configurationIndex}`;
     default:

@@ -111,6 +111,8 @@ function renderInput(node: string, input: Input): string {
       return `${node} links ${input.linked.map(nameOf).join('')}`;
     case 'level':
       return `${node} hears that ${nameOf(input.member)} reads level ${input.level}`;
+    case 'roundTrip':
+      return `${node} measures a round trip of ${input.ms} ms`;
     case 'hurry':
       return `${node} hears that ${input.member === null ? 'a voter is back' : `${nameOf(input.member)} has left`}`;
     case 'tick':

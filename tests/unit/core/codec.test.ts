@@ -190,6 +190,16 @@ const MESSAGES: { readonly [T in MessageType]: fc.Arbitrary<Extract<Message, { t
     joiner: memberId,
     memberAt: integer,
   }),
+  commitOffer: integer.chain((storedIndex) =>
+    fc.record({
+      type: type('commitOffer'),
+      ...envelope,
+      storedIndex: fc.constant(storedIndex),
+      placements: fc.array(
+        fc.record({ request: integer, attempt: integer, index: fc.constantFrom(0, storedIndex) }),
+      ),
+    }),
+  ),
   removedNotice: fc.record({ type: type('removedNotice'), ...envelope, configurationIndex: integer }),
   ping: probe('ping'),
   registerQuery: fc.record({ type: type('registerQuery'), ...asked, operation: integer, key: text }),
@@ -434,6 +444,7 @@ describe('what a message may not say', () => {
     'appendResponse',
     'heartbeat',
     'heartbeatResponse',
+    'commitOffer',
     'removedNotice',
     'snapshotRequest',
     'snapshotResponse',

@@ -51,7 +51,7 @@ describe('pings', () => {
     expect(scene.sentTo()).toBe('ping C, ping D');
   });
 
-  it('do not answer those of one among many, except for every fifth', () => {
+  it('do not answer those of one among many, except for every tenth', () => {
     const scene = new Scene();
     const pingsInTenPeriods = (names: string): number => {
       scene.pinger.setLinks(Array.from(names, id));
@@ -64,10 +64,10 @@ describe('pings', () => {
       return scene.sent().filter(({ type, to }) => type === 'ping' && to === id('B')).length;
     };
     expect(pingsInTenPeriods('BCDEFGHI')).toBe(10);
-    expect(pingsInTenPeriods('BCDEFGHIJ')).toBe(2);
+    expect(pingsInTenPeriods('BCDEFGHIJ')).toBe(1);
   });
 
-  it('skip members that send other messages, except for every fifth, which measures the round trip', () => {
+  it('skip members that send other messages, except for every tenth, which measures the round trip', () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B'), id('C')]);
     scene.sent();
@@ -78,7 +78,7 @@ describe('pings', () => {
       scene.clock.advance(PERIOD_MS / 2);
       if (scene.sentTo().includes('ping B')) pinged.push(`period ${period}`);
     }
-    expect(pinged).toEqual(['period 5', 'period 10']);
+    expect(pinged).toEqual(['period 10']);
     scene.clock.advance(PERIOD_MS);
     expect(scene.sentTo()).toBe('ping B, ping C');
   });
@@ -171,6 +171,26 @@ describe('round trips', () => {
     expect(scene.pinger.roundTripMs(id('B'))).toBeNull();
     scene.answer(second);
     expect(scene.pinger.roundTripMs(id('B'))).toBe(7 * PERIOD_MS);
+  });
+});
+
+describe('the typical round trip', () => {
+  it('ignores single long ones, follows a lasting change within three periods, and stretches the allowed silence', () => {
+    const scene = new Scene();
+    const { pinger, clock } = scene;
+    pinger.setLinks([id('B')]);
+    const answerAfter = (ms: number): number => {
+      const [ping] = scene.sent();
+      clock.advance(ms);
+      scene.answer(ping);
+      clock.advance(PERIOD_MS - ms);
+      return pinger.typicalMs(id('B'));
+    };
+    expect([20, 900, 20, 600, 600, 600].map(answerAfter)).toEqual([20, 20, 20, 20, 20, 600]);
+    clock.advance(2 * SILENCE_MS);
+    expect(pinger.isReachable(id('B'))).toBe(true);
+    clock.advance(SILENCE_MS);
+    expect(pinger.isReachable(id('B'))).toBe(false);
   });
 });
 

@@ -100,8 +100,8 @@ describe('broken sequences of frames', () => {
   });
 
   it.each<[string, Uint8Array]>([
-    ['a frame has version 0, and this tab reads 2', new Uint8Array()],
-    ['a frame has version 1, and this tab reads 2', Uint8Array.of(1, 1)],
+    ['a frame has version 0, and this tab reads 2 to 3', new Uint8Array()],
+    ['a frame has version 1, and this tab reads 2 to 3', Uint8Array.of(1, 1)],
     ['nothing is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest)],
     ['4 is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest, 4, 0)],
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 2)],

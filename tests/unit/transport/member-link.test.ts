@@ -350,8 +350,8 @@ describe('releases that read other versions of frames', () => {
 
 describe('invalid bytes', () => {
   it.each<[string, Uint8Array<ArrayBuffer>]>([
-    ['a frame has version 0, and this tab reads 2', new Uint8Array()],
-    ['a frame has version 77, and this tab reads 2', Uint8Array.of(77, 1, 2, 3)],
+    ['a frame has version 0, and this tab reads 2 to 3', new Uint8Array()],
+    ['a frame has version 77, and this tab reads 2 to 3', Uint8Array.of(77, 1, 2, 3)],
     ['9 is not a kind of frame', Uint8Array.of(2, 9)],
     ['200 is not a type of message', Uint8Array.of(2, 1, 0, 200)],
     ['the data ends too early', Uint8Array.of(2, 1)],

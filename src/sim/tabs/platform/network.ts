@@ -1,4 +1,4 @@
-import { NODE_DEFAULTS } from '../../../config/node-config.ts';
+import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import { SimBrowser } from './browser.ts';
 import { SimLinks } from './links.ts';
 import { SimTab, type TabOptions } from './tab.ts';
@@ -12,7 +12,7 @@ export interface NetworkOptions extends TabOptions {
 
 const DEFAULTS: NetworkOptions = {
   seed: 1,
-  config: NODE_DEFAULTS,
+  config: APP_DEFAULTS,
   portMs: [0, 2],
   networkMs: [2, 20],
   diskMs: [1, 10],

@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import { OFFER_LEVEL } from '../../../../src/core/level.ts';
+import type { Configuration, Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { RaftMessage } from '../../../../src/core/raft/message.ts';
+import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
+
+/** A leads, and has committed its first entry. From then on, the test makes each write durable. */
+function led(members: Configuration = configuration('ABC'), level = OFFER_LEVEL): CoreCluster {
+  const cluster = new CoreCluster();
+  const entries: Entry[] = [...logOf(members), { index: 2, term: 1, payload: { kind: 'level', level } }];
+  const hardState = { term: 1, votedFor: null, commitIndex: 2 };
+  const targetVoters = members.members.filter(({ kind }) => kind === 'voter').length;
+  for (const { name } of members.members)
+    cluster.add(name, { hardState, entries }, { level, targetVoters, offersCommit: true });
+  for (const member of members.members) cluster.input('A', { type: 'level', member: member.id, level });
+  cluster.elect('A');
+  cluster.autoPersist = false;
+  return cluster;
+}
+
+const WRITTEN = 4;
+const offersOf = (cluster: CoreCluster): RaftMessage[] =>
+  cluster
+    .node('A')
+    .effects.flatMap((effect) =>
+      effect.type === 'send' && effect.message.type === 'commitOffer' ? [effect.message] : [],
+    );
+
+function persist(cluster: CoreCluster, ...names: string[]): void {
+  for (const name of names) {
+    cluster.persistOne(name);
+    cluster.settle();
+  }
+}
+
+/** The leader gets no acknowledgement, so it cannot commit. */
+function write(cluster: CoreCluster, at = 'B'): number {
+  cluster.isLost = ({ type }) => type === 'appendResponse';
+  const request = cluster.request(at, command(7));
+  cluster.settle();
+  return request;
+}
+
+describe('a follower of three voters', () => {
+  it.each([
+    ['A', 'B'],
+    ['B', 'A'],
+  ])('answers its write once %s and then %s store it, before the leader knows', (first, second) => {
+    const cluster = led();
+    const request = write(cluster);
+    persist(cluster, first);
+    expect(cluster.node('B').replies.get(request)).toBeUndefined();
+    persist(cluster, second);
+    expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'ok', index: WRITTEN, term: 2 });
+    expect(['A', 'B', 'C'].map((name) => cluster.raft(name).commitIndex >= WRITTEN)).toEqual([
+      false,
+      true,
+      false,
+    ]);
+  });
+
+  it('gets the answer of the leader if the offer is lost', () => {
+    const cluster = led();
+    const request = write(cluster);
+    cluster.isLost = ({ type }) => type === 'commitOffer';
+    persist(cluster, 'A', 'B');
+    expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'ok', index: WRITTEN });
+  });
+
+  it('does not use an offer of an earlier term', () => {
+    const cluster = led();
+    write(cluster);
+    persist(cluster, 'A');
+    cluster.isolate('A', 'C');
+    cluster.input('B', { type: 'campaign' });
+    persist(cluster, 'B', 'B');
+    expect(cluster.raft('B').durableIndex).toBe(WRITTEN);
+    expect(cluster.raft('B').commitIndex).toBeLessThan(WRITTEN);
+  });
+
+  it('does not commit entries of its own that differ from the offered ones', () => {
+    const cluster = new CoreCluster();
+    cluster.add('B', {
+      hardState: { term: 2, votedFor: null, commitIndex: 1 },
+      entries: logOf(configuration('ABC'), 1, 1),
+    });
+    const envelope = { from: id('A'), to: id('B'), term: 2 };
+    cluster.input(
+      'B',
+      { type: 'message', message: { type: 'heartbeat', ...envelope, commitIndex: 0, readRound: 0 } },
+      { type: 'message', message: { type: 'commitOffer', ...envelope, storedIndex: 3, placements: [] } },
+    );
+    expect(cluster.raft('B').commitIndex).toBe(1);
+  });
+});
+
+it.each(['A', 'C'])('a read at %s waits for a write that the follower has answered', (reader) => {
+  const cluster = led();
+  write(cluster);
+  persist(cluster, 'A', 'B');
+  const read = cluster.request(reader, { kind: 'read' });
+  cluster.settle();
+  expect(cluster.node(reader).replies.get(read)).toBeUndefined();
+  cluster.heal();
+  persist(cluster, 'C');
+  expect(cluster.node(reader).replies.get(read)).toMatchObject({ outcome: 'ok', index: WRITTEN });
+});
+
+describe('a leader makes no offer', () => {
+  it.each([
+    ['to one of five voters', led(configuration('ABCDE')), 'B'],
+    ['to a learner', led(configuration('ABC', 'D')), 'D'],
+    ['in a cluster with an earlier release', led(configuration('ABC'), OFFER_LEVEL - 1), 'B'],
+  ])('%s', (_, cluster, writer) => {
+    write(cluster, writer);
+    persist(cluster, 'A');
+    expect([cluster.raft('A').durableIndex, offersOf(cluster)]).toEqual([WRITTEN, []]);
+  });
+
+  it('while a configuration is not committed', () => {
+    const cluster = led();
+    cluster.isLost = ({ type }) => type === 'appendResponse';
+    cluster.request('A', { kind: 'change', changes: [{ kind: 'demote', id: id('C') }] });
+    write(cluster);
+    persist(cluster, 'A', 'A');
+    expect([cluster.raft('A').durableIndex, offersOf(cluster)]).toEqual([WRITTEN + 1, []]);
+  });
+
+  it('to a follower that has not written', () => {
+    const cluster = led();
+    write(cluster);
+    persist(cluster, 'A');
+    expect(offersOf(cluster).map(({ to }) => nameOf(to))).toEqual(['B']);
+  });
+});
