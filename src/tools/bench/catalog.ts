@@ -16,6 +16,7 @@ import { jank } from './jank.ts';
 import { keys } from './keys.ts';
 import { lock } from './lock.ts';
 import { members } from './members.ts';
+import { badNetwork, network } from './network.ts';
 import { page } from './page.ts';
 import { read } from './read.ts';
 import { reload } from './reload.ts';
@@ -32,6 +33,7 @@ import { watch } from './watch.ts';
 /** All benchmarks, in the order in which they run and appear. */
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
+  ...[network, badNetwork],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
   ...[core, keys, sim, rewind, testNetwork, check, size, soak, state, backup],
 ];

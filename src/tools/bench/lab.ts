@@ -7,7 +7,7 @@ import { ROOT } from '../../../scripts/setup.mjs';
 import type { Config } from '../../config/schema.ts';
 import { decodeText } from '../../text/decode.ts';
 import { RealBrowser } from '../drive/browser.ts';
-import { AppTabs } from './app-tabs.ts';
+import { AppTabs, type Link } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { FloorTabs } from './floor-tabs.ts';
@@ -55,7 +55,13 @@ export class Lab {
   /** Opens a cluster of an app that has nothing but the library. All tabs vote. */
   async openApp(of: 'one browser' | 'people' = 'one browser'): Promise<AppTabs> {
     const server = await this.serve('app');
-    return AppTabs.open(await this.browser(), server, of === 'people');
+    return AppTabs.open(await this.browser(), server, { areApart: of === 'people' });
+  }
+
+  /** Opens such a cluster for three people, with an emulated network between them. */
+  async openAppOver(link: Link, formTimeoutMs?: number): Promise<AppTabs> {
+    const server = await this.serve('app');
+    return AppTabs.open(await this.browser(), server, { areApart: true, link, formTimeoutMs });
   }
 
   /** Opens the page of an app, without a cluster. */

@@ -1,6 +1,10 @@
 import { createCluster, openCluster, type Cluster } from '../../../cluster/index.ts';
+import { runLoad, type Load } from '../load/load.ts';
 import { valueOf, type Content } from '../load/values.ts';
+import type { LoadResult } from '../samples.ts';
 import { clockOfOther, tellTime } from './clock.ts';
+import { ElectionCounter, type Elections } from './elections.ts';
+import { observeConnections, type Traffic } from './traffic.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
 export type Times = readonly number[];
@@ -19,6 +23,21 @@ export interface WriteOptions {
 export interface Writes {
   readonly asked: Times;
   readonly committed: Times;
+}
+
+export interface SeriesOptions {
+  readonly bytes: number;
+  /** The series ends after `count` writes or after `durationMs`, whichever comes first. */
+  readonly count: number;
+  readonly durationMs: number;
+  /** The pause after each write. */
+  readonly pauseMs: number;
+}
+
+export interface Series {
+  /** A write that failed counts with the time until it failed. */
+  readonly latenciesMs: readonly number[];
+  readonly failures: number;
 }
 
 export interface Turns {
@@ -41,6 +60,13 @@ export interface AppApi {
   export(): Promise<number>;
   hasVoters(voters: number): boolean;
   isLeader(): boolean;
+  /** Runs a load of writes. Rejects if one fails. */
+  putLoad(load: Load): Promise<LoadResult>;
+  /** Writes one value after the other, and continues after a failure. */
+  writeSeries(options: SeriesOptions): Promise<Series>;
+  /** Only a tab that is apart counts these two. */
+  traffic(): Promise<Traffic>;
+  elections(): Elections;
   /** Writes values, and then the one that ends a watch. */
   write(options: WriteOptions): Promise<Writes>;
   /** Watches what `write` writes. Resolves once the watch has begun. */
@@ -61,17 +87,24 @@ const KEY = 'bench/value';
 /** The value that ends a watch. */
 const LAST = 'last';
 const LOCK = 'bench';
+const SERIES_TIMEOUT_MS = 10_000;
 
 let cluster: Cluster | null = null;
 let now = (): number => performance.now();
 let longestPause = Promise.resolve(0);
 let backup = { file: new Blob(), lastKey: '' };
 let told: Promise<Times> = Promise.resolve([]);
+let traffic = (): Promise<Traffic> => Promise.reject(new Error('This tab does not count its traffic.'));
+const elections = new ElectionCounter();
 
 window.app = {
   async open(app, invitation, isApart) {
-    cluster = await openCluster({ app, invitation, signaling: isApart ? '/signaling' : undefined });
-    if (isApart) return cluster.invitation;
+    if (isApart) {
+      traffic = observeConnections();
+      cluster = await openCluster({ app, invitation, signaling: '/signaling', logger: elections.logger });
+      return cluster.invitation;
+    }
+    cluster = await openCluster({ app, invitation });
     const bus = new BroadcastChannel(`clock ${cluster.invitation}`);
     if (invitation === '') tellTime(bus);
     else now = await clockOfOther(bus);
@@ -128,6 +161,29 @@ window.app = {
   },
 
   isLeader: () => theCluster().status.role === 'leader',
+
+  async putLoad(load) {
+    const [open, value] = [theCluster(), valueOf(load.content ?? 'noise', load.bytes)];
+    return runLoad(load, (key) => open.put(key, value));
+  },
+
+  async writeSeries({ bytes, count, durationMs, pauseMs }) {
+    const [open, value] = [theCluster(), valueOf('noise', bytes)];
+    const latenciesMs: number[] = [];
+    let failures = 0;
+    const end = now() + durationMs;
+    while (latenciesMs.length < count && now() < end) {
+      const from = now();
+      await open.put(KEY, value, { timeoutMs: SERIES_TIMEOUT_MS }).catch(() => (failures += 1));
+      latenciesMs.push(now() - from);
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(pauseMs, end - now())));
+    }
+    return { latenciesMs, failures };
+  },
+
+  traffic: () => traffic(),
+
+  elections: () => elections.counts,
 
   async write({ bytes, durationMs, pauseMs, inFlight = 1, content = 'noise' }) {
     const value = valueOf(content, bytes);

@@ -1,8 +1,7 @@
-import type { Failure } from '../../../lab/api.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
-import { valueOf, type Content } from './values.ts';
+import type { Content } from './values.ts';
 
-/** The operations that a page runs on its node, through `window.tabraft`. */
+/** The operations that a page runs on its node. */
 export interface Load {
   readonly operation: 'put' | 'get' | 'abd-put' | 'abd-get';
   readonly inFlight: number;
@@ -19,20 +18,11 @@ export interface Load {
   readonly isRepeated?: true;
 }
 
-type Ask = (key: string) => Promise<{ outcome: 'ok' } | Failure>;
-
-/** Starts another operation when one ends, until the load ends. Rejects if an operation fails. */
-export async function putLoad({
-  operation,
-  inFlight,
-  bytes,
-  content = 'noise',
-  durationMs,
-  count,
-  keys,
-  isRepeated,
-}: Load): Promise<LoadResult> {
-  const ask = operations(valueOf(content, bytes))[operation];
+/** Starts another operation when one ends, until the load ends. Rejects if an operation rejects. */
+export async function runLoad(
+  { inFlight, durationMs, count, keys }: Load,
+  operate: (key: string) => Promise<unknown>,
+): Promise<LoadResult> {
   const latencies: number[] = [];
   let next = 0;
   const begun = performance.now();
@@ -43,10 +33,7 @@ export async function putLoad({
     while (!isOver(from)) {
       const key = `bench-${next % keys}`;
       next += 1;
-      let result = await ask(key);
-      while (isRepeated && result.outcome !== 'ok') result = await ask(key);
-      if (result.outcome !== 'ok')
-        throw new Error(`An operation ended as ${result.outcome}: ${result.reason}`);
+      await operate(key);
       const now = performance.now();
       latencies.push(now - from);
       from = now;
@@ -54,14 +41,4 @@ export async function putLoad({
   };
   await Promise.all(Array.from({ length: inFlight }, client));
   return resultOf(latencies, performance.now() - begun);
-}
-
-function operations(value: string): Record<Load['operation'], Ask> {
-  const { raft, abd } = window.tabraft;
-  return {
-    put: (key) => raft.put(key, value),
-    get: (key) => raft.get(key),
-    'abd-put': (key) => abd.put(key, value),
-    'abd-get': (key) => abd.get(key),
-  };
 }

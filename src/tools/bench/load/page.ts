@@ -2,7 +2,7 @@ import type { Tabraft } from '../../../lab/api.ts';
 import { animateBare } from './animation.ts';
 import { commitGap, drawnTimeout } from './failover.ts';
 import { frameTimes } from './frames.ts';
-import { putLoad } from './load.ts';
+import { putLoad } from './lab-load.ts';
 import { storedBytes } from './stored.ts';
 
 /** The functions that the driver calls in a page of the cluster, beside `window.tabraft`. */

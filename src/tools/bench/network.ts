@@ -1,0 +1,211 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Page } from 'playwright';
+import { NotFormedError, type AppTabs, type Link } from './app-tabs.ts';
+import type { Elections } from './app/elections.ts';
+import type { Series } from './app/page.ts';
+import type { Traffic } from './app/traffic.ts';
+import { rowOf, type Aim, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { WRITE_BYTES } from './loads.ts';
+import { percentile } from './samples.ts';
+
+const FAR: Link = { roundTripMs: 200, lossPercent: 0 };
+const LOSSY: Link = { roundTripMs: 200, lossPercent: 2 };
+const BAD: Link = { roundTripMs: 600, lossPercent: 5 };
+
+/** The writes are those of one run. */
+const PLAN = { writes: 10, lossyWrites: 50, settleMs: 5000, idleMs: 5000 };
+const QUICK_PLAN = { writes: 3, lossyWrites: 5, settleMs: 500, idleMs: 1000 };
+/** Limits a series on a network that has stopped working. */
+const MAX_MS_FOR_EACH_WRITE = 2000;
+
+const BAD_PLAN = { durationMs: 600_000, formTimeoutMs: 120_000 };
+const QUICK_BAD_PLAN = { durationMs: 15_000, formTimeoutMs: 60_000 };
+/** The benchmark reports progress after each such period. */
+const BAD_PERIOD_MS = 30_000;
+const BAD_PAUSE_MS = 5000;
+
+const NONE: Aim = { bound: 'at most', limit: 0, of: 'value' };
+
+export const network: Benchmark = {
+  name: 'network',
+  about: `writes and idle traffic of three people, over an emulated round trip of ${FAR.roundTripMs} ms`,
+  note: `The three voters use the library in separate browser contexts, which keep IndexedDB in memory. Chromium delays and
+drops their WebRTC packets. The baseline is the round trip that \`getStats()\` reports, so a ratio counts round trips. The
+percentiles with loss are those of one series, with ${PLAN.lossyWrites} writes for each run.
+
+The traffic is what one follower sends and receives on both of its connections, as \`getStats()\` counts it for the
+candidate pairs. It includes DTLS and SCTP. It excludes ICE checks, signaling, and the UDP and IP headers, which add 28
+bytes to each packet with IPv4.`,
+  run: async (context) => {
+    const tabs = await context.lab.openAppOver(FAR);
+    try {
+      await write(tabs.follower, QUICK_PLAN.writes); // warm-up
+      const writes = [
+        await writeRow(context, tabs.follower, 'a follower’s write', { bound: 'at most', limit: 1.2 }),
+        await writeRow(context, tabs.leader, 'the leader’s write'),
+      ];
+      const idle = await idleRows(context, tabs.follower);
+      // Loss comes last, because it shrinks the congestion windows.
+      return [...writes, ...(await lossRows(context, tabs)), ...idle];
+    } finally {
+      await tabs.close();
+    }
+  },
+};
+
+export const badNetwork: Benchmark = {
+  name: 'bad-network',
+  about: `ten minutes over a round trip of ${BAD.roundTripMs} ms, with ${BAD.lossPercent} % loss at each end`,
+  isLong: true,
+  note: `The tabs are those of \`network\`, and form their cluster over the bad network. A follower writes, and pauses for
+${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when the library logs that it has none, or another one.`,
+  run: async (context) => {
+    const { durationMs, formTimeoutMs } = context.isQuick ? QUICK_BAD_PLAN : BAD_PLAN;
+    const tabs = await context.lab.openAppOver(BAD, formTimeoutMs).catch((error: unknown) => {
+      if (!(error instanceof NotFormedError)) throw error;
+      context.tell(error.message);
+      return null;
+    });
+    const formed = countRow('the cluster did not form', 'times', Number(tabs === null), NONE);
+    if (tabs === null) return [formed];
+    try {
+      return [formed, ...(await endure(context, tabs, durationMs))];
+    } finally {
+      await tabs.close();
+    }
+  },
+};
+
+async function writeRow(context: BenchContext, page: Page, what: string, aim?: Aim): Promise<Row> {
+  context.tell(what);
+  const [values, roundTrips]: [number[], number[]] = [[], []];
+  while (values.length < context.runs) {
+    const { latenciesMs, failures } = await write(page, planOf(context).writes);
+    if (failures > 0) throw new Error(`${failures} writes have failed on a network without loss.`);
+    values.push(percentileOf(latenciesMs, 0.5));
+    roundTrips.push(...(await trafficOf(page)).roundTripsMs);
+  }
+  return roundTripRow('network', `${what}: p50`, values, roundTrips, aim);
+}
+
+async function lossRows(context: BenchContext, tabs: AppTabs): Promise<Row[]> {
+  const what = `a follower’s write, ${LOSSY.lossPercent} % loss`;
+  context.tell(what);
+  await tabs.emulate(LOSSY);
+  const [latencies, roundTrips]: [number[], number[]] = [[], []];
+  for (let run = 0; run < context.runs; run += 1) {
+    const { latenciesMs, failures } = await write(tabs.follower, planOf(context).lossyWrites);
+    if (failures > 0) context.tell(`${failures} writes have failed, and count with the time until then`);
+    latencies.push(...latenciesMs);
+    roundTrips.push(...(await trafficOf(tabs.follower)).roundTripsMs);
+  }
+  return [
+    roundTripRow('network', `${what}: p50`, [percentileOf(latencies, 0.5)], roundTrips),
+    roundTripRow('network', `${what}: p95`, [percentileOf(latencies, 0.95)], roundTrips, {
+      bound: 'at most',
+      limit: 3.5,
+    }),
+  ];
+}
+
+async function idleRows(context: BenchContext, follower: Page): Promise<Row[]> {
+  context.tell('an idle follower');
+  const { settleMs, idleMs } = planOf(context);
+  await pause(settleMs);
+  const periods: (readonly [Traffic, Traffic])[] = [];
+  let before = await trafficOf(follower);
+  while (periods.length < context.runs) {
+    await pause(idleMs);
+    const after = await trafficOf(follower);
+    periods.push([before, after]);
+    before = after;
+  }
+  const perSecond = (count: 'bytes' | 'packets' | 'messages'): number[] =>
+    periods.map(([from, to]) => (1000 * (to[count] - from[count])) / (to.atMs - from.atMs));
+  return [
+    rowOf('network', {
+      figure: 'an idle follower: traffic',
+      unit: 'MB/h',
+      values: perSecond('bytes').map((bytes) => (bytes * 3600) / 1e6),
+      aim: { bound: 'at most', limit: 3, of: 'value' },
+    }),
+    ...(['packets', 'messages'] as const).map((count) =>
+      rowOf('network', {
+        figure: `an idle follower: ${count}`,
+        unit: `${count}/s`,
+        values: perSecond(count),
+      }),
+    ),
+  ];
+}
+
+async function endure({ tell }: BenchContext, tabs: AppTabs, durationMs: number): Promise<Row[]> {
+  const [latencies, roundTrips]: [number[], number[]] = [[], []];
+  const before = await electionsOf(tabs);
+  let [lost, terms, failed] = [0, 0, 0];
+  const begun = performance.now();
+  for (let leftMs = durationMs; leftMs > 0; leftMs = begun + durationMs - performance.now()) {
+    const { latenciesMs, failures } = await tabs.follower.evaluate((what) => window.app.writeSeries(what), {
+      bytes: WRITE_BYTES,
+      count: BAD_PERIOD_MS / BAD_PAUSE_MS,
+      durationMs: Math.min(leftMs, BAD_PERIOD_MS),
+      pauseMs: BAD_PAUSE_MS,
+    });
+    latencies.push(...latenciesMs);
+    failed += failures;
+    roundTrips.push(...(await trafficOf(tabs.follower)).roundTripsMs);
+    const { leadersLost, term } = await electionsOf(tabs);
+    [lost, terms] = [leadersLost - before.leadersLost, term - before.term];
+    const seconds = Math.round((performance.now() - begun) / 1000);
+    tell(`${seconds} s: leaders lost ${lost}, new terms ${terms}, failed writes ${failed}`);
+  }
+  return [
+    countRow('a follower lost its leader', 'times', lost, NONE),
+    countRow('new terms', 'terms', terms, NONE),
+    countRow('failed writes', 'writes', failed),
+    roundTripRow('bad-network', 'a follower’s write: p50', [percentileOf(latencies, 0.5)], roundTrips),
+  ];
+}
+
+/** The highest term of any tab, and the lost leaders of all tabs. */
+async function electionsOf({ pages }: AppTabs): Promise<Elections> {
+  const all = await Promise.all(pages.map((page) => page.evaluate(() => window.app.elections())));
+  return {
+    term: Math.max(...all.map(({ term }) => term)),
+    leadersLost: all.reduce((sum, { leadersLost }) => sum + leadersLost, 0),
+  };
+}
+
+function countRow(figure: string, unit: string, count: number, aim?: Aim): Row {
+  return rowOf('bad-network', { figure, unit, values: [count], ...(aim && { aim }) });
+}
+
+/** A tab that has lost all connections knows no round trip. Its row then has no baseline and no target. */
+function roundTripRow(
+  benchmark: string,
+  figure: string,
+  values: readonly number[],
+  roundTrips: readonly number[],
+  aim?: Aim,
+): Row {
+  if (roundTrips.length === 0) return rowOf(benchmark, { figure, unit: 'ms', values });
+  const floor = { what: 'a round trip', values: roundTrips };
+  return rowOf(benchmark, { figure, unit: 'ms', values, floor, ...(aim && { aim }) });
+}
+
+function planOf({ isQuick }: BenchContext): typeof PLAN {
+  return isQuick ? QUICK_PLAN : PLAN;
+}
+
+async function write(page: Page, count: number): Promise<Series> {
+  const options = { bytes: WRITE_BYTES, count, durationMs: count * MAX_MS_FOR_EACH_WRITE, pauseMs: 0 };
+  return page.evaluate((what) => window.app.writeSeries(what), options);
+}
+
+async function trafficOf(page: Page): Promise<Traffic> {
+  return page.evaluate(() => window.app.traffic());
+}
+
+function percentileOf(latencies: readonly number[], part: number): number {
+  return percentile(Float64Array.from(latencies).sort(), part);
+}
