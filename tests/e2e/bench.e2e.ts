@@ -9,7 +9,7 @@ import { runCommand } from './support/command.ts';
 import { ROOT } from './support/fixtures.ts';
 
 // How fast anything is, is not for tests to say: only that it is measured.
-test('npm run bench measures commits, watches and locks in real tabs, beside their floor', async () => {
+test('npm run bench measures commits, watches and locks in real tabs, beside their baseline', async () => {
   const names = ['commit', 'watch', 'lock'];
   const { status, out, err } = await runCommand('bench', ['--quick', '--json', '--runs', '1', ...names]);
   expect(err).toContain('commit: begins');
@@ -17,14 +17,11 @@ test('npm run bench measures commits, watches and locks in real tabs, beside the
   const { isQuick, rows } = JSON.parse(out) as Results;
   expect(isQuick).toBe(true);
   expect(rows.map(({ benchmark, figure }) => `${benchmark}: ${figure}`)).toEqual([
-    'commit: p50',
-    'commit: p99',
-    'commit: bare replication, asked from the page: p50',
+    'commit: library: p50',
+    'commit: library: p99',
+    'commit: bare replication inside the worker: p50',
     'commit: bare strict write: p50',
-    'commit: hidden: p50',
-    'commit: hidden: p99',
-    'commit: hidden, bare replication, asked from the page: p50',
-    'commit: hidden, bare strict write: p50',
+    'commit: lab in the foreground: p50',
     'watch: one write after the other: p50',
     'watch: one write after the other: p99',
     'watch: quiet cluster: p50',
@@ -42,7 +39,7 @@ test('npm run bench measures commits, watches and locks in real tabs, beside the
     expect(runs).toBeGreaterThan(0);
   }
   const [p50] = rows;
-  expect(p50).toMatchObject({ floor: { what: 'bare replication', runs: 2 }, aim: '≤ 1.3 ×' });
+  expect(p50).toMatchObject({ floor: { what: 'bare replication from the page', runs: 2 }, aim: '≤ 1.15 ×' });
   expect(p50?.ratio).toBeCloseTo((p50?.value ?? 0) / (p50?.floor?.value ?? 1));
 });
 

@@ -1,7 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright';
 import type { RealBrowser } from '../drive/browser.ts';
+import type { Load } from './load/load.ts';
 import type { PageServer } from './page-server.ts';
+import type { LoadResult } from './samples.ts';
 
 /** As many as vote. */
 const TABS = 3;
@@ -61,6 +63,11 @@ export class AppTabs {
 
   get follower(): Page {
     return this.#formed().follower;
+  }
+
+  /** Runs a load of writes, without moving the tab to the foreground. */
+  async putLoad(through: 'leader' | 'follower', load: Load): Promise<LoadResult> {
+    return this[through].evaluate((what) => window.app.putLoad(what), load);
   }
 
   /** Changes the network of a cluster that was opened with a link. */

@@ -1,29 +1,35 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows, sum } from './latency.ts';
-import { load, replication, roundTrip, warm, WRITE_BYTES } from './loads.ts';
-import { named, stagesOf, type Stage } from './stage.ts';
+import { load, PAGE_REPLICATION, pageReplication, replication, roundTrip, WRITE_BYTES } from './loads.ts';
+import { inForegroundLab, inLibrary, named, withFloor, type Stage, type Through } from './stage.ts';
 
-const TABS = 3;
 const SEQUENCE = 100;
 
 export const commit: Benchmark = {
   name: 'commit',
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
-  run: (context) => onStages(context, 'leader', (stage) => commitRows(context, stage)),
+  run: (context) =>
+    withFloor(context, async (floor) => [
+      ...(await inLibrary(context, floor, 'leader', (stage) => libraryRows(context, stage))),
+      await inForegroundLab(context, floor, (stage) => labRow(context, stage)),
+    ]),
 };
 
 export const commitFollower: Benchmark = {
   name: 'commit-follower',
   about: 'one write at a time through a follower',
   run: (context) =>
-    onStages(context, 'follower', async (stage) => {
+    throughLibrary(context, 'follower', async (stage) => {
       const { floors, values } = await interleave(
         context,
-        async () => sum(await stage.floor(replication(context)), await stage.floor(roundTrip(context))),
+        async () => sum(await stage.floor(pageReplication(context)), await stage.floor(roundTrip(context))),
         () => stage.cluster(load(context, 'put')),
       );
       return latencyRows('commit-follower', {
-        ...{ what: stage.name, values, floor: 'bare replication + a round trip', floors },
+        what: stage.name,
+        values,
+        floor: `${PAGE_REPLICATION} + a round trip`,
+        floors,
         aims: { p50: 1.3 },
       });
     }),
@@ -33,64 +39,75 @@ export const serial: Benchmark = {
   name: 'serial-100',
   about: `${SEQUENCE} writes through the leader, one after the other`,
   run: (context) =>
-    onStages(context, 'leader', async (stage) => {
+    throughLibrary(context, 'leader', async (stage) => {
       const { floors, values } = await interleave(
         context,
-        () => stage.floor(replication(context)),
+        () => stage.floor(pageReplication({ durationMs: context.durationMs / 3 })),
         () => stage.cluster({ ...load(context, 'put'), durationMs: null, count: SEQUENCE }),
       );
       return [
         rowOf('serial-100', {
-          ...{ figure: named(stage, `${SEQUENCE} writes`), unit: 's' },
+          figure: named(stage, `${SEQUENCE} writes`),
+          unit: 's',
           values: values.map(({ perSecond }) => SEQUENCE / perSecond),
-          floor: {
-            what: 'bare replication',
-            values: floors.map(({ perSecond }) => SEQUENCE / perSecond),
-          },
+          floor: { what: PAGE_REPLICATION, values: floors.map(({ perSecond }) => SEQUENCE / perSecond) },
           aim: { bound: 'at most', limit: 0.6, of: 'value' },
         }),
       ];
     }),
 };
 
-async function onStages(
+async function throughLibrary(
   context: BenchContext,
-  through: 'leader' | 'follower',
+  through: Through,
   measure: (stage: Stage) => Promise<Row[]>,
 ): Promise<Row[]> {
-  return context.lab.withBoth({ tabs: TABS }, async (cluster, floor) => {
-    const page = await cluster[through]();
-    await warm(context, cluster, floor);
-    const rows: Row[] = [];
-    for (const stage of stagesOf(context, cluster, floor, page)) rows.push(...(await measure(stage)));
-    return rows;
-  });
+  return withFloor(context, (floor) => inLibrary(context, floor, through, measure));
 }
 
-async function commitRows(context: BenchContext, stage: Stage): Promise<Row[]> {
+async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> {
+  // The two lower rows only explain the baseline, so shorter runs are enough.
+  const durationMs = context.durationMs / 3;
   const { floors, values } = await interleave(
     context,
     async () => ({
-      bare: await stage.floor(replication(context)),
-      hop: await stage.floor(replication(context, 1, WRITE_BYTES, 'page')),
-      write: await stage.floor({ kind: 'write', bytes: WRITE_BYTES, durationMs: context.durationMs }),
+      page: await stage.floor(pageReplication(context)),
+      worker: await stage.floor(replication({ durationMs })),
+      write: await stage.floor({ kind: 'write', bytes: WRITE_BYTES, durationMs }),
     }),
     () => stage.cluster(load(context, 'put')),
   );
-  const bare = floors.map((one) => one.bare);
   return [
     ...latencyRows('commit', {
-      ...{ what: stage.name, values, floor: 'bare replication', floors: bare },
-      aims: { p50: 1.3, p99: 2 },
+      what: stage.name,
+      values,
+      floor: PAGE_REPLICATION,
+      floors: floors.map(({ page }) => page),
+      aims: { p50: 1.15, p99: 2 },
     }),
     rowOf('commit', {
-      ...{ figure: named(stage, 'bare replication, asked from the page: p50'), unit: 'ms' },
-      values: floors.map(({ hop }) => hop.p50),
-      floor: { what: 'bare replication', values: bare.map(({ p50 }) => p50) },
+      figure: 'bare replication inside the worker: p50',
+      unit: 'ms',
+      values: floors.map(({ worker }) => worker.p50),
     }),
     rowOf('commit', {
-      ...{ figure: named(stage, 'bare strict write: p50'), unit: 'ms' },
+      figure: 'bare strict write: p50',
+      unit: 'ms',
       values: floors.map(({ write }) => write.p50),
     }),
   ];
+}
+
+async function labRow(context: BenchContext, stage: Stage): Promise<Row> {
+  const { floors, values } = await interleave(
+    context,
+    () => stage.floor(pageReplication(context)),
+    () => stage.cluster(load(context, 'put')),
+  );
+  return rowOf('commit', {
+    figure: `${stage.name}: p50`,
+    unit: 'ms',
+    values: values.map(({ p50 }) => p50),
+    floor: { what: PAGE_REPLICATION, values: floors.map(({ p50 }) => p50) },
+  });
 }

@@ -9,6 +9,8 @@ export const WRITE_BYTES = 100;
 /** The size of a frame between members with one such write. */
 const ROUND_TRIP_BYTES = 200;
 const KEYS = 1000;
+/** The name of the baseline that `pageReplication` measures. */
+export const PAGE_REPLICATION = 'bare replication from the page';
 
 export function load(
   { durationMs }: Pick<BenchContext, 'durationMs'>,
@@ -26,6 +28,15 @@ export function replication(
   from: 'worker' | 'page' = 'worker',
 ): FloorLoad {
   return { kind: 'replicate', inFlight, bytes, durationMs, from };
+}
+
+/** The baseline of writes. Like a write of the library, each request goes from the page to the worker and back. */
+export function pageReplication(
+  context: Pick<BenchContext, 'durationMs'>,
+  inFlight = 1,
+  bytes = WRITE_BYTES,
+): FloorLoad {
+  return replication(context, inFlight, bytes, 'page');
 }
 
 export function roundTrip(

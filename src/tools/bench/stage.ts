@@ -3,21 +3,27 @@ import type { BenchContext } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
 import type { FloorTabs } from './floor-tabs.ts';
 import type { FloorLoad } from './floor/contract.ts';
+import type { Lab } from './lab.ts';
 import type { Load } from './load/load.ts';
+import { load, pageReplication } from './loads.ts';
 import type { LoadResult } from './samples.ts';
 
-/** The place of the measured tabs: in front or hidden. It is the same for the cluster and for its floor. */
+const TABS = 3;
+/** The warm-up has many writes in flight, so that the JIT compiler sees enough of them. */
+const WARM_IN_FLIGHT = 64;
+
+/** The measured tabs and their place, in the foreground or hidden. The baseline's tabs have the same place. */
 export interface Stage {
-  /**
-   * Empty for a tab in front, which is how people use a cluster. The cluster's page renders there. The floor's page
-   * has nothing to render.
-   */
-  readonly name: '' | 'hidden';
+  /** The start of each figure's name. It may be empty. */
+  readonly name: string;
   floor(load: FloorLoad): Promise<LoadResult>;
   /** Runs the load through the chosen page. */
   cluster(load: Load): Promise<LoadResult>;
 }
 
+export type Through = 'leader' | 'follower';
+
+/** A page of the lab in the foreground, where it renders, and then hidden. */
 export function stagesOf(
   { lab }: Pick<BenchContext, 'lab'>,
   cluster: ClusterTabs,
@@ -25,22 +31,78 @@ export function stagesOf(
   page: Page,
 ): readonly Stage[] {
   return [
-    { name: '', floor: (load) => floor.run(load), cluster: (load) => cluster.run(page, load) },
-    {
-      name: 'hidden',
-      async floor(load) {
-        await lab.showEmptyPage();
-        return floor.runHidden(load);
-      },
-      async cluster(load) {
-        await lab.showEmptyPage();
-        return cluster.runHidden(page, load);
-      },
-    },
+    foreground('', floor, cluster, page),
+    hidden('hidden', lab, floor, (what) => cluster.runHidden(page, what)),
   ];
+}
+
+/** Opens the baseline's three tabs for `use`. */
+export async function withFloor<T>({ lab }: BenchContext, use: (floor: FloorTabs) => Promise<T>): Promise<T> {
+  const floor = await lab.openFloor(TABS);
+  try {
+    return await use(floor);
+  } finally {
+    await floor.close();
+  }
+}
+
+/** Measures writes through the library, in three hidden tabs that draw nothing. */
+export async function inLibrary<T>(
+  context: BenchContext,
+  floor: FloorTabs,
+  through: Through,
+  measure: (stage: Stage) => Promise<T>,
+): Promise<T> {
+  const tabs = await context.lab.openApp();
+  try {
+    const stage = hidden('library', context.lab, floor, (what) => tabs.putLoad(through, what));
+    await warm(context, stage);
+    return await measure(stage);
+  } finally {
+    await tabs.close();
+  }
+}
+
+/** Measures through the lab's page of the leader, which renders in the foreground. */
+export async function inForegroundLab<T>(
+  context: BenchContext,
+  floor: FloorTabs,
+  measure: (stage: Stage) => Promise<T>,
+): Promise<T> {
+  const cluster = await context.lab.openCluster({ tabs: TABS });
+  try {
+    const stage = foreground('lab in the foreground', floor, cluster, await cluster.leader());
+    await warm(context, stage);
+    return await measure(stage);
+  } finally {
+    await cluster.close();
+  }
 }
 
 /** Names a figure that is measured on this stage. */
 export function named({ name }: Stage, figure: string): string {
   return name === '' ? figure : `${name}, ${figure}`;
+}
+
+async function warm(context: BenchContext, stage: Stage): Promise<void> {
+  await stage.floor(pageReplication({ durationMs: context.durationMs / 2 }, WARM_IN_FLIGHT));
+  await stage.cluster(load(context, 'put', WARM_IN_FLIGHT));
+}
+
+function foreground(name: string, floor: FloorTabs, cluster: ClusterTabs, page: Page): Stage {
+  return { name, floor: (what) => floor.run(what), cluster: (what) => cluster.run(page, what) };
+}
+
+function hidden(name: string, lab: Lab, floor: FloorTabs, run: Stage['cluster']): Stage {
+  return {
+    name,
+    async floor(what) {
+      await lab.showEmptyPage();
+      return floor.runHidden(what);
+    },
+    async cluster(what) {
+      await lab.showEmptyPage();
+      return run(what);
+    },
+  };
 }

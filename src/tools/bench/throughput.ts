@@ -1,65 +1,65 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { latencyRows } from './latency.ts';
-import { load, replication, warm, WRITE_BYTES } from './loads.ts';
-import type { LoadResult } from './samples.ts';
-import { named, stagesOf, type Stage } from './stage.ts';
+import { load, PAGE_REPLICATION, pageReplication, WRITE_BYTES } from './loads.ts';
+import { inForegroundLab, inLibrary, named, withFloor, type Stage } from './stage.ts';
 
 interface Depth {
   readonly inFlight: number;
   readonly bytes: number;
+  /** The lowest accepted ratio to the baseline. */
+  readonly limit?: number;
 }
 
 const DEPTHS: readonly Depth[] = [
-  { inFlight: 16, bytes: WRITE_BYTES },
-  { inFlight: 256, bytes: WRITE_BYTES },
-  { inFlight: 2048, bytes: WRITE_BYTES },
-  { inFlight: 256, bytes: 4096 },
+  { inFlight: 16, bytes: WRITE_BYTES, limit: 0.7 },
+  { inFlight: 256, bytes: WRITE_BYTES, limit: 0.8 },
+  { inFlight: 2048, bytes: WRITE_BYTES, limit: 0.6 },
+  { inFlight: 256, bytes: 4096, limit: 0.7 },
 ];
+const LAB_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
 
 export const throughput: Benchmark = {
   name: 'throughput',
   about: 'writes a second through the leader, with 16, 256 and 2,048 in flight, and 256 of 4 KiB',
   run: (context) =>
-    context.lab.withBoth({ tabs: 3 }, async (cluster, floor) => {
-      const page = await cluster.leader();
-      await warm(context, cluster, floor);
+    withFloor(context, async (floor) => {
       const rows: Row[] = [];
-      for (const stage of stagesOf(context, cluster, floor, page))
+      await inLibrary(context, floor, 'leader', async (stage) => {
         for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
-      return rows;
+      });
+      const [rate] = await inForegroundLab(context, floor, (stage) =>
+        throughputRows(context, stage, LAB_DEPTH),
+      );
+      return [...rows, rate];
     }),
 };
 
-async function throughputRows(
-  context: BenchContext,
-  stage: Stage,
-  { inFlight, bytes }: Depth,
-): Promise<Row[]> {
+function nameOf({ inFlight, bytes }: Depth): string {
   const size = bytes === WRITE_BYTES ? '' : `, ${bytes / 1024} KiB`;
-  const what = named(stage, `${inFlight.toLocaleString('en')} in flight${size}`);
+  return `${inFlight.toLocaleString('en')} in flight${size}`;
+}
+
+async function throughputRows(context: BenchContext, stage: Stage, depth: Depth): Promise<[Row, Row]> {
+  const { inFlight, bytes, limit } = depth;
+  const what = named(stage, nameOf(depth));
   context.tell(what);
   const { floors, values } = await interleave(
     context,
-    async () => ({
-      bare: await stage.floor(replication(context, inFlight, bytes)),
-      hop: await stage.floor(replication(context, inFlight, bytes, 'page')),
-    }),
+    () => stage.floor(pageReplication(context, inFlight, bytes)),
     () => stage.cluster(load(context, 'put', inFlight, bytes)),
   );
-  const bare = floors.map((one) => one.bare);
-  const rate = ({ perSecond }: LoadResult): number => perSecond;
   return [
     rowOf('throughput', {
-      ...{ figure: what, unit: 'writes/s' },
-      values: values.map(rate),
-      floor: { what: 'bare replication', values: bare.map(rate) },
-      aim: { bound: 'at least', limit: 0.7 },
+      figure: what,
+      unit: 'writes/s',
+      values: values.map(({ perSecond }) => perSecond),
+      floor: { what: PAGE_REPLICATION, values: floors.map(({ perSecond }) => perSecond) },
+      ...(limit !== undefined && { aim: { bound: 'at least', limit } }),
     }),
     rowOf('throughput', {
-      ...{ figure: `${what}: bare replication, asked from the page`, unit: 'writes/s' },
-      values: floors.map(({ hop }) => rate(hop)),
-      floor: { what: 'bare replication', values: bare.map(rate) },
+      figure: `${what}: p99`,
+      unit: 'ms',
+      values: values.map(({ p99 }) => p99),
+      floor: { what: PAGE_REPLICATION, values: floors.map(({ p99 }) => p99) },
     }),
-    ...latencyRows('throughput', { what, values, floor: 'bare replication', floors: bare }),
   ];
 }

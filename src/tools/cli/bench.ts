@@ -140,8 +140,10 @@ async function runAll(
       },
     };
     context.tell('begins');
+    const begun = performance.now();
     try {
       rows.push(...(await run(context)));
+      context.tell(`took ${Math.round((performance.now() - begun) / 1000)} s`);
     } catch (error) {
       if (isInterrupted) break;
       hasFailed = true;
