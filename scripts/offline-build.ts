@@ -11,7 +11,7 @@ const UNHASHED = /(?<=\b(?:href|src)="\.\/)[\w-][\w.-]*(?=")/g;
 
 /**
  * Completes a build so that browsers can keep it: `sw.js` is the service worker, and `build.json` lists the files that
- * the page may load, with their hashes. docs/internals.md has the design.
+ * the page may load, with their hashes. docs/internals/lab.md has the design.
  */
 export function offlineBuild(): Plugin {
   return {

@@ -3,7 +3,7 @@ import { Builds } from './builds.ts';
 import { buildIn, type KeepAnswer } from './contract.ts';
 import { ask, patienceMs, within } from './server.ts';
 
-// Opens the page without its server. docs/internals.md has the design.
+// Opens the page without its server. docs/internals/lab.md has the design.
 
 /** The part of a service worker's scope that this script uses. TypeScript's library for pages does not have it. */
 interface ServiceWorkerScope {
