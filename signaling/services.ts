@@ -87,7 +87,7 @@ export function startServices(services: ServiceOptions): Services {
 }
 
 /**
- * Without what is for this server only. Pages refuse a key that they do not know, and a page of the first release may
+ * Without what is for this server only. Pages refuse a key that they do not know, and a page of release 0.0.1 may
  * still come. So a newer key is sent only if it does not have its default.
  */
 function forPages({ signaling, timing, iceServers, ...rest }: Config): object {

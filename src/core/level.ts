@@ -5,7 +5,7 @@ import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
  * that all of them read (docs/decisions/0032).
  */
 
-/** What the first release reads. No entry says it, and no snapshot. */
+/** What release 0.0.1 reads. No entry says it, and no snapshot. */
 export const FIRST_LEVEL = 1;
 
 /**
@@ -70,7 +70,7 @@ export class NotYetError extends DecodeError {
 
 /**
  * Decides about a command in the log that cannot be decoded. Returns the reason if the command changes nothing, on all
- * nodes alike. On the first level that is always so: the first release ignores whatever it cannot decode and, as a
+ * nodes alike. On the first level that is always so: release 0.0.1 ignores whatever it cannot decode and, as a
  * leader, lets it in. On later levels leaders refuse such commands, so one of unknown kind shows that this node is too
  * old.
  */
@@ -83,7 +83,7 @@ export function judgeUndecodable(error: unknown, level: number): string {
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Starts a snapshot of a later level than the first. The first release expects a time here, and no time has these
+ * Starts a snapshot of a later level than the first. Release 0.0.1 expects a time here, and no time has these
  * bytes. So it stops before it stores the snapshot.
  */
 const MARK = new Uint8Array(8).fill(0xff);

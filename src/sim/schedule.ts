@@ -230,7 +230,7 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
  */
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
-/** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with the first release. */
+/** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with release 0.0.1. */
 function levelsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
   if (algorithm === 'coordination') return [seed % 16 < 8 ? FIRST_LEVEL : LEVEL, LEVEL];
   // A quarter of the runs with bursts begin with a state machine that keeps no order.

@@ -9,9 +9,9 @@ import type { StoredRun, StoredSnapshot } from './stored.ts';
 /** The database of a member: its layout, its versions, and how it is opened. */
 
 /**
- * Increases whenever the layout changes. A database with a higher version is refused. Version 2 added the snapshot
- * and the envelopes around commands; version 1 can no longer be read. Version 3 added the registers. Version 4 has the
- * same layout, and the log or the snapshot is of a later level than the first. The first release would call that damaged.
+ * Increases whenever the layout changes. A database with a higher version is refused. Version 1 is unreadable. Version 2
+ * has the snapshot and the envelopes around commands. Version 3 also has the registers. Version 4 has the
+ * same layout, and the log or the snapshot is of a later level than the first. Release 0.0.1 would call that damaged.
  */
 export const DATABASE_VERSION = 3;
 export const LATER_LEVEL_VERSION = 4;

@@ -3,7 +3,7 @@ import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
  * The first byte of every frame is the version of its layout and of the messages in it. This release reads all from the
- * oldest to the newest. Two tabs use the highest that both read. The first release reads version 2 alone.
+ * oldest to the newest. Two tabs use the highest that both read. Release 0.0.1 reads version 2 alone.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 3 };
 /** From this version on, a message omits its sender and receiver. They are most of a heartbeat. */

@@ -215,7 +215,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(endOf(one, other).connection.connectionState).toBe('connected');
 });
 
-test('a page of the first release is told nothing that it does not know', async () => {
+test('a page of release 0.0.1 is told nothing that it does not know', async () => {
   const [one, other] = [openPage(), openPage()];
   const old = '-'.repeat(22); // the smallest id: the others open links to it
   const channel = new BroadcastChannel(`tabraft/${keys.clusterId}/pages`);

@@ -14,8 +14,9 @@ import type {
   StoreIdentity,
   WriteBatch,
 } from '../../src/storage/storage.ts';
-import firstDatabase from '../fixtures/level-1/indexeddb.json';
-import { FIRST_RELEASE, restoreDatabase, stateOf, WRITTEN } from '../support/first-release.ts';
+import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
+import { FIXTURE_MEMBERS } from '../support/releases.ts';
+import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
 
 let nextStore = 1;
@@ -412,18 +413,18 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('opens a database that the first release has written, and takes more', async () => {
+  it('opens a database that release 0.0.1 has written, and takes more', async () => {
     await restoreDatabase(firstDatabase);
-    const storage = await openIndexedDbStorage(FIRST_RELEASE, unexpected, true);
+    const storage = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
     expect(await stateOf(storage)).toEqual(WRITTEN);
     await storage.write(batch({ entries: entries(17, 17, 2) }));
     await storage.close();
-    const again = await openIndexedDbStorage(FIRST_RELEASE, unexpected, true);
+    const again = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
     expect((await again.load()).entries.at(-1)?.index).toBe(17);
     await again.close();
   });
 
-  it('raises the version of a database with the cluster’s level, so that the first release calls it newer', async () => {
+  it('raises the version of a database with the cluster’s level, so that release 0.0.1 calls it newer', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -689,8 +690,8 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
-  it('the data of the first release stays as it was until a snapshot is large, and earlier releases call it newer then', async () => {
-    const identity = FIRST_RELEASE;
+  it('the data of release 0.0.1 stays as it was until a snapshot is large, and earlier releases call it newer then', async () => {
+    const identity = FIXTURE_MEMBERS['0.0.1'];
     await deleteStoredMember(identity);
     await restoreDatabase(firstDatabase);
     const storage = await open(identity);

@@ -12,7 +12,8 @@ import { openLogStorage } from '../../src/storage/wal/storage.ts';
 import { fakeFiles } from '../../src/sim/fake-files.ts';
 import { readHead } from '../../src/storage/wal/format.ts';
 import { FileReader } from '../../src/storage/wal/file.ts';
-import { FIRST_RELEASE, stateOf, WRITTEN } from '../support/first-release.ts';
+import { FIXTURE_MEMBERS } from '../support/releases.ts';
+import { stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, entries, storageContract } from './storage-suite.ts';
 
 storageContract('memory', () => Promise.resolve({ storage: new MemoryStorage(), reopen: null }));
@@ -61,12 +62,9 @@ it('a log in files that were deleted says so, also where they read as damaged', 
   await expect(storage.load()).rejects.toMatchObject({ kind: 'deleted' });
 });
 
-it('a log in files that the first release has written opens, and takes more', async () => {
-  const files = fakeFiles([
-    Uint8Array.from(readFileSync('tests/fixtures/level-1/log.bin')),
-    new Uint8Array(),
-  ]);
-  const options = { identity: FIRST_RELEASE, mustExist: true, maxDeadBytes: 0 };
+it('a log in files that release 0.0.1 has written opens, and takes more', async () => {
+  const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/0.0.1/log.bin')), new Uint8Array()]);
+  const options = { identity: FIXTURE_MEMBERS['0.0.1'], mustExist: true, maxDeadBytes: 0 };
   const storage = openLogStorage(files, options);
   expect(await stateOf(storage)).toEqual(WRITTEN);
   await storage.write(batch({ entries: entries(17, 17, 9) }));
@@ -76,8 +74,8 @@ it('a log in files that the first release has written opens, and takes more', as
 });
 
 it('a log in files of version 2 opens, and takes snapshots in pieces from then on', async () => {
-  const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/level-2/log.bin'))]);
-  const member = { clusterId: 'cluster-of-2ed3fa9', memberId: 'member-of-2ed3fa9' };
+  const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/opfs-log-2/log.bin'))]);
+  const member = FIXTURE_MEMBERS['opfs-log-2'];
   const options = { identity: member, mustExist: true, maxDeadBytes: Number.POSITIVE_INFINITY };
   const storage = openLogStorage(files, options);
   const { snapshot, entries: log, hardState } = await storage.load();

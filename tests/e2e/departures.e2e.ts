@@ -3,7 +3,7 @@ import type { BrowserContext, Page } from '@playwright/test';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from './support/app-site.ts';
 import { firefoxPath } from './support/firefox.ts';
 import { expect, MAIN } from './support/fixtures.ts';
-import { buildSecondLibrary, hasReleases } from './support/release-builds.ts';
+import { buildReleaseLibrary, hasReleases } from './support/release-builds.ts';
 import { WebKit, webKitPath } from './support/webkit.ts';
 
 // Simulated tabs test the logic and its timing. These tests show that browsers give the notices and free the locks on which
@@ -142,7 +142,7 @@ test('a sibling stands in for a crashed and for a frozen tab, and deletes the co
   await frozen.expectToWrite();
 });
 
-test('tabs of 630fe27 share a cluster with this release, and one tab takes over what three of them left', async ({
+test('tabs of 0.1.0 share a cluster with this release, and one tab takes over what three of them left', async ({
   context,
   otherBrowser,
   site,
@@ -154,7 +154,7 @@ test('tabs of 630fe27 share a cluster with this release, and one tab takes over 
     await page.goto(site.url);
     return page as Page & Driven;
   };
-  await buildSecondLibrary(join(site.folder, 'old'));
+  await buildReleaseLibrary('0.1.0', join(site.folder, 'old'));
   const OLD = { library: '/old/index.js' };
   const yesterday = await gather(
     [await newPage(context), await newPage(context), await newPage(context)],

@@ -17,18 +17,18 @@ import { createMemoryLink } from './memory-carrier.ts';
 import type { Carrier } from '../../src/transport/link.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
-import * as first from '../fixtures/level-1/node.js';
-import * as second from '../fixtures/level-3/node.js';
+import * as v0_0_1 from '../fixtures/0.0.1/node.js';
+import * as v0_1_0 from '../fixtures/0.1.0/node.js';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
 import { refuseTooNew } from '../../src/runtime/version-gate.ts';
 
 /** What a tab runs: an earlier release, or this one. A number is the level that this one reads. */
-export type Release = 'first' | 'second' | number;
+export type Release = '0.0.1' | '0.1.0' | number;
 
 const levelOf = (release: Release): number =>
-  typeof release === 'number' ? release : { first: 1, second: 3 }[release];
+  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3 }[release];
 
 interface Tab {
   readonly release: Release;
@@ -36,7 +36,7 @@ interface Tab {
   readonly driver: Driver;
   readonly values: KeyValueMachine;
   readonly session: Pick<NodeSession, 'command'>;
-  /** The first release has none. */
+  /** Release 0.0.1 has none. */
   readonly locks?: HeldLocks;
   /** Why the node has stopped. */
   stopped: string | null;
@@ -59,7 +59,7 @@ export class ReleaseCluster {
     const disk = this.#disks.get(name) ?? new MemoryStorage();
     this.#disks.set(name, disk);
     if (founds) await found(disk, id(name));
-    const create = release === 'first' ? createFirst : createNow;
+    const create = release === '0.0.1' ? createFirst : createNow;
     const links: Tab['links'] = new Map();
     const tab: Tab = {
       release,
@@ -168,7 +168,7 @@ export class ReleaseCluster {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
-        if (tab.release !== 'first') tab.driver.setLevel(member, levelOf(release), release !== 'first');
+        if (tab.release !== '0.0.1') tab.driver.setLevel(member, levelOf(release), release !== '0.0.1');
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {
@@ -177,10 +177,10 @@ export class ReleaseCluster {
       onRefused: () => undefined,
       onClose: () => undefined,
     };
-    const Link = tab.release === 'second' ? second.MemberLink : MemberLink;
+    const Link = tab.release === '0.1.0' ? v0_1_0.MemberLink : MemberLink;
     const link =
-      tab.release === 'first'
-        ? new first.LinkSession(carrier, wiring, handlers)
+      tab.release === '0.0.1'
+        ? new v0_0_1.LinkSession(carrier, wiring, handlers)
         : new Link(carrier, { ...wiring, stamps: WITHOUT_STAMPS }, handlers);
     tab.links.set(id(other), link);
   }
@@ -208,25 +208,25 @@ type Create = (
 ) => Parts;
 
 const optionsOf = (name: string, release: Release): RaftOptions =>
-  options(name, { replaceVoterTicks: 100, ...(release === 'first' ? {} : { level: levelOf(release) }) });
+  options(name, { replaceVoterTicks: 100, ...(release === '0.0.1' ? {} : { level: levelOf(release) }) });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
-  (release === 'second' ? second.createReplica : createReplica)({
+  (release === '0.1.0' ? v0_1_0.createReplica : createReplica)({
     ...{ clock, stored, storage, send, maxPausedMessages: 100 },
     options: optionsOf(name, release),
     random: createRandom(name.charCodeAt(0)),
     observe: () => ({ onStop }),
   });
 
-/** As `src/worker/node.ts` of the first release puts a node together. */
+/** As `src/worker/node.ts` of release 0.0.1 puts a node together. */
 const createFirst: Create = (clock, name, release, stored, storage, { send, onStop }) => {
-  const raft = first.createRaft(optionsOf(name, release), stored);
-  const values = new first.KeyValueMachine();
-  const driver: Driver = new first.Driver(
+  const raft = v0_0_1.createRaft(optionsOf(name, release), stored);
+  const values = new v0_0_1.KeyValueMachine();
+  const driver: Driver = new v0_0_1.Driver(
     raft,
     { tickMs: 50, firstRequest: 1, maxPausedMessages: 100 },
     {
-      ...{ clock, storage, send, onStop, machine: new first.SessionMachine(values) },
+      ...{ clock, storage, send, onStop, machine: new v0_0_1.SessionMachine(values) },
       onEvent: () => undefined,
       onTurn: () => undefined,
     },
@@ -235,7 +235,7 @@ const createFirst: Create = (clock, name, release, stored, storage, { send, onSt
     raft,
     driver,
     values,
-    session: new first.NodeSession(clock, (...asked) => driver.request(...asked)),
+    session: new v0_0_1.NodeSession(clock, (...asked) => driver.request(...asked)),
   };
 };
 

@@ -69,10 +69,10 @@ export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
 /** A type of message, or `departures` for all those of `supervisor/departure-messages.ts`. */
 export type Readable = ControlMessage['type'] | 'departures';
-/** What the first release does not understand. */
+/** What release 0.0.1 does not understand. */
 export const READS: readonly Readable[] = ['part', 'pages', 'unknown', 'forward', 'spare', 'departures'];
 
-/** What the node of a page reads that does not say so. It is of the first release, or only a little later. */
+/** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
 export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };
 /** What this page's node reads. */
 export const OWN_READS: Capabilities = { level: LEVEL, frames: FRAME_VERSIONS.newest, observers: true };

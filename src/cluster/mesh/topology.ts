@@ -24,7 +24,7 @@ export interface ObserverPlace {
 
 const WITH_ROOM: ObserverPlace = { isFull: false, parent: null, isRefused: false };
 
-/** So many links besides that to its parent does an observer keep, in case the parent goes. */
+/** How many spare links an observer keeps, in case its parent leaves. */
 const SPARE_PARENTS = 2;
 
 /** What a page knows of another one. */
@@ -33,7 +33,7 @@ export interface KnownPage {
   /** Null: not known yet. */
   readonly memberId: string | null;
   readonly isConnected: boolean;
-  /** It tells the others of this page, and connects them to it. Pages of the first release do not. */
+  /** It tells the others of this page, and connects them to it. Pages of release 0.0.1 do not. */
   readonly passesOn: boolean;
 }
 

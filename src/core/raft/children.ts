@@ -21,7 +21,7 @@ import {
  * only what they ask for, so it needs no timers for them.
  */
 
-/** So many observers does a server supply. */
+/** The maximum number of observers that one server supplies. */
 const MAX_CHILDREN = 8;
 /** The pause between two proposals of an observer to a full cluster, in periods of those who want to join. */
 const FULL_PAUSE = 20;

@@ -54,7 +54,7 @@ export function nextLevel(raft: Raft, leadership: Leadership, at = raft.ticks): 
   return next > current ? next : null;
 }
 
-/** A member that has not said what it reads may be of the first release. */
+/** A member that has not said what it reads may be of release 0.0.1. */
 export function levelOf(raft: Raft, id: MemberId): number {
   return raft.memberLevels.get(id) ?? FIRST_LEVEL;
 }

@@ -10,7 +10,7 @@ export const MAX_MEMBERS = 100;
 export const MAX_ANCESTORS = 4;
 
 /**
- * The cluster refuses writes that would make its state larger (`size-limit.ts`). The first releases read no snapshot of more
+ * The cluster refuses writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of more
  * than 1 GiB. A map of the browser holds 16 million keys, and each key counts 64 bytes besides its text.
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;

@@ -71,7 +71,7 @@ export function quietTicks(
 export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
   if (placeInCrowd(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
-  // The first release has no more patience than a voter.
+  // Release 0.0.1 has no more patience than a voter.
   const isPatient = levelOf(raft, id) > FIRST_LEVEL;
   return isPatient ? crowdFactor(raft.options) * ticks : ticks;
 }

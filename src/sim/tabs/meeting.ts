@@ -3,7 +3,7 @@ import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/ran
 import { TabNetwork } from './platform/network.ts';
 import type { SimTab } from './platform/tab.ts';
 
-/** `released`: members are treated as servers, as by the library of 630fe27. */
+/** `released`: members are treated as servers, as by release 0.1.0. */
 export interface MeetingPolicy {
   readonly quorum: Quorum | 'released';
   readonly voters: 3 | 5;

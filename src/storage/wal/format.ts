@@ -16,7 +16,7 @@ import type { StoreIdentity } from '../storage.ts';
 
 /**
  * Increases whenever the layout changes. The frame of the head never changes, so every version can refuse every
- * other. Version 2 has the same layout, and entries or a snapshot of a later level than the first. The first release would call
+ * other. Version 2 has the same layout, and entries or a snapshot of a later level than the first. Release 0.0.1 would call
  * them damaged. Version 3 has a snapshot in pieces, or has had one.
  */
 export const LOG_VERSION = 1;

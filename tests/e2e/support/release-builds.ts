@@ -5,15 +5,16 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import type { buildLibrary } from '../../../scripts/build-library.mjs';
+import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
 import { ROOT } from './fixtures.ts';
-
-const FIRST_RELEASE = 'dc71417';
-const SECOND_RELEASE = '630fe27';
 
 /** A copy of the repository without its history cannot build earlier releases. */
 export function hasReleases(): boolean {
   try {
-    execFileSync('git', ['cat-file', '-e', `${FIRST_RELEASE}^{commit}`], { cwd: ROOT, stdio: 'ignore' });
+    execFileSync('git', ['cat-file', '-e', `${RELEASE_COMMITS['0.0.1']}^{commit}`], {
+      cwd: ROOT,
+      stdio: 'ignore',
+    });
     return true;
   } catch {
     return false;
@@ -21,11 +22,11 @@ export function hasReleases(): boolean {
 }
 
 /** Takes a release from the repository's history, and gives it today's packages. */
-async function withSources(commit: string, use: (folder: string) => Promise<unknown>): Promise<void> {
+async function withSources(version: Version, use: (folder: string) => Promise<unknown>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'tabraft-release-'));
   try {
     const archive = join(folder, 'source.tar');
-    execFileSync('git', ['archive', '--output', archive, commit], { cwd: ROOT });
+    execFileSync('git', ['archive', '--output', archive, RELEASE_COMMITS[version]], { cwd: ROOT });
     execFileSync('tar', ['-xf', archive, '-C', folder]);
     await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
     await use(folder);
@@ -34,9 +35,9 @@ async function withSources(commit: string, use: (folder: string) => Promise<unkn
   }
 }
 
-/** Builds the page of the first release. */
-export async function buildFirstRelease(outDir: string): Promise<void> {
-  await withSources(FIRST_RELEASE, (root) =>
+/** Builds the page of an earlier release. */
+export async function buildReleasePage(version: '0.0.1', outDir: string): Promise<void> {
+  await withSources(version, (root) =>
     build({
       ...{ root, configFile: false, logLevel: 'warn' },
       worker: { format: 'es' },
@@ -45,9 +46,9 @@ export async function buildFirstRelease(outDir: string): Promise<void> {
   );
 }
 
-/** Builds `index.js` and `worker.js` of the second release. */
-export async function buildSecondLibrary(outDir: string): Promise<void> {
-  await withSources(SECOND_RELEASE, async (root) => {
+/** Builds `index.js` and `worker.js` of an earlier release. */
+export async function buildReleaseLibrary(version: '0.1.0', outDir: string): Promise<void> {
+  await withSources(version, async (root) => {
     const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
     await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(outDir);
   });

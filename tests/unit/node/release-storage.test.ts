@@ -7,11 +7,11 @@ import { loadState } from '../../../src/node/load-state.ts';
 import { createReplica, type Replica } from '../../../src/node/replica.ts';
 import { fakeFiles } from '../../../src/sim/fake-files.ts';
 import { openLogStorage } from '../../../src/storage/wal/storage.ts';
-import * as second from '../../fixtures/level-3/node.js';
+import * as v0_1_0 from '../../fixtures/0.1.0/node.js';
 import { id, options } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const RELEASES = { 3: second, 4: { loadState, createReplica, openLogStorage } };
+const RELEASES = { 3: v0_1_0, 4: { loadState, createReplica, openLogStorage } };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
 const LARGE = 'x'.repeat(20_000);
 
@@ -98,7 +98,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     { op: 'SET', key: 'large', val: LARGE },
   ];
 
-  it('of the second release opens, loses its long replies, and matches JSON conditions', async () => {
+  it('of release 0.1.0 opens, loses its long replies, and matches JSON conditions', async () => {
     const member = new Member(form);
     const old = await member.start(3);
     await member.transact(old, [{ op: 'SET', key: 'pawn', val: '{"y":2,"x":1}' }], create);
@@ -121,7 +121,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ]);
   });
 
-  it('of level 4 is a newer version to the second release, which leaves it intact', async () => {
+  it('of level 4 is a newer version to release 0.1.0, which leaves it intact', async () => {
     const member = new Member(form);
     const node = await member.start(4);
     await member.transact(node, create, create);

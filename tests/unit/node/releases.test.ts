@@ -33,9 +33,9 @@ function newestCommandBytes(cluster: ReleaseCluster, name: string): number {
 const contents = (cluster: ReleaseCluster, name: string): Record<string, string> =>
   Object.fromEntries(cluster.tab(name).values.entries());
 
-describe('tabs of the first release and of a later release', () => {
+describe('tabs of release 0.0.1 and of a later release', () => {
   it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
-    const cluster = await clusterOf('first', 'first', 2);
+    const cluster = await clusterOf('0.0.1', '0.0.1', 2);
     const written: Record<string, string> = {};
     const write = async (): Promise<void> => {
       for (const name of 'ABC') {
@@ -66,7 +66,7 @@ describe('tabs of the first release and of a later release', () => {
   });
 
   it('compress large values once all read them, and not before', async () => {
-    const cluster = await clusterOf('first', 2, 3);
+    const cluster = await clusterOf('0.0.1', 2, 3);
     const value = JSON.stringify(Array.from({ length: 1000 }, (_, id) => ({ id, isFree: true })));
     const written: Record<string, string> = {};
     const write = async (): Promise<number[]> => {
@@ -92,7 +92,7 @@ describe('tabs of the first release and of a later release', () => {
   });
 
   it('go on without one that was away while the level rose, which stops and keeps what it has', async () => {
-    const cluster = await clusterOf(1, 2, 'first');
+    const cluster = await clusterOf(1, 2, '0.0.1');
     expect(await cluster.put('C', 'a', '1')).toBe('ok');
     cluster.close('C');
     await cluster.open('A', 2);
@@ -100,9 +100,9 @@ describe('tabs of the first release and of a later release', () => {
     expect(await cluster.put('A', 'b', '2')).toBe('ok');
     const before = await cluster.stored('C');
 
-    await cluster.open('C', 'first');
+    await cluster.open('C', '0.0.1');
     await cluster.until(() => cluster.tab('C').stopped !== null);
-    // The first release shows this, with a button that reloads the tab.
+    // Release 0.0.1 shows this, with a button that reloads the tab.
     expect(cluster.tab('C').stopped).toBe('an integer is too large');
     const after = await cluster.stored('C');
     expect([after?.entries, after?.snapshot]).toEqual([before?.entries, before?.snapshot]);
@@ -113,7 +113,7 @@ describe('tabs of the first release and of a later release', () => {
   });
 
   it.each<[Release, string]>([
-    ['first', 'an integer is too large'],
+    ['0.0.1', 'an integer is too large'],
     [1, 'This cluster uses a newer version. Reload the page.'],
   ])('do not let a new tab of %s in above its level, and it stops', async (release, reason) => {
     const cluster = await clusterOf(2, 2);
@@ -136,8 +136,8 @@ const swap = (from: unknown, to: unknown): Instruction[] =>
   );
 
 describe.each<[Release, number]>([
-  ['first', 1],
-  ['second', 3],
+  ['0.0.1', 1],
+  ['0.1.0', 3],
   [4, 4],
 ])('a follower of a leader of release %s, on level %i', (release, level) => {
   it('keeps the order of its writes when one is lost', async () => {
@@ -173,9 +173,9 @@ describe.each<[Release, number]>([
   });
 });
 
-describe('tabs of the second release and of a later one', () => {
+describe('tabs of release 0.1.0 and of a later one', () => {
   it('reach level 4 once the last of them is reloaded, and lose nothing', async () => {
-    const cluster = await clusterOf('second', 'second', 'second');
+    const cluster = await clusterOf('0.1.0', '0.1.0', '0.1.0');
     const written: Record<string, string> = {};
     for (const reloaded of 'ABC') {
       expect(levelInForce(cluster.tab('A').raft)).toBe(3);
@@ -191,7 +191,7 @@ describe('tabs of the second release and of a later one', () => {
   });
 
   it('fail a JSON condition that was never sent, because the read before it timed out', async () => {
-    const cluster = await clusterOf('second', 4, 4);
+    const cluster = await clusterOf('0.1.0', 4, 4);
     expect(await cluster.put('B', 'k', '1')).toBe('ok');
     cluster.isLost = ({ type }) => type === 'readIndexRequest';
     expect(await cluster.transact('B', swap(1, 2))).toEqual(['failed no-leader']);
@@ -199,9 +199,9 @@ describe('tabs of the second release and of a later one', () => {
     expect(await cluster.transact('B', swap(1, 3))).toEqual([true]);
   });
 
-  it('tell a tab of the second release to reload if it joins on level 4', async () => {
+  it('tell a tab of release 0.1.0 to reload if it joins on level 4', async () => {
     const cluster = await clusterOf(4, 4);
-    await cluster.open('C', 'second');
+    await cluster.open('C', '0.1.0');
     await cluster.until(() => cluster.tab('C').stopped !== null);
     expect(cluster.tab('C').stopped).toBe('This cluster uses a newer version. Reload the page.');
   });

@@ -334,7 +334,7 @@ describe('config.json', () => {
     expect(await read()).toMatchObject({ timing: { heartbeatMs: 50 } });
   });
 
-  test('has no key that the first release would refuse, unless it was changed', async () => {
+  test('has no key that release 0.0.1 would refuse, unless it was changed', async () => {
     const address = await start();
     const keys = async (): Promise<string[]> => {
       const { timing } = (await (await fetch(`http://${address}/config.json`)).json()) as { timing: object };

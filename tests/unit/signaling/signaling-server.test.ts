@@ -304,7 +304,7 @@ test('by default, a cluster may have 500 tabs, and a school with one address 100
     await once(socket, 'open');
     socket.send(JSON.stringify({ type: 'join', room, peer: String(number).padStart(16, '0') }));
     const [data] = (await once(socket, 'message')) as [Buffer];
-    // Pages of the first release read no longer lists either.
+    // Pages of release 0.0.1 read no longer lists either.
     const parsed = parseServerMessage(data.toString());
     if (!parsed.ok) throw new Error(parsed.reason);
     return parsed.message;

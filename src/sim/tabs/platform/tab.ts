@@ -41,7 +41,7 @@ export interface TabOptions {
   readonly limits?: RunningParts['limits'];
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread) => void;
-  /** The tabs treat each other as servers, as those of 630fe27 do: no goodbyes, stand-ins or placement. */
+  /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
   readonly ignoresDepartures?: boolean;
 }
 

@@ -13,7 +13,7 @@ let told: string[] = [];
 
 class Other implements Neighbour {
   isConnected = false;
-  /** Its page is of the first release. */
+  /** Its page is of release 0.0.1. */
   isOld = false;
   #isReached = false;
   readonly page: string;
@@ -110,7 +110,7 @@ it('a connection between two learners ends once both have done without it for a 
   expect(told).toEqual(['d is hung up']);
 });
 
-it('a page of the first release, which dials everybody, keeps its connections and is told nothing', () => {
+it('a page of release 0.0.1, which dials everybody, keeps its connections and is told nothing', () => {
   for (const other of others) other.isOld = other.memberId === 'd';
   connect('abcd');
   neighbourhood.setMembers(MEMBERS);

@@ -43,7 +43,7 @@ describe('the links that a tab needs', () => {
     expect(needsOf('m', others('m', 'abcdef'))(LATER_MS)).toEqual(['a', 'b', 'c']);
   });
 
-  it('a learner needs everybody while all voters that it reaches run the first release', () => {
+  it('a learner needs everybody while all voters that it reaches run release 0.0.1', () => {
     const old = others('m', 'abc').map((one) => ({ ...one, passesOn: false }));
     expect(needsOf('m', old)(SOON_MS)).toHaveLength(12);
     const [first, ...rest] = old;

@@ -76,7 +76,7 @@ it('learners among many get few heartbeats, and keep their leader', () => {
   const count = (names: string[], name: string): number => names.filter((one) => one === name).length;
   expect(count(after, 'B')).toBe(count(before, 'B'));
   for (const name of 'DEFGH') {
-    // The first release takes a silent leader for gone earlier, and so gets as many as a voter.
+    // Release 0.0.1 takes a silent leader for gone earlier, and so gets as many as a voter.
     expect(count(before, name)).toBe(count(before, 'B'));
     expect(count(after, name)).toBeLessThanOrEqual(Math.ceil(count(before, 'B') / 3));
     expect(cluster.raft(name).leader).toBe(id('A'));

@@ -267,7 +267,7 @@ describe('the state machine', () => {
     ['envelope', bytes(9, 0)],
   ];
 
-  it.each(UNKNOWN)('ignores an unknown %s on the first level, as the first release does', (_, unknown) => {
+  it.each(UNKNOWN)('ignores an unknown %s on the first level, as release 0.0.1 does', (_, unknown) => {
     const [machine, other] = [0, 1].map(() => new SessionMachine(new KeyValueMachine()));
     machine?.apply(unknown, 1, 0);
     expect(machine?.snapshot()).toEqual(other?.snapshot());

@@ -2,16 +2,10 @@ import { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { SessionMachine } from '../../src/core/session/machine.ts';
 import { applyEntry } from '../../src/runtime/state-machine.ts';
 import { wholeSnapshot } from '../../src/storage/extent.ts';
-import type { Storage, StoreIdentity } from '../../src/storage/storage.ts';
-import type firstDatabase from '../fixtures/level-1/indexeddb.json';
+import type { Storage } from '../../src/storage/storage.ts';
+import type firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 
-/** The member whose storage the first release has written (tests/fixtures/level-1). */
-export const FIRST_RELEASE: StoreIdentity = {
-  clusterId: 'cluster-of-dc71417',
-  memberId: 'member-of-dc71417',
-};
-
-/** What is in its storage, as `stateOf` tells it. */
+/** The content of the storage in tests/fixtures/0.0.1, as `stateOf` returns it. */
 export const WRITTEN = {
   values: {
     ...Object.fromEntries([2, 3, 4, 5, 6, 7, 8].map((n) => [`before/${n}`, `value ${n}`])),

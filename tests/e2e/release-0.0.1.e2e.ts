@@ -1,15 +1,15 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, openCluster, ROOT, Tab, test, TestServer, type ScriptedTab } from './support/fixtures.ts';
-import { buildFirstRelease, hasReleases } from './support/release-builds.ts';
+import { buildReleasePage, hasReleases } from './support/release-builds.ts';
 
-test('two tabs of the first release and one of this one write together, and lose nothing as each is reloaded', async ({
+test('two tabs of release 0.0.1 and one of this one write together, and lose nothing as each is reloaded', async ({
   context,
   profile,
 }) => {
-  test.skip(!hasReleases(), 'This copy of the repository has no history of the first release.');
+  test.skip(!hasReleases(), 'This copy of the repository has no history of release 0.0.1.');
   const distDir = join(profile, 'dist');
-  await buildFirstRelease(distDir);
+  await buildReleasePage('0.0.1', distDir);
   const server = new TestServer(undefined, distDir);
   await server.start();
   try {
@@ -41,7 +41,7 @@ test('two tabs of the first release and one of this one write together, and lose
   }
 });
 
-/** The first release knows no locks. */
+/** Release 0.0.1 knows no locks. */
 async function askForLock(tab: ScriptedTab | undefined): Promise<unknown> {
   return tab?.page.evaluate(async () =>
     window.tabraft.cluster.locks
@@ -50,7 +50,7 @@ async function askForLock(tab: ScriptedTab | undefined): Promise<unknown> {
   );
 }
 
-/** `startAnew` is newer than the first release. */
+/** `startAnew` is newer than release 0.0.1. */
 async function releaseOf({ page }: ScriptedTab): Promise<'first' | 'this'> {
   return page.evaluate(() => ('startAnew' in window.tabraft ? 'this' : 'first'));
 }

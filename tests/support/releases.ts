@@ -1,0 +1,20 @@
+import type { StoreIdentity } from '../../src/storage/storage.ts';
+
+/** The commit of each earlier release. All other code names a release by its version. */
+export const RELEASE_COMMITS = {
+  '0.0.1': 'dc71417',
+  '0.1.0': '630fe27',
+} as const;
+
+export type Version = keyof typeof RELEASE_COMMITS;
+
+const memberOf = (commit: string): StoreIdentity => ({
+  clusterId: `cluster-of-${commit}`,
+  memberId: `member-of-${commit}`,
+});
+
+/** The member whose storage is in each folder of tests/fixtures. Checksums cover these ids, so they cannot be renamed. */
+export const FIXTURE_MEMBERS = {
+  '0.0.1': memberOf(RELEASE_COMMITS['0.0.1']),
+  'opfs-log-2': memberOf('2ed3fa9'),
+};
