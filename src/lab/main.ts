@@ -9,7 +9,6 @@ import { OfflineCopy } from './offline/offline-copy.ts';
 import { fatalOf, StartError } from './start-error.ts';
 import './shell/app.ts';
 import type { Tabraft } from './api.ts';
-import type { ActionEvent } from './common/action.ts';
 import type { SimulateWish } from './simulated/contract.ts';
 
 declare global {
@@ -104,8 +103,7 @@ async function simulate(wish: SimulateWish): Promise<void> {
   }
 }
 
-addEventListener('tabraft-action', (event) => {
-  const { detail } = event as ActionEvent;
+document.body.addEventListener('tabraft-action', ({ detail }) => {
   if (detail.kind === 'simulate') void simulate(detail);
 });
 

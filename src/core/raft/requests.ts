@@ -163,8 +163,10 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
-  // The answer to a transfer names an entry that may not be committed.
-  if (result.outcome === 'ok' && pending.operation.kind === 'command' && raft.options.commitsOnAnswers) {
+  // The answer to a transfer names an entry that may not be committed. A new leader commits only by counting.
+  const isNews =
+    raft.options.commitsOnAnswers && pending.operation.kind === 'command' && raft.leadership === null;
+  if (result.outcome === 'ok' && isNews) {
     const { index, term } = result;
     raft.commitIndex = raft.rules.commitIndexAfterAnswer(
       raft.commitIndex,
