@@ -10,7 +10,20 @@ export interface Benchmark {
   readonly note?: string;
   /** The file that records these figures. The saved page links to it and has no copy. */
   readonly recordedIn?: string;
+  /** Absent: `--against` cannot compare this benchmark. */
+  readonly comparison?: Comparison;
   readonly run: (context: BenchContext) => Promise<Row[]>;
+}
+
+/** The writes that `--against` runs in two builds. */
+export interface Comparison {
+  readonly through: 'leader' | 'follower';
+  readonly loads: readonly {
+    readonly figure: string;
+    readonly inFlight: number;
+    readonly bytes: number;
+    readonly of: 'p50' | 'perSecond';
+  }[];
 }
 
 export interface BenchContext {
@@ -35,6 +48,8 @@ export interface Row extends Spread {
   readonly floor?: Spread & { readonly what: string };
   /** The value divided by the floor. */
   readonly ratio?: number;
+  /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
+  readonly ratios?: Spread;
   readonly aim?: string;
   readonly met?: boolean;
 }

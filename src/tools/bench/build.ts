@@ -1,21 +1,30 @@
 import { join } from 'node:path';
 import { build } from 'vite';
 import { ROOT } from '../../../scripts/setup.mjs';
+import { LIBRARY_ENTRY } from './earlier.ts';
 
 const HERE = join(ROOT, 'src/tools/bench');
 
-/** Builds the page from the current sources, because dist/ may be older. */
-export async function buildProduct(outDir: string): Promise<void> {
-  await build({ root: ROOT, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
+/** Builds the page from the sources in `root`, because dist/ may be older. */
+export async function buildProduct(root: string, outDir: string): Promise<void> {
+  await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
 }
 
 /** `floor`: tabs without Raft. `app`: tabs of an app that has nothing but the library. */
 export type BenchPage = 'floor' | 'app';
 
-export async function buildPage(page: BenchPage, outDir: string): Promise<void> {
+/** The page is always this checkout's. It gets the library from the sources in `root`. */
+export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
   await build({
     ...{ root: join(HERE, page), configFile: false, logLevel: 'error' },
-    build: { outDir, emptyOutDir: true, target: 'es2022' },
+    resolve: { alias: { '../../../cluster/index.ts': join(root, LIBRARY_ENTRY) } },
+    // An earlier library may lack calls that only other benchmarks use.
+    build: {
+      outDir,
+      emptyOutDir: true,
+      target: 'es2022',
+      rolldownOptions: { shimMissingExports: root !== ROOT },
+    },
     worker: { format: 'es' },
   });
 }

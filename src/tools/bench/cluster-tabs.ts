@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import { startServer, type RunningServer } from '../../../signaling/http.ts';
+import type { RunningServer, startServer } from '../../../signaling/http.ts';
 import type { Status } from '../../lab/api.ts';
 import type { Config } from '../../config/schema.ts';
 import type { RealBrowser } from '../drive/browser.ts';
@@ -37,6 +37,8 @@ export interface ClusterOptions {
 /** The parts of the laboratory that a cluster uses. */
 export interface ClusterTools {
   readonly browser: RealBrowser;
+  /** The server of the same commit as the page. */
+  readonly startServer: typeof startServer;
   readonly productDir: string;
   readonly configFile: string;
   /** Gives a page its `window.bench`. */
@@ -61,7 +63,7 @@ export class ClusterTabs {
     { query = '' }: Pick<ClusterOptions, 'query'>,
   ): Promise<ClusterTabs> {
     const { productDir, configFile } = tools;
-    const server = await startServer({ port: 0, host: null, distDir: productDir, configFile });
+    const server = await tools.startServer({ port: 0, host: null, distDir: productDir, configFile });
     return new ClusterTabs(server, tools, `http://localhost:${server.port}/${query}`);
   }
 

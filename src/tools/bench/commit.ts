@@ -4,10 +4,12 @@ import { load, PAGE_REPLICATION, pageReplication, replication, roundTrip, WRITE_
 import { inForegroundLab, inLibrary, named, withFloor, type Stage, type Through } from './stage.ts';
 
 const SEQUENCE = 100;
+const ONE_WRITE = { figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50' } as const;
 
 export const commit: Benchmark = {
   name: 'commit',
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
+  comparison: { through: 'leader', loads: [ONE_WRITE] },
   run: (context) =>
     withFloor(context, async (floor) => [
       ...(await inLibrary(context, floor, 'leader', (stage) => libraryRows(context, stage))),
@@ -18,6 +20,7 @@ export const commit: Benchmark = {
 export const commitFollower: Benchmark = {
   name: 'commit-follower',
   about: 'one write at a time through a follower',
+  comparison: { through: 'follower', loads: [ONE_WRITE] },
   run: (context) =>
     throughLibrary(context, 'follower', async (stage) => {
       const { floors, values } = await interleave(

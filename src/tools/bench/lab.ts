@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../../../scripts/browser.mjs';
 import { ROOT } from '../../../scripts/setup.mjs';
@@ -9,7 +10,8 @@ import { decodeText } from '../../text/decode.ts';
 import { RealBrowser } from '../drive/browser.ts';
 import { AppTabs, type Link } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
-import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
+import { ClusterTabs, type ClusterOptions, type ClusterTools } from './cluster-tabs.ts';
+import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
 import { FloorTabs } from './floor-tabs.ts';
 import { servePage, type PageServer } from './page-server.ts';
 
@@ -26,9 +28,25 @@ export class Lab {
   #productDir: Promise<string> | null = null;
   #loadScript: Promise<string> | null = null;
   #closing: Promise<void> | null = null;
+  #earlier: Lab | null = null;
   #configs = 0;
 
-  constructor(private readonly tell: (text: string) => void) {}
+  /** `root`: the directory with the sources to measure. */
+  constructor(
+    private readonly tell: (text: string) => void,
+    private readonly root: string = ROOT,
+  ) {}
+
+  /** Returns a lab for the sources of one earlier commit. It closes with this one. */
+  async earlier(commit: Commit): Promise<Lab> {
+    const root = join(await this.#directory, 'earlier');
+    this.#checkOpen();
+    if (this.#earlier === null) {
+      extract(commit, root);
+      this.#earlier = new Lab((text) => this.tell(`${commit.name}: ${text}`), root);
+    }
+    return this.#earlier;
+  }
 
   /** Opens a cluster of `tabs` settled members. */
   async openCluster(options: ClusterOptions): Promise<ClusterTabs> {
@@ -49,7 +67,9 @@ export class Lab {
     const loadScript = await this.loadScript();
     const browser = await this.browser();
     const configFile = await this.#writeConfig(options.amend ?? ((config) => config));
-    return ClusterTabs.serve({ browser, productDir, loadScript, configFile }, options);
+    const serverUrl = pathToFileURL(join(this.root, SERVER_ENTRY)).href;
+    const { startServer } = (await import(serverUrl)) as Pick<ClusterTools, 'startServer'>;
+    return ClusterTabs.serve({ browser, startServer, productDir, loadScript, configFile }, options);
   }
 
   /** Opens a cluster of an app that has nothing but the library. All tabs vote. */
@@ -151,6 +171,7 @@ export class Lab {
   }
 
   async #close(): Promise<void> {
+    await this.#earlier?.close();
     const [browser, ...servers] = await Promise.allSettled([this.#browser, ...this.#pageServers.values()]);
     if (browser.status === 'fulfilled') await browser.value?.kill();
     for (const server of servers) if (server.status === 'fulfilled') await server.value.close();
@@ -170,18 +191,18 @@ export class Lab {
   async #buildProduct(): Promise<string> {
     this.tell('building the page');
     const outDir = join(await this.#directory, 'product');
-    await buildProduct(outDir);
+    await buildProduct(this.root, outDir);
     return outDir;
   }
 
   async #serve(page: BenchPage): Promise<PageServer> {
     const outDir = join(await this.#directory, page);
-    await buildPage(page, outDir);
+    await buildPage(this.root, page, outDir);
     return servePage(outDir);
   }
 
   async #writeConfig(amend: (config: Config) => Config): Promise<string> {
-    const config = JSON.parse(decodeText(await readFile(join(ROOT, 'config.json')))) as Config;
+    const config = JSON.parse(decodeText(await readFile(join(this.root, 'config.json')))) as Config;
     this.#configs += 1;
     const file = join(await this.#directory, `config-${this.#configs}.json`);
     await writeFile(file, JSON.stringify(amend(config)));

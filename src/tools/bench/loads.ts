@@ -9,6 +9,7 @@ export const WRITE_BYTES = 100;
 /** The size of a frame between members with one such write. */
 const ROUND_TRIP_BYTES = 200;
 const KEYS = 1000;
+const WARM_IN_FLIGHT = 64;
 /** The name of the baseline that `pageReplication` measures. */
 export const PAGE_REPLICATION = 'bare replication from the page';
 
@@ -19,6 +20,11 @@ export function load(
   bytes = WRITE_BYTES,
 ): Load {
   return { operation, inFlight, bytes, durationMs, count: null, keys: KEYS };
+}
+
+/** A warm-up has many writes in flight, so that the JIT compiler sees enough of them. */
+export function warmUp(context: Pick<BenchContext, 'durationMs'>): Load {
+  return load(context, 'put', WARM_IN_FLIGHT);
 }
 
 export function replication(

@@ -1,5 +1,6 @@
 import { cpus, type as systemType } from 'node:os';
 import type { Row } from './benchmark.ts';
+import type { Spread } from './statistics.ts';
 
 export interface MeasuredRow extends Row {
   /** The day of the measurement. */
@@ -23,7 +24,31 @@ const HEADINGS = ['', 'median', 'from', 'to', 'floor', 'ratio', 'aim', ''];
 /** `before`: earlier results. Their ratios get a separate column. */
 export function tableOf(rows: readonly Row[], before: Results | null): string[] {
   const headings = before === null ? HEADINGS : [...HEADINGS, 'to before'];
-  const lines = [headings, ...rows.map((row) => cellsOf(row, before))];
+  return aligned([headings, ...rows.map((row) => cellsOf(row, before))]);
+}
+
+/** The table of `--against`. Each row's baseline is the figure of the commit. */
+export function comparisonOf(rows: readonly Row[], commit: string): string[] {
+  const range = ({ min, max }: Spread): string => `${short(min)} – ${short(max)}`;
+  const lines = rows.map((row) => {
+    const { benchmark, figure, unit, value, floor, ratios } = row;
+    if (floor === undefined || ratios === undefined) throw new Error(`${figure} was not compared.`);
+    return [
+      `${benchmark}: ${figure}`,
+      `${short(value)} ${unit}`,
+      range(row),
+      `${short(floor.value)} ${unit}`,
+      range(floor),
+      `${ratios.value.toFixed(2)} ×`,
+      `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`,
+    ];
+  });
+  return aligned([['', 'this checkout', 'range', commit, 'range', 'ratio', 'range'], ...lines]);
+}
+
+/** The first line has the headings. */
+function aligned(lines: readonly (readonly string[])[]): string[] {
+  const [headings = []] = lines;
   const widths = headings.map((_, column) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0)));
   return lines.map((cells) =>
     cells

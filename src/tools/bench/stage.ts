@@ -5,12 +5,10 @@ import type { FloorTabs } from './floor-tabs.ts';
 import type { FloorLoad } from './floor/contract.ts';
 import type { Lab } from './lab.ts';
 import type { Load } from './load/load.ts';
-import { load, pageReplication } from './loads.ts';
+import { pageReplication, warmUp } from './loads.ts';
 import type { LoadResult } from './samples.ts';
 
 const TABS = 3;
-/** The warm-up has many writes in flight, so that the JIT compiler sees enough of them. */
-const WARM_IN_FLIGHT = 64;
 
 /** The measured tabs and their place, in the foreground or hidden. The baseline's tabs have the same place. */
 export interface Stage {
@@ -85,8 +83,9 @@ export function named({ name }: Stage, figure: string): string {
 }
 
 async function warm(context: BenchContext, stage: Stage): Promise<void> {
-  await stage.floor(pageReplication({ durationMs: context.durationMs / 2 }, WARM_IN_FLIGHT));
-  await stage.cluster(load(context, 'put', WARM_IN_FLIGHT));
+  const writes = warmUp(context);
+  await stage.floor(pageReplication({ durationMs: context.durationMs / 2 }, writes.inFlight));
+  await stage.cluster(writes);
 }
 
 function foreground(name: string, floor: FloorTabs, cluster: ClusterTabs, page: Page): Stage {

@@ -20,6 +20,10 @@ const LAB_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
 export const throughput: Benchmark = {
   name: 'throughput',
   about: 'writes a second through the leader, with 16, 256 and 2,048 in flight, and 256 of 4 KiB',
+  comparison: {
+    through: 'leader',
+    loads: DEPTHS.map((depth) => ({ ...depth, figure: nameOf(depth), of: 'perSecond' })),
+  },
   run: (context) =>
     withFloor(context, async (floor) => {
       const rows: Row[] = [];

@@ -1,20 +1,22 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../../../scripts/setup.mjs';
+import { against } from '../bench/against.ts';
 import type { BenchContext, Benchmark, Row } from '../bench/benchmark.ts';
 import { BENCHMARKS } from '../bench/catalog.ts';
+import { findCommit, type Commit } from '../bench/earlier.ts';
 import type { Lab } from '../bench/lab.ts';
-import { machine, tableOf, type Results } from '../bench/report.ts';
+import { comparisonOf, machine, tableOf, type Results } from '../bench/report.ts';
 import { messageOf } from '../../core/error-text.ts';
 import { parseJson } from '../../text/json.ts';
 import { readWhole } from './read-text.ts';
 import { exitStatusOf, integerOf, UsageError } from './usage.ts';
 
-const LONG = BENCHMARKS.filter(({ isLong }) => isLong)
-  .map(({ name }) => name)
-  .join(', ');
+const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
+const COMPARABLE = BENCHMARKS.filter(({ comparison }) => comparison !== undefined);
 
 const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--json] [--compare FILE] [--save] [NAME...]]
+       npm run bench -- --against COMMIT [--quick] [--runs N] [--json] [NAME...]
 
 Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
 the median of its runs, with its spread. Beside it is its floor: the lowest possible value, measured
@@ -22,7 +24,7 @@ alternately with the figure in the same browser.
 
 ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
 
-Without a NAME, it runs all benchmarks except ${LONG}, one after the other.
+Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the other.
 
   --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
   --runs N        the number of runs for each figure (default: 7; with --quick: 3)
@@ -30,6 +32,11 @@ Without a NAME, it runs all benchmarks except ${LONG}, one after the other.
   --compare FILE  add the ratio of each figure to the one in FILE, which --json wrote
   --save          write the results, a page and its charts to docs/performance; saved results of benchmarks
                   that did not run stay
+  --against COMMIT
+                  build COMMIT in a temporary folder, with this checkout's packages, and run the same writes in both
+                  builds in turn. The ratio is this checkout's figure divided by the commit's, for each pair of runs.
+                  Both builds use the library, or the lab if COMMIT has no library. Needs git.
+                  It compares ${namesOf(COMPARABLE)}; without a NAME, all of them
   --help          print this text
 
 It builds the page first. Progress goes to standard error.
@@ -41,6 +48,7 @@ interface Options {
   readonly runs: number;
   readonly json: boolean;
   readonly before: Results | null;
+  readonly commit: Commit | null;
   readonly isSaved: boolean;
 }
 
@@ -89,29 +97,44 @@ function readOptions(): Options | null {
       runs: { type: 'string' },
       json: { type: 'boolean', default: false },
       compare: { type: 'string' },
+      against: { type: 'string' },
       save: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) return null;
   if (values.save && values.quick) throw new UsageError('--save: what --quick measures is not worth keeping');
+  const isAgainst = values.against !== undefined;
+  if (isAgainst && (values.save || values.compare !== undefined))
+    throw new UsageError('--against cannot be combined with --save or --compare');
   return {
-    chosen:
-      positionals.length === 0 ? BENCHMARKS.filter(({ isLong }) => !isLong) : positionals.map(benchmarkNamed),
+    chosen: choose(positionals, isAgainst),
     isQuick: values.quick,
     runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
     json: values.json,
     before: values.compare === undefined ? null : readResults(values.compare),
+    commit: values.against === undefined ? null : findCommit(values.against),
     isSaved: values.save,
   };
+}
+
+function choose(names: readonly string[], isAgainst: boolean): readonly Benchmark[] {
+  if (names.length === 0) return isAgainst ? COMPARABLE : BENCHMARKS.filter(({ isLong }) => !isLong);
+  const chosen = [...new Set(names)].map(benchmarkNamed);
+  const others = isAgainst ? chosen.filter((benchmark) => !COMPARABLE.includes(benchmark)) : [];
+  if (others.length > 0)
+    throw new UsageError(`--against cannot compare ${namesOf(others)}, only ${namesOf(COMPARABLE)}`);
+  return chosen;
+}
+
+function namesOf(benchmarks: readonly Benchmark[]): string {
+  return benchmarks.map(({ name }) => name).join(', ');
 }
 
 function benchmarkNamed(name: string): Benchmark {
   const benchmark = BENCHMARKS.find((other) => other.name === name);
   if (benchmark !== undefined) return benchmark;
-  throw new UsageError(
-    `There is no benchmark "${name}", only ${BENCHMARKS.map((other) => other.name).join(', ')}.`,
-  );
+  throw new UsageError(`There is no benchmark "${name}", only ${namesOf(BENCHMARKS)}.`);
 }
 
 function readResults(file: string): Results {
@@ -127,11 +150,12 @@ function readResults(file: string): Results {
 /** Runs the chosen benchmarks. If one fails, the others still run. */
 async function runAll(
   lab: Lab,
-  { chosen, isQuick, runs }: Options,
+  { chosen, isQuick, runs, commit }: Options,
 ): Promise<{ rows: Row[]; hasFailed: boolean }> {
   const rows: Row[] = [];
   let hasFailed = false;
-  for (const { name, run } of chosen) {
+  for (const benchmark of chosen) {
+    const { name, run } = benchmark;
     const context: BenchContext = {
       ...{ isQuick, runs, lab, durationMs: isQuick ? 300 : 1500 },
       tell: (text) => tell(`${name}: ${text}`),
@@ -142,7 +166,7 @@ async function runAll(
     context.tell('begins');
     const begun = performance.now();
     try {
-      rows.push(...(await run(context)));
+      rows.push(...(await (commit === null ? run(context) : against(context, benchmark, commit))));
       context.tell(`took ${Math.round((performance.now() - begun) / 1000)} s`);
     } catch (error) {
       if (isInterrupted) break;
@@ -153,14 +177,18 @@ async function runAll(
   return { rows, hasFailed };
 }
 
-async function report(rows: readonly Row[], { isQuick, json, before, isSaved }: Options): Promise<void> {
+async function report(
+  rows: readonly Row[],
+  { isQuick, json, before, commit, isSaved }: Options,
+): Promise<void> {
   const measured = new Date().toISOString().slice(0, 10);
   const results: Results = {
     ...{ machine: machine(), isQuick },
     rows: rows.map((row) => ({ ...row, measured })),
   };
+  const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
   if (json) console.log(JSON.stringify(results, null, 2));
-  else console.log([results.machine, '', ...tableOf(rows, before)].join('\n'));
+  else console.log([results.machine, '', ...table].join('\n'));
   if (!isSaved) return;
   const { save } = await import('../bench/save.ts');
   await save(join(ROOT, 'docs/performance'), results, BENCHMARKS);

@@ -2,11 +2,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { inPairs } from '../../../../src/tools/bench/against.ts';
 import { interleave, rowOf, type Row } from '../../../../src/tools/bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../src/tools/bench/catalog.ts';
 import { keys } from '../../../../src/tools/bench/keys.ts';
 import type { Lab } from '../../../../src/tools/bench/lab.ts';
-import { tableOf, type Results } from '../../../../src/tools/bench/report.ts';
+import { comparisonOf, tableOf, type Results } from '../../../../src/tools/bench/report.ts';
 import { save } from '../../../../src/tools/bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
@@ -34,6 +35,13 @@ describe('npm run bench', () => {
     [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
     [['--compare', 'package.json'], /--compare: package.json holds no results/],
     [['--quick', '--save'], /--save: what --quick measures is not worth keeping/],
+    [['--against', 'HEAD', 'commit', 'idle'], /--against cannot compare idle, only commit, /],
+    [['--against', 'HEAD', '--save'], /--against cannot be combined with --save/],
+    // The last two reasons are for a copy of the sources without git or its history.
+    [
+      ['--against', 'no-such-commit'],
+      /--against(: there is no commit "no-such-commit"| needs git| needs the history)/,
+    ],
     [['--verbose'], /--verbose/],
   ])('the command refuses %j and measures nothing', LIMIT, async (args, reason) => {
     const { status, out, err } = await bench(...args);
@@ -91,6 +99,20 @@ describe('a figure', () => {
     );
     expect(order).toEqual(['floor', 'figure', 'floor', 'figure', 'floor']);
     expect(counts).toEqual({ floors: [1, 3, 5], values: [2, 4] });
+  });
+
+  it('two builds take turns at running first', async () => {
+    let calls = 0;
+    const measure = (sign: number) => async (): Promise<number> => Promise.resolve(sign * (calls += 1));
+    const pairs = await inPairs({ runs: 3, checkInterrupt: () => undefined }, measure(1), measure(-1));
+    expect(pairs.flat()).toEqual([1, -2, 4, -3, 5, -6]);
+  });
+
+  it('a comparison shows both figures and their ratio, each with its range', () => {
+    const ratios = { value: 1.5, min: 1.25, max: 2, runs: 3 };
+    const [headings, line] = comparisonOf([{ ...rowOf('commit', { ...measured, floor }), ratios }], 'main');
+    expect(headings).toMatch(/this checkout +range +main +range +ratio +range$/);
+    expect(line).toMatch(/^commit: p50 +4.5 ms +3 – 9 +3 ms +2 – 4 +1.50 × +1.25 – 2.00$/);
   });
 
   it('a figure that the earlier results lack is marked as new', () => {
