@@ -4,7 +4,7 @@ import { statusOf } from './cluster-tabs.ts';
 import { latencyRows, sum } from './latency.ts';
 import { load, replication, roundTrip, warm } from './loads.ts';
 import type { Load } from './load/load.ts';
-import { named, stagesOf, type Stage } from './stage.ts';
+import { hiddenLab, named, type Stage } from './stage.ts';
 
 const TABS = 3;
 /** Few keys, so that reads find written values. */
@@ -20,10 +20,7 @@ export const abd: Benchmark = {
       await warm(context, cluster, floor);
       await untilRegistersReady(page);
       await cluster.run(page, { ...operation(context, 'abd-put'), durationMs: null, count: KEYS });
-      const rows: Row[] = [];
-      for (const stage of stagesOf(context, cluster, floor, page))
-        rows.push(...(await abdRows(context, stage)));
-      return rows;
+      return abdRows(context, hiddenLab(context, cluster, floor, page));
     }),
 };
 

@@ -65,7 +65,7 @@ export class AppTabs {
     return this.#formed().follower;
   }
 
-  /** Runs a load of writes, without moving the tab to the foreground. */
+  /** Runs a load, without moving the tab to the foreground. */
   async putLoad(through: 'leader' | 'follower', load: Load): Promise<LoadResult> {
     return this[through].evaluate((what) => window.app.putLoad(what), load);
   }

@@ -10,8 +10,8 @@ const TEXT_HEIGHT = 20;
 const BAR_HEIGHT = 14;
 
 /**
- * Draws each figure above its floor, on its own scale. A line spans the fastest and the slowest run. A mark shows the
- * aim.
+ * Draws each figure above its baseline, on its own scale. A line spans the fastest and the slowest run. A mark shows the
+ * target.
  */
 export function barsOf(title: string, rows: readonly Row[]): string {
   const height = rows.length * ROW_HEIGHT + 10;
@@ -36,7 +36,7 @@ function barOf(row: Row, rowTop: number): string[] {
   const line = (kind: string, x1: number, y1: number, x2: number, y2: number): string =>
     `<line class="${kind}" x1="${x1.toFixed(1)}" y1="${y1}" x2="${x2.toFixed(1)}" y2="${y2}"/>`;
   const middle = top + BAR_HEIGHT / 2;
-  const judged = aim === undefined ? '' : `, aim ${aim} ${met === true ? 'met' : 'not met'}`;
+  const judged = aim === undefined ? '' : `, target ${aim} ${met === true ? 'met' : 'not met'}`;
   const below = floor === undefined ? '' : `; ${floor.what} ${short(floor.value)} ${unit}`;
   const times = ratio === undefined ? '' : `, ${ratio.toFixed(2)} ×`;
   return [
@@ -48,7 +48,7 @@ function barOf(row: Row, rowTop: number): string[] {
   ];
 }
 
-/** The position of the aim on the scale. An aim is a number with its unit, or a multiple of the floor. */
+/** The position of the target on the scale. A target is a number with its unit, or a multiple of the baseline. */
 function aimedAt({ aim, floor }: Row): number | null {
   const limit = aim === undefined ? null : Number(aim.split(' ')[1]);
   if (limit === null || aim === undefined) return null;

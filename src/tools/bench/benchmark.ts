@@ -44,9 +44,9 @@ export interface Row extends Spread {
   readonly benchmark: string;
   readonly figure: string;
   readonly unit: string;
-  /** The lowest value that is possible, measured in the same run. */
+  /** The baseline, measured in the same run. Saved files call it `floor`, and the target `aim`. */
   readonly floor?: Spread & { readonly what: string };
-  /** The value divided by the floor. */
+  /** The value divided by the baseline. */
   readonly ratio?: number;
   /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
   readonly ratios?: Spread;
@@ -57,7 +57,7 @@ export interface Row extends Spread {
 export interface Aim {
   readonly bound: 'at most' | 'at least';
   readonly limit: number;
-  /** Limits the value itself. Absent: limits its ratio to the floor. */
+  /** Limits the value itself. Absent: limits its ratio to the baseline. */
   readonly of?: 'value';
 }
 
@@ -86,7 +86,7 @@ function judge(
   unit: string,
   actual: number | undefined,
 ): { aim: string; met: boolean } {
-  if (actual === undefined) throw new Error('An aim in terms of a floor needs a floor.');
+  if (actual === undefined) throw new Error('A target for a ratio needs a baseline.');
   const met = bound === 'at most' ? actual <= limit : actual >= limit;
   return { aim: `${bound === 'at most' ? '≤' : '≥'} ${limit} ${of === 'value' ? unit : '×'}`, met };
 }
@@ -96,7 +96,7 @@ export interface Interleaved<F, V> {
   readonly values: V[];
 }
 
-/** Measures floor, figure, floor, …, floor in turn. If the machine slows down meanwhile, this affects both. */
+/** Measures baseline, figure, baseline, …, baseline in turn. If the machine slows down meanwhile, this affects both. */
 export async function interleave<F, V>(
   { runs, checkInterrupt }: Pick<BenchContext, 'runs' | 'checkInterrupt'>,
   floor: () => Promise<F>,

@@ -9,6 +9,8 @@ const LENGTHS = [1000, 10_000, 100_000, 1_000_000];
 const QUICK_LENGTHS = [1000, 10_000];
 /** Short histories are judged again and again until so many operations are judged. */
 const LEAST_OPERATIONS = 10_000;
+/** A longer history has only one run, because it averages over enough operations. */
+const MOST_REPEATED_OPERATIONS = 100_000;
 const TIME_LIMIT_MS = 600_000;
 /** How many events are formatted before the checker reads them. */
 const PIECE_EVENTS = 1000;
@@ -21,7 +23,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 
 export const check: Benchmark = {
   name: 'check',
-  about: 'the checker: processor time for each operation of short and long histories, with reading the file',
+  about: 'the checker: CPU time for each operation of short and long histories, with reading the file',
   run: async ({ isQuick, runs, tell, checkInterrupt }) => {
     const rows: Row[] = [];
     for (const [name, load] of Object.entries(LOADS)) {
@@ -31,7 +33,7 @@ export const check: Benchmark = {
         // The engine compiles the checker while it judges the first operations.
         measure(load, LEAST_OPERATIONS, 0);
         const values: number[] = [];
-        for (let run = 1; run <= runs; run += 1) {
+        for (let run = 1; run <= (length > MOST_REPEATED_OPERATIONS ? 1 : runs); run += 1) {
           await new Promise((resolve) => setImmediate(resolve));
           checkInterrupt();
           values.push(measure(load, length, run));
@@ -43,7 +45,7 @@ export const check: Benchmark = {
   },
 };
 
-/** Microseconds of the processor for each operation. */
+/** Microseconds of the CPU for each operation. */
 function measure(load: Load, length: number, run: number): number {
   let elapsedMs = 0;
   const rounds = Math.ceil(LEAST_OPERATIONS / length);

@@ -35,13 +35,13 @@ interface Join {
   /** How many tabs there are with the new one. */
   readonly tabs: number;
   readonly readyMs: number;
-  /** Processor time of the other tabs, beyond what they use when nobody joins. */
+  /** CPU time of the other tabs, beyond what they use when nobody joins. */
   readonly othersMs: number;
 }
 
 interface Size {
   readonly tabs: number;
-  /** Of single writes, with the leader's tab in front, and with all tabs hidden. */
+  /** Of single writes, with the leader's tab in the foreground, and with all tabs hidden. */
   readonly shownMs: readonly number[];
   readonly hiddenMs: readonly number[];
   readonly links: readonly number[];
@@ -107,7 +107,7 @@ async function join(
   return { tabs: cluster.pages.length, readyMs, othersMs };
 }
 
-/** The processor time so far of each process that can run a tab. */
+/** The CPU time so far of each process that can run a tab. */
 async function renderers(browser: number): Promise<Map<number, number>> {
   return new Map((await renderersUnder(browser)).map(({ pid, cpuMs }) => [pid, cpuMs]));
 }
@@ -161,7 +161,7 @@ function rowsOf(
       ...{ unit: 'ms', values: newest.map(({ readyMs }) => readyMs) },
       floor: { what: 'the fourth', values: fourth.map(({ readyMs }) => readyMs) },
     }),
-    row('processor time of the others for it', {
+    row('CPU time of the others for it', {
       ...{ unit: 'ms', values: newest.map(({ othersMs }) => othersMs) },
       floor: { what: 'for the fourth', values: fourth.map(({ othersMs }) => othersMs) },
       aim: { bound: 'at most', limit: 2 },

@@ -21,7 +21,7 @@ interface BenchReady {
 
 const READY_TIMEOUT_MS = 60_000;
 /**
- * How long a page needs to settle after it comes to the front. It asks all nodes for their state and renders what it
+ * How long a page needs to settle after it comes to the foreground. It asks all nodes for their state and renders what it
  * missed.
  */
 export const SETTLE_MS = 1000;
@@ -102,14 +102,14 @@ export class ClusterTabs {
     throw new Error('No tab is a follower.');
   }
 
-  /** Runs the load in a tab that is in front and has settled, like the tab of a person at work. */
+  /** Runs the load in a tab that is in the foreground and has settled, like the tab of a person at work. */
   async run(page: Page, load: Load): Promise<LoadResult> {
     await page.bringToFront();
     await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
     return this.runHidden(page, load);
   }
 
-  /** Runs the load without moving the tab to the front. */
+  /** Runs the load without moving the tab to the foreground. */
   async runHidden(page: Page, load: Load): Promise<LoadResult> {
     await this.equip(page);
     return page.evaluate((what) => window.bench.putLoad(what), load);

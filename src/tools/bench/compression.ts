@@ -27,7 +27,7 @@ export const compression: Benchmark = {
 interface Written {
   readonly one: LoadResult;
   readonly several: LoadResult;
-  /** The processor time of the whole browser for each write. */
+  /** The CPU time of the whole browser for each write. */
   readonly processorMs: number;
 }
 
@@ -47,7 +47,7 @@ async function measure(context: BenchContext, tabs: AppTabs, size: number): Prom
   return [
     row('one write at a time, p50', 'ms', ({ one }) => one.p50),
     row(`${IN_FLIGHT} in flight`, 'writes/s', ({ several }) => several.perSecond),
-    row('processor time for each write', 'ms', ({ processorMs }) => processorMs),
+    row('CPU time for each write', 'ms', ({ processorMs }) => processorMs),
   ];
 }
 

@@ -15,7 +15,7 @@ interface Point {
   readonly floor: number;
 }
 
-/** Plots figures and their floors against the number of members. The figures are named `N: what`. */
+/** Plots figures and their baselines against the number of members. The figures are named `N: what`. */
 export function membersCurve(rows: readonly Row[]): string {
   const panels = DRAWN.map((what, position) => {
     const own = rows.filter(({ figure }) => figure.endsWith(`: ${what}`));
@@ -28,7 +28,7 @@ export function membersCurve(rows: readonly Row[]): string {
   });
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" width="${WIDTH}" height="${HEIGHT}" role="img">`,
-    `<title>${escape('How writes grow dearer with the number of voters')}</title>`,
+    `<title>${escape('The cost of writes by the number of voters')}</title>`,
     STYLE,
     ...panels.flat(),
     text(PANEL.left, HEIGHT - 6, 'voters; solid: the cluster, dashed: bare replication'),

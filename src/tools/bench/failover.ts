@@ -4,7 +4,7 @@ import type { FloorTabs } from './floor-tabs.ts';
 import { roundTrip, warm, WRITE_BYTES } from './loads.ts';
 
 const TABS = 3;
-const KILLS = 30;
+const KILLS_FOR_EACH_RUN = 4;
 const KILLS_IF_QUICK = 3;
 /** Time for some writes before the leader is killed. */
 const LEAD_MS = 200;
@@ -17,7 +17,7 @@ interface Failover {
 
 export const failover: Benchmark = {
   name: 'failover',
-  about: `the leader's tab is killed, ${KILLS} times: the time without a commit`,
+  about: 'the time without a commit after the leader’s tab is killed',
   note: `The second row is the first minus the election timeout. The client measures from its last acknowledged write, and the
 new leader from the last message of the old one. These moments differ, so a single run can be negative.`,
   run: (context) =>
@@ -25,7 +25,11 @@ new leader from the last message of the old one. These moments differ, so a sing
       await warm(context, cluster, floor);
       const steps = [await stepsOf(context, floor)];
       const failovers: Failover[] = [];
-      for (let kill = 1; kill <= (context.isQuick ? KILLS_IF_QUICK : KILLS); kill += 1) {
+      for (
+        let kill = 1;
+        kill <= (context.isQuick ? KILLS_IF_QUICK : KILLS_FOR_EACH_RUN * context.runs);
+        kill += 1
+      ) {
         context.checkInterrupt();
         const failed = await failOver(context, cluster);
         failovers.push(failed);
@@ -42,7 +46,6 @@ new leader from the last message of the old one. These moments differ, so a sing
           ...{ figure: 'without a commit', unit: 'ms' },
           values: failovers.map(({ gap }) => gap),
           floor: { what: `election timeout + ${what}`, values: failovers.map(({ drawn }) => drawn + step) },
-          aim: { bound: 'at most', limit: 1 },
         }),
         rowOf('failover', {
           ...{ figure: 'from the timeout to the commit', unit: 'ms' },

@@ -5,7 +5,7 @@ import type { PageServer } from './page-server.ts';
 import type { LoadResult } from './samples.ts';
 
 /**
- * The tabs that measure the floor. They run in the cluster's browser, with the same kind of channels and disks, but
+ * The tabs that measure the baseline. They run in the cluster's browser, with the same kind of channels and disks, but
  * without Raft.
  */
 export class FloorTabs {
@@ -35,7 +35,7 @@ export class FloorTabs {
     const pages: Page[] = [];
     while (pages.length < tabs) pages.push(await browser.newPage('about:blank'));
     const [leader] = pages;
-    if (leader === undefined) throw new Error('A floor needs at least one tab.');
+    if (leader === undefined) throw new Error('A baseline needs at least one tab.');
     return new FloorTabs(leader, pages);
   }
 
@@ -51,13 +51,13 @@ export class FloorTabs {
     );
   }
 
-  /** Runs the load in front, like the cluster's tab with the same load. */
+  /** Runs the load in the foreground, like the cluster's tab with the same load. */
   async run(load: FloorLoad): Promise<LoadResult> {
     await this.leader.bringToFront();
     return this.runHidden(load);
   }
 
-  /** Runs the load without moving the tab to the front. */
+  /** Runs the load without moving the tab to the foreground. */
   async runHidden(load: FloorLoad): Promise<LoadResult> {
     return this.leader.evaluate((what) => window.floor.run(what), load);
   }

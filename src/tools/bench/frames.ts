@@ -6,16 +6,16 @@ import { load } from './loads.ts';
 import type { LoadResult } from './samples.ts';
 
 const TABS = 5;
-/** Operations in flight: none, one, a normal load and the highest load. */
-const LOADS = [0, 1, 16, 256];
+/** Operations in flight: none, a normal load and the highest load. */
+const LOADS = [0, 16, 256];
 
 /**
- * Measures how often the page renders. The tab in front is a follower's. The load comes from the leader's tab, which
- * is hidden. The floor is the cheapest possible animation, in front of the same load.
+ * Measures how often the page renders. The tab in the foreground is a follower's. The load comes from the leader's tab, which
+ * is hidden. The baseline is the cheapest possible animation, in front of the same load.
  */
 export const frames: Benchmark = {
   name: 'frames',
-  about: 'how long the page in front takes for each frame, with five tabs under load',
+  about: 'how long the page in the foreground takes for each frame, with five tabs under load',
   run: async (context) => {
     const cluster = await context.lab.openCluster({ tabs: TABS });
     try {

@@ -3,41 +3,45 @@ import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } fro
 import { reportedUnder } from './processes.ts';
 
 const TABS = 3;
-const PERIOD_MS = 10_000;
+const PERIOD_MS = 5000;
 const PERIOD_IF_QUICK_MS = 2000;
 const RUNS = 3;
 /** How long a page stays busy after it is opened, shown or hidden. It renders once more and collects garbage. */
 const SETTLE_MS = 30_000;
-const SETTLE_IF_QUICK_MS = 3000;
+/** Enough for a quick run, and while the cluster's tabs stay hidden. */
+const SHORT_SETTLE_MS = 3000;
 
 export const idle: Benchmark = {
   name: 'idle',
-  about: 'processor time of an idle cluster of three tabs, each tab’s part (Linux)',
+  about: 'CPU time of an idle cluster of three tabs, for each tab (Linux)',
   run: async (context) => {
     const cluster = await context.lab.openCluster({ tabs: TABS });
     try {
       await context.lab.showEmptyPage();
       const hidden = await measure(context);
       await context.lab.showBareAnimation();
-      const bare = await measure(context);
+      const bare = await measure(context, SHORT_SETTLE_MS);
       await cluster.pages[0]?.bringToFront();
-      return [...rowsOf('all hidden', hidden), ...rowsOf('one in front', await measure(context), bare)];
+      return [
+        ...rowsOf('all hidden', hidden),
+        ...rowsOf('one in the foreground', await measure(context), bare),
+      ];
     } finally {
       await cluster.close();
     }
   },
 };
 
-/** Processor time of one tab, in percent of a core. */
+/** CPU time of one tab, in percent of a core. */
 interface Share {
   readonly renderers: number;
   readonly all: number;
 }
 
-async function measure(context: BenchContext): Promise<Share[]> {
+async function measure(context: BenchContext, settleMs = SETTLE_MS): Promise<Share[]> {
   const periodMs = context.isQuick ? PERIOD_IF_QUICK_MS : PERIOD_MS;
   const shares: Share[] = [];
-  await pause(context.isQuick ? SETTLE_IF_QUICK_MS : SETTLE_MS);
+  await pause(context.isQuick ? SHORT_SETTLE_MS : settleMs);
   let before = await usedBy(context);
   while (shares.length < Math.min(context.runs, RUNS)) {
     context.checkInterrupt();
@@ -70,7 +74,7 @@ function rowsOf(what: string, shares: readonly Share[], bare?: readonly Share[])
   ];
 }
 
-/** The processor time used so far, in milliseconds. */
+/** The CPU time used so far, in milliseconds. */
 async function usedBy({ lab }: BenchContext): Promise<Share> {
   const processes = await reportedUnder((await lab.browser()).pid);
   const sum = (list: typeof processes): number => list.reduce((total, { cpuMs }) => total + cpuMs, 0);

@@ -13,7 +13,7 @@ const BLOCK_PATH = 'bench-block';
 
 /**
  * Measures whether members suffer while the main threads of their pages are blocked. The load comes from a fourth
- * tab, whose thread is free. A synchronous request blocks each thread. Real work would compete for the processor's
+ * tab, whose thread is free. A synchronous request blocks each thread. Real work would compete for the CPU's
  * cores.
  */
 export const jank: Benchmark = {

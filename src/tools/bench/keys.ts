@@ -10,7 +10,7 @@ const WRITES = 10_000;
 const RANGES = 100;
 const RANGE_KEYS = 100;
 
-/** Processor time in milliseconds, for all that belongs to a figure. */
+/** CPU time in milliseconds, for all that belongs to a figure. */
 interface Costs {
   readonly created: number;
   readonly changed: number;
@@ -26,7 +26,7 @@ interface MachineCosts extends Costs {
 /** Measures what keys cost the state machine alone, and whether a key among many costs more than one among few. */
 export const keys: Benchmark = {
   name: 'keys',
-  about: 'the state machine alone with up to a million keys, beside a plain Map: processor time',
+  about: 'the state machine alone with up to a million keys, beside a plain Map: CPU time',
   run: async ({ runs, isQuick, tell, checkInterrupt }) => {
     const rows: Row[] = [];
     for (const size of isQuick ? SIZES_IF_QUICK : SIZES) {

@@ -16,7 +16,7 @@ import { FloorTabs } from './floor-tabs.ts';
 import { servePage, type PageServer } from './page-server.ts';
 
 /**
- * Runs one browser, set up like a person's, for everything that is measured in tabs. Floor and figure then have the
+ * Runs one browser, set up like a person's, for everything that is measured in tabs. Baseline and figure then have the
  * same conditions. Each part is created on first use.
  */
 export class Lab {
@@ -97,13 +97,13 @@ export class Lab {
     return FloorTabs.open(await this.browser(), server, tabs);
   }
 
-  /** Returns how long the floor's tabs take to open, in milliseconds. */
+  /** Returns how long the baseline's tabs take to open, in milliseconds. */
   async timeFloor(tabs: number): Promise<number> {
     const server = await this.serve('floor');
     return FloorTabs.timeOpening(await this.browser(), server, tabs);
   }
 
-  /** Runs `use` with a cluster and a floor that have the same number of tabs. */
+  /** Runs `use` with a cluster and a baseline that have the same number of tabs. */
   async withBoth<T>(
     options: ClusterOptions,
     use: (cluster: ClusterTabs, floor: FloorTabs) => Promise<T>,
@@ -133,14 +133,14 @@ export class Lab {
     await browser?.kill();
   }
 
-  /** Shows an empty page in front, which hides all other tabs. */
+  /** Shows an empty page in the foreground, which hides all other tabs. */
   async showEmptyPage(): Promise<Page> {
     const page = await (this.#emptyPage ??= this.browser().then((browser) => browser.newPage('about:blank')));
     await page.bringToFront();
     return page;
   }
 
-  /** Shows a page with a bare animation in front, which hides all other tabs. */
+  /** Shows a page with a bare animation in the foreground, which hides all other tabs. */
   async showBareAnimation(): Promise<Page> {
     const page = await (this.#bareAnimation ??= this.#openBareAnimation());
     await page.bringToFront();

@@ -7,7 +7,7 @@ export interface Latencies {
   readonly values: readonly Percentiles[];
   readonly floor: string;
   readonly floors: readonly Percentiles[];
-  /** The highest accepted ratio to the floor. */
+  /** The highest accepted ratio to the baseline. */
   readonly aims?: Partial<Percentiles>;
 }
 

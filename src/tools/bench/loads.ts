@@ -53,12 +53,13 @@ export function roundTrip(
   return { kind: 'round-trip', inFlight, bytes: ROUND_TRIP_BYTES, durationMs, from };
 }
 
-/** Warms up the cluster and the floor, because code is slow when it first runs. */
+/** Warms up the cluster and the baseline, because code is slow when it first runs. */
 export async function warm(
   { durationMs }: Pick<BenchContext, 'durationMs'>,
   cluster: ClusterTabs,
   floor: FloorTabs,
 ): Promise<void> {
   await floor.run(replication({ durationMs: durationMs / 2 }));
-  for (const page of cluster.pages) await cluster.run(page, load({ durationMs: durationMs / 2 }, 'put'));
+  for (const page of cluster.pages)
+    await cluster.runHidden(page, load({ durationMs: durationMs / 2 }, 'put'));
 }

@@ -5,7 +5,7 @@ import type { LoadResult } from './samples.ts';
 
 export const page: Benchmark = {
   name: 'page',
-  about: 'the same writes with the leader’s page in front and drawing, and with it hidden',
+  about: 'the same writes with the leader’s page rendering in the foreground, and hidden',
   run: (context) =>
     context.lab.withBoth({ tabs: 3 }, async (cluster, floor) => {
       await warm(context, cluster, floor);

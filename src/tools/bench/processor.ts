@@ -1,4 +1,4 @@
-/** The time that this process has used the processor. Other programs of the machine hardly change it. */
+/** The time that this process has used the CPU. Other programs of the machine hardly change it. */
 export function processorMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;

@@ -1,21 +1,22 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows } from './latency.ts';
-import { load, roundTrip, warm } from './loads.ts';
-import { named, stagesOf, type Stage } from './stage.ts';
+import { load, roundTrip } from './loads.ts';
+import { inLibrary, named, withFloor, type Stage, type Through } from './stage.ts';
+
+const ROUND_TRIP = 'channel round trip';
 
 export const read: Benchmark = {
   name: 'read',
   about: 'linearizable reads, one at a time and 256 in flight, through the leader and a follower',
   run: (context) =>
-    context.lab.withBoth({ tabs: 3 }, async (cluster, floor) => {
-      await warm(context, cluster, floor);
+    withFloor(context, async (floor) => {
       const rows: Row[] = [];
-      for (const through of ['leader', 'follower'] as const) {
-        const page = await cluster[through]();
-        for (const stage of stagesOf(context, cluster, floor, page))
-          for (const inFlight of [1, 256])
-            rows.push(...(await readRows(context, stage, { through, inFlight })));
-      }
+      for (const through of ['leader', 'follower'] as const)
+        await inLibrary(context, floor, through, async (stage) => {
+          await stage.cluster(load({ durationMs: context.durationMs / 2 }, 'get', 256)); // warm-up
+          for (const inFlight of [1, 256]) rows.push(...(await readRows(context, stage, through, inFlight)));
+          if (through === 'follower') rows.push(await pageRow(context, stage));
+        });
       return rows;
     }),
 };
@@ -23,28 +24,31 @@ export const read: Benchmark = {
 async function readRows(
   context: BenchContext,
   stage: Stage,
-  { through, inFlight }: { readonly through: string; readonly inFlight: number },
+  through: Through,
+  inFlight: number,
 ): Promise<Row[]> {
   const what = named(stage, `${through}, ${inFlight} in flight`);
   context.tell(what);
   const { floors, values } = await interleave(
     context,
-    async () => ({
-      bare: await stage.floor(roundTrip(context, inFlight)),
-      hop: await stage.floor(roundTrip(context, inFlight, 'page')),
-    }),
+    () => stage.floor(roundTrip(context, inFlight)),
     () => stage.cluster(load(context, 'get', inFlight)),
   );
-  const bare = floors.map((one) => one.bare);
-  return [
-    ...latencyRows('read', {
-      ...{ what, values, floor: 'channel round trip', floors: bare },
-      aims: { p50: 1.5 },
-    }),
-    rowOf('read', {
-      ...{ figure: `${what}: a channel round trip, asked from the page: p50`, unit: 'ms' },
-      values: floors.map(({ hop }) => hop.p50),
-      floor: { what: 'channel round trip', values: bare.map(({ p50 }) => p50) },
-    }),
-  ];
+  return latencyRows('read', { what, values, floor: ROUND_TRIP, floors, aims: { p50: 1.5 } });
+}
+
+/** Shows how much of the target the way between page and worker takes. */
+async function pageRow(context: BenchContext, stage: Stage): Promise<Row> {
+  const brief = { durationMs: context.durationMs / 3 };
+  const { floors, values } = await interleave(
+    context,
+    () => stage.floor(roundTrip(brief)),
+    () => stage.floor(roundTrip(brief, 1, 'page')),
+  );
+  return rowOf('read', {
+    figure: `a ${ROUND_TRIP} from the page: p50`,
+    unit: 'ms',
+    values: values.map(({ p50 }) => p50),
+    floor: { what: ROUND_TRIP, values: floors.map(({ p50 }) => p50) },
+  });
 }

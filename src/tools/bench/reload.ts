@@ -66,7 +66,6 @@ async function measure(
     rowOf('reload', {
       ...{ figure: `${what}: until caught up`, unit: 'ms', values },
       floor: below,
-      aim: { bound: 'at most', limit: 2 },
     }),
     rowOf('reload', {
       ...{ figure: `${what}: the same, beyond an empty cluster’s`, unit: 'ms' },

@@ -10,16 +10,26 @@ export interface MeasuredRow extends Row {
 /** The format that `--json` prints and `--compare` reads. */
 export interface Results {
   readonly machine: string;
+  /** When the run started, in ISO format. Older files lack it. */
+  readonly startedAt?: string;
   readonly isQuick: boolean;
   readonly rows: readonly MeasuredRow[];
 }
 
 /** Describes the kind of machine, without anything that identifies it. */
 export function machine(): string {
-  return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown processor'}, ${systemType()}, Node ${process.version}`;
+  return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown CPU'}, ${systemType()}, Node ${process.version}`;
 }
 
-const HEADINGS = ['', 'median', 'from', 'to', 'floor', 'ratio', 'aim', ''];
+const HEADINGS = ['', 'median', 'from', 'to', 'baseline', 'ratio', 'target', ''];
+
+/** Older files have other names for some figures. Each pattern matches `benchmark: figure`. */
+const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
+  [/processor time/, 'CPU time'],
+  [/^idle: one in front/, 'idle: one in the foreground'],
+  [/^commit: p50$/, 'commit: lab in the foreground: p50'],
+  [/^throughput: 256 in flight$/, 'throughput: lab in the foreground, 256 in flight'],
+];
 
 /** `before`: earlier results. Their ratios get a separate column. */
 export function tableOf(rows: readonly Row[], before: Results | null): string[] {
@@ -73,8 +83,14 @@ function cellsOf(row: Row, before: Results | null): string[] {
     met === undefined ? '' : met ? 'met' : 'not met',
   ];
   if (before === null) return cells;
-  const earlier = before.rows.find((other) => other.benchmark === benchmark && other.figure === figure);
+  const earlier = before.rows.find((other) => namesOf(other).includes(`${benchmark}: ${figure}`));
   return [...cells, earlier === undefined ? 'new' : `${(value / earlier.value).toFixed(2)} ×`];
+}
+
+/** The name of a row in its file, and the name that it has today. */
+function namesOf({ benchmark, figure }: Row): string[] {
+  const name = `${benchmark}: ${figure}`;
+  return [name, RENAMED.reduce((text, [former, current]) => text.replace(former, current), name)];
 }
 
 /** Rounds to three digits, because the measurements are less precise than that. */

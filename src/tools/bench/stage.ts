@@ -12,7 +12,7 @@ const TABS = 3;
 
 /** The measured tabs and their place, in the foreground or hidden. The baseline's tabs have the same place. */
 export interface Stage {
-  /** The start of each figure's name. It may be empty. */
+  /** The start of each figure's name. */
   readonly name: string;
   floor(load: FloorLoad): Promise<LoadResult>;
   /** Runs the load through the chosen page. */
@@ -21,17 +21,9 @@ export interface Stage {
 
 export type Through = 'leader' | 'follower';
 
-/** A page of the lab in the foreground, where it renders, and then hidden. */
-export function stagesOf(
-  { lab }: Pick<BenchContext, 'lab'>,
-  cluster: ClusterTabs,
-  floor: FloorTabs,
-  page: Page,
-): readonly Stage[] {
-  return [
-    foreground('', floor, cluster, page),
-    hidden('hidden', lab, floor, (what) => cluster.runHidden(page, what)),
-  ];
+/** A hidden page of the lab. */
+export function hiddenLab({ lab }: BenchContext, cluster: ClusterTabs, floor: FloorTabs, page: Page): Stage {
+  return hidden('hidden', lab, floor, (what) => cluster.runHidden(page, what));
 }
 
 /** Opens the baseline's three tabs for `use`. */
@@ -44,7 +36,7 @@ export async function withFloor<T>({ lab }: BenchContext, use: (floor: FloorTabs
   }
 }
 
-/** Measures writes through the library, in three hidden tabs that draw nothing. */
+/** Measures through the library, in three hidden tabs that draw nothing. */
 export async function inLibrary<T>(
   context: BenchContext,
   floor: FloorTabs,
@@ -69,7 +61,12 @@ export async function inForegroundLab<T>(
 ): Promise<T> {
   const cluster = await context.lab.openCluster({ tabs: TABS });
   try {
-    const stage = foreground('lab in the foreground', floor, cluster, await cluster.leader());
+    const page = await cluster.leader();
+    const stage: Stage = {
+      name: 'lab in the foreground',
+      floor: (what) => floor.run(what),
+      cluster: (what) => cluster.run(page, what),
+    };
     await warm(context, stage);
     return await measure(stage);
   } finally {
@@ -79,17 +76,13 @@ export async function inForegroundLab<T>(
 
 /** Names a figure that is measured on this stage. */
 export function named({ name }: Stage, figure: string): string {
-  return name === '' ? figure : `${name}, ${figure}`;
+  return `${name}, ${figure}`;
 }
 
 async function warm(context: BenchContext, stage: Stage): Promise<void> {
   const writes = warmUp(context);
   await stage.floor(pageReplication({ durationMs: context.durationMs / 2 }, writes.inFlight));
   await stage.cluster(writes);
-}
-
-function foreground(name: string, floor: FloorTabs, cluster: ClusterTabs, page: Page): Stage {
-  return { name, floor: (what) => floor.run(what), cluster: (what) => cluster.run(page, what) };
 }
 
 function hidden(name: string, lab: Lab, floor: FloorTabs, run: Stage['cluster']): Stage {

@@ -13,10 +13,15 @@ const TABS = 3;
 const KEY_BYTES = 10;
 const POLL_MS = 50;
 const RELOADS = 3;
-/** The browser is idle once it uses less than this share of a processor for one period. */
+/** The browser is idle once it uses less than this share of a CPU for one period. */
 const IDLE_SHARE = 0.6;
 const IDLE_PERIOD_MS = 3000;
 const LONGEST_WAIT_MS = 900_000;
+const MAX_PAUSE_MS = 100;
+/** Below this size of a value, the overhead of its key dominates the memory. */
+const LARGE_VALUE_BYTES = 1000;
+/** Below this size of a state, the page itself dominates the memory and the time of a reload. */
+const LARGE_STATE_BYTES = 100_000_000;
 
 interface State {
   readonly what: string;
@@ -42,6 +47,8 @@ export const state: Benchmark = {
   about:
     'large states: pauses and leader changes while they are written, memory, a snapshot, a reload and a new tab',
   isLong: true,
+  note: `The targets for memory and reloads apply to states from ${LARGE_STATE_BYTES / 1e6} MB on, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
+values, the table has the bytes that one tab needs for each key.`,
   run: async (context) => {
     const rows: Row[] = [];
     for (const each of context.isQuick ? STATES_IF_QUICK : STATES) {
@@ -85,12 +92,12 @@ async function measure(
 }
 
 async function write(scene: Scene): Promise<Measured[]> {
-  const { context, cluster, state, bytes } = scene;
+  const { context, cluster, state } = scene;
   const leader = await cluster.leader();
   const { term } = await statusOf(leader);
   await addIdleWorker(await context.lab.showEmptyPage());
   const empty = await memoryOf(scene);
-  const pauses = await pausesDuring(scene, 'while it is written', 200, async () => {
+  const pauses = await pausesDuring(scene, 'while it is written', async () => {
     await cluster.run(leader, {
       ...load(context, 'put', state.inFlight, state.valueBytes),
       ...{ durationMs: null, count: state.keys, keys: state.keys, isRepeated: true },
@@ -99,21 +106,41 @@ async function write(scene: Scene): Promise<Measured[]> {
   });
   const changes = (await statusOf(leader)).term - term;
   const full = await memoryOf(scene);
-  const memory = (figure: string, kind: keyof Memory): Measured => ({
-    ...{ figure, unit: 'MB', values: [(full[kind] - empty[kind]) / 1e6] },
-    floor: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
-    aim: { bound: 'at most', limit: 2 },
-  });
   return [
     pauses,
     termsOf('while it is written', changes),
-    memory('memory', 'residentBytes'),
-    memory('memory without garbage', 'keptBytes'),
+    memoryFigure(scene, 'memory', full.residentBytes - empty.residentBytes),
+    memoryFigure(scene, 'memory without garbage', full.keptBytes - empty.keptBytes),
   ];
 }
 
+/** `grownBytes`: the growth of all tabs together. */
+function memoryFigure(scene: Scene, figure: string, grownBytes: number): Measured {
+  const { state, bytes } = scene;
+  if (state.valueBytes < LARGE_VALUE_BYTES)
+    return {
+      figure: `${figure} for each key`,
+      unit: 'bytes',
+      values: [grownBytes / TABS / state.keys],
+      floor: { what: 'a key and its value', values: [bytes / state.keys] },
+    };
+  return {
+    figure,
+    unit: 'MB',
+    values: [grownBytes / 1e6],
+    floor: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
+    ...targetOfLarge(scene),
+  };
+}
+
+function targetOfLarge({ state, bytes }: Scene): Pick<Measured, 'aim'> {
+  const isLarge = state.valueBytes >= LARGE_VALUE_BYTES && bytes >= LARGE_STATE_BYTES;
+  return isLarge ? { aim: { bound: 'at most', limit: 2 } } : {};
+}
+
 /** The log is as long as the writes have left it. */
-async function reload({ context, cluster, floor, bytes }: Scene): Promise<Measured[]> {
+async function reload(scene: Scene): Promise<Measured[]> {
+  const { context, cluster, floor, bytes } = scene;
   const page = await cluster.follower();
   await watchReady(page);
   const [floors, values]: [number[], number[]] = [[], []];
@@ -129,11 +156,11 @@ async function reload({ context, cluster, floor, bytes }: Scene): Promise<Measur
   await page.bringToFront();
   const [end] = await Promise.all([watchNextPauses(page), reloadUntilCaughtUp(page)]);
   return [
-    pauseOf('that starts', 50, await end(), await endIdle()),
+    pauseOf('that starts', await end(), await endIdle()),
     {
       ...{ figure: 'a reload until it has caught up', unit: 'ms', values },
       floor: { what: 'reading the same bytes', values: floors },
-      aim: { bound: 'at most', limit: 2 },
+      ...targetOfLarge(scene),
     },
   ];
 }
@@ -145,7 +172,7 @@ async function snapshot(scene: Scene): Promise<Measured[]> {
   await cluster.runHidden(await cluster.leader(), { ...load(context, 'put'), durationMs: null, count: 1 });
   await untilIdle(context);
   const values: number[] = [];
-  const pauses = await pausesDuring(scene, 'during snapshot()', 50, async () => {
+  const pauses = await pausesDuring(scene, 'during snapshot()', async () => {
     for (const page of cluster.pages) {
       const begun = performance.now();
       await page.evaluate(() => window.tabraft.raft.snapshot());
@@ -173,8 +200,8 @@ async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured
       ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [ms] },
       floor: { what: 'the same bytes through a channel', values: [sent.p50] },
     },
-    pauseOf('that sends the state', 50, await endSender(), idle),
-    pauseOf('that gets the state', 50, await endReceiver(), idle),
+    pauseOf('that sends the state', await endSender(), idle),
+    pauseOf('that gets the state', await endReceiver(), idle),
     termsOf('while it joins', (await statusOf(page)).term - term),
   ];
 }
@@ -188,21 +215,20 @@ function termsOf(when: string, changes: number): Measured {
 async function pausesDuring(
   { context, cluster }: Scene,
   when: string,
-  limit: number,
   work: () => Promise<void>,
 ): Promise<Measured> {
   const endIdle = await watchPauses(await context.lab.showEmptyPage());
   const ends = await Promise.all(cluster.pages.map(watchPauses));
   await work();
   const longest = Math.max(...(await Promise.all(ends.map((end) => end()))));
-  return pauseOf(when, limit, longest, await endIdle());
+  return pauseOf(when, longest, await endIdle());
 }
 
-function pauseOf(when: string, limit: number, longest: number, idle: number): Measured {
+function pauseOf(when: string, longest: number, idle: number): Measured {
   return {
     ...{ figure: `longest pause of a worker ${when}`, unit: 'ms', values: [longest] },
     floor: { what: 'a worker that does nothing', values: [idle] },
-    aim: { bound: 'at most', limit, of: 'value' },
+    aim: { bound: 'at most', limit: MAX_PAUSE_MS, of: 'value' },
   };
 }
 

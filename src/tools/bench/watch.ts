@@ -12,7 +12,7 @@ const MIN_DURATION_MS = 3000;
 
 export const watch: Benchmark = {
   name: 'watch',
-  about: 'from the answer to a write in the leader’s tab until a watch in another tab tells the change',
+  about: 'from the end of a write in the leader’s tab until a watch in another tab reports the change',
   run: async (context) => {
     const floor = await context.lab.openFloor(2);
     const tabs = await context.lab.openApp();

@@ -10,17 +10,17 @@ import { comparisonOf, machine, tableOf, type Results } from '../bench/report.ts
 import { messageOf } from '../../core/error-text.ts';
 import { parseJson } from '../../text/json.ts';
 import { readWhole } from './read-text.ts';
-import { exitStatusOf, integerOf, UsageError } from './usage.ts';
+import { durationOf, exitStatusOf, integerOf, UsageError } from './usage.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
 const COMPARABLE = BENCHMARKS.filter(({ comparison }) => comparison !== undefined);
 
-const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--json] [--compare FILE] [--save] [NAME...]]
-       npm run bench -- --against COMMIT [--quick] [--runs N] [--json] [NAME...]
+const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save] [NAME...]]
+       npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [NAME...]
 
 Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
-the median of its runs, with its spread. Beside it is its floor: the lowest possible value, measured
-alternately with the figure in the same browser.
+the median of its runs, with their range. Beside it is its baseline, such as the same tabs without Raft. Both
+are measured alternately in the same browser.
 
 ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
 
@@ -28,10 +28,11 @@ Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the ot
 
   --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
   --runs N        the number of runs for each figure (default: 7; with --quick: 3)
+  --duration TIME the length of one run of a load, such as 1s (default: 1500ms; with --quick: 300ms)
   --json          print one JSON object instead of the table (with npm run -s, nothing else)
   --compare FILE  add the ratio of each figure to the one in FILE, which --json wrote
-  --save          write the results, a page and its charts to docs/performance; saved results of benchmarks
-                  that did not run stay
+  --save          write the results, a page and its charts to docs/performance, after each benchmark; saved
+                  results of benchmarks that did not run stay
   --against COMMIT
                   build COMMIT in a temporary folder, with this checkout's packages, and run the same writes in both
                   builds in turn. The ratio is this checkout's figure divided by the commit's, for each pair of runs.
@@ -46,11 +47,14 @@ interface Options {
   readonly chosen: readonly Benchmark[];
   readonly isQuick: boolean;
   readonly runs: number;
+  readonly durationMs: number;
   readonly json: boolean;
   readonly before: Results | null;
   readonly commit: Commit | null;
   readonly isSaved: boolean;
 }
+
+const STARTED_AT = new Date().toISOString();
 
 let isInterrupted = false;
 
@@ -67,7 +71,7 @@ async function main(): Promise<number> {
     tell('interrupted');
     return 130;
   }
-  await report(rows, options);
+  report(rows, options);
   return hasFailed ? 1 : 0;
 }
 
@@ -95,6 +99,7 @@ function readOptions(): Options | null {
     options: {
       quick: { type: 'boolean', default: false },
       runs: { type: 'string' },
+      duration: { type: 'string' },
       json: { type: 'boolean', default: false },
       compare: { type: 'string' },
       against: { type: 'string' },
@@ -111,6 +116,7 @@ function readOptions(): Options | null {
     chosen: choose(positionals, isAgainst),
     isQuick: values.quick,
     runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
+    durationMs: durationOf('--duration', values.duration ?? (values.quick ? '300ms' : '1500ms'), 300, 60_000),
     json: values.json,
     before: values.compare === undefined ? null : readResults(values.compare),
     commit: values.against === undefined ? null : findCommit(values.against),
@@ -150,14 +156,14 @@ function readResults(file: string): Results {
 /** Runs the chosen benchmarks. If one fails, the others still run. */
 async function runAll(
   lab: Lab,
-  { chosen, isQuick, runs, commit }: Options,
+  { chosen, isQuick, runs, durationMs, commit, isSaved }: Options,
 ): Promise<{ rows: Row[]; hasFailed: boolean }> {
   const rows: Row[] = [];
   let hasFailed = false;
   for (const benchmark of chosen) {
     const { name, run } = benchmark;
     const context: BenchContext = {
-      ...{ isQuick, runs, lab, durationMs: isQuick ? 300 : 1500 },
+      ...{ isQuick, runs, lab, durationMs },
       tell: (text) => tell(`${name}: ${text}`),
       checkInterrupt: () => {
         if (isInterrupted) throw new Error('interrupted');
@@ -172,24 +178,32 @@ async function runAll(
       if (isInterrupted) break;
       hasFailed = true;
       context.tell(`failed: ${messageOf(error)}`);
+      continue;
     }
+    // An interrupted run keeps what it has measured.
+    if (isSaved) await saveResults(resultsOf(rows, isQuick));
   }
   return { rows, hasFailed };
 }
 
-async function report(
-  rows: readonly Row[],
-  { isQuick, json, before, commit, isSaved }: Options,
-): Promise<void> {
-  const measured = new Date().toISOString().slice(0, 10);
-  const results: Results = {
-    ...{ machine: machine(), isQuick },
+function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
+  const measured = STARTED_AT.slice(0, 10);
+  return {
+    machine: machine(),
+    startedAt: STARTED_AT,
+    isQuick,
     rows: rows.map((row) => ({ ...row, measured })),
   };
+}
+
+function report(rows: readonly Row[], { isQuick, json, before, commit }: Options): void {
+  const results = resultsOf(rows, isQuick);
   const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
   if (json) console.log(JSON.stringify(results, null, 2));
   else console.log([results.machine, '', ...table].join('\n'));
-  if (!isSaved) return;
+}
+
+async function saveResults(results: Results): Promise<void> {
   const { save } = await import('../bench/save.ts');
   await save(join(ROOT, 'docs/performance'), results, BENCHMARKS);
 }

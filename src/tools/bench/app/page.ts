@@ -60,7 +60,7 @@ export interface AppApi {
   export(): Promise<number>;
   hasVoters(voters: number): boolean;
   isLeader(): boolean;
-  /** Runs a load of writes. Rejects if one fails. */
+  /** Runs a load of writes or reads. Rejects if one fails. */
   putLoad(load: Load): Promise<LoadResult>;
   /** Writes one value after the other, and continues after a failure. */
   writeSeries(options: SeriesOptions): Promise<Series>;
@@ -164,7 +164,7 @@ window.app = {
 
   async putLoad(load) {
     const [open, value] = [theCluster(), valueOf(load.content ?? 'noise', load.bytes)];
-    return runLoad(load, (key) => open.put(key, value));
+    return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
   },
 
   async writeSeries({ bytes, count, durationMs, pauseMs }) {

@@ -1,7 +1,7 @@
 import type { LoadResult } from '../samples.ts';
 
 /**
- * A load for the floor, which is the same tabs, channels and storage without Raft. Worker 0 drives. The others write
+ * A load for the baseline, which is the same tabs, channels and storage without Raft. Worker 0 drives. The others write
  * and answer.
  */
 export type FloorLoad =

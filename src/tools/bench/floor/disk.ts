@@ -22,7 +22,7 @@ export class FloorDisk {
     this.#next += 1;
     transaction.oncomplete = onDurable;
     transaction.onabort = () => {
-      throw new Error(`The floor could not write: ${transaction.error?.message ?? 'aborted'}`);
+      throw new Error(`The baseline could not write: ${transaction.error?.message ?? 'aborted'}`);
     };
   }
 

@@ -15,7 +15,7 @@ type Serve = (requests: readonly PageRequest[], answer: (number: number) => void
 /** The size of the records that are written only to be read: that of the pieces of a snapshot. */
 const RECORD_BYTES = 131_072;
 
-/** One tab of the floor: its disk, its channels and, in tab 0, the load. */
+/** One tab of the baseline: its disk, its channels and, in tab 0, the load. */
 class FloorWorker {
   readonly #links = new Map<number, FrameLink>();
   #open = 0;

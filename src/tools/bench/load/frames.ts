@@ -1,6 +1,6 @@
 import { resultOf, type LoadResult } from '../samples.ts';
 
-/** Measures how long each frame of this page takes. The page must be in front. */
+/** Measures how long each frame of this page takes. The page must be in the foreground. */
 export async function frameTimes(durationMs: number): Promise<LoadResult> {
   const begun = await nextFrame();
   const times: number[] = [];

@@ -11,7 +11,7 @@ interface Estimate extends StorageEstimate {
 }
 
 /**
- * Returns the stored bytes. It adds up the trace files, because the browser's own figure for private files includes
+ * Returns the stored bytes. It adds up the trace files, because the browser's own figure for OPFS includes
  * reserved space.
  */
 export async function storedBytes(): Promise<Stored> {

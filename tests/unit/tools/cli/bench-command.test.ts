@@ -32,6 +32,7 @@ describe('npm run bench', () => {
   it.each<[string[], RegExp]>([
     [['speed'], /There is no benchmark "speed", only commit, /],
     [['--runs', '0'], /--runs: expected a number from 1 on, received "0"/],
+    [['--duration', '5'], /--duration: expected a time such as 500ms/],
     [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
     [['--compare', 'package.json'], /--compare: package.json holds no results/],
     [['--quick', '--save'], /--save: what --quick measures is not worth keeping/],
@@ -78,7 +79,7 @@ describe('a figure', () => {
     });
   });
 
-  it('a figure is judged by its ratio to the floor, or by itself', () => {
+  it('a figure is judged by its ratio to the baseline, or by itself', () => {
     const limit = 1.4;
     expect(rowOf('commit', { ...measured, floor, aim: { bound: 'at most', limit } })).toMatchObject({
       ...{ ratio: 1.5, aim: '≤ 1.4 ×', met: false },
@@ -89,7 +90,7 @@ describe('a figure', () => {
     });
   });
 
-  it('the floor is measured before and after each run', async () => {
+  it('the baseline is measured before and after each run', async () => {
     const order: string[] = [];
     const measure = async (what: string): Promise<number> => Promise.resolve(order.push(what));
     const counts = await interleave(
@@ -113,6 +114,12 @@ describe('a figure', () => {
     const [headings, line] = comparisonOf([{ ...rowOf('commit', { ...measured, floor }), ratios }], 'main');
     expect(headings).toMatch(/this checkout +range +main +range +ratio +range$/);
     expect(line).toMatch(/^commit: p50 +4.5 ms +3 – 9 +3 ms +2 – 4 +1.50 × +1.25 – 2.00$/);
+  });
+
+  it('a figure is compared with the one that an older file has under its former name', () => {
+    const former = { ...rowOf('commit', { ...measured, values: [9] }), measured: '2026-11-25' };
+    const current = rowOf('commit', { ...measured, figure: 'lab in the foreground: p50' });
+    expect(tableOf([current], { machine: 'this', isQuick: false, rows: [former] })[1]).toMatch(/ 0.50 ×$/);
   });
 
   it('a figure that the earlier results lack is marked as new', () => {
@@ -160,7 +167,26 @@ describe('what is saved', () => {
     await save(directory, resultsOf('a third', row('members', 6)), BENCHMARKS);
     expect(saved()).toEqual(['commit 3', 'read 5', 'members 6']);
     const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page.match(/; [a-z ]+\)\.$/gm)).toEqual(['; this).', '; another).', '; a third).']);
+    expect(page.match(/, on [a-z ]+\./g)).toEqual([', on this.', ', on another.', ', on a third.']);
+  });
+
+  it('the page states its run once, and flags the sections and headlines of other runs', async () => {
+    const [first, second] = [row('commit', 3, 'library: p50'), row('failover', 4, 'without a commit')];
+    const main = resultsOf('this', first, row('read', 1));
+    await save(directory, { ...main, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
+    await save(
+      directory,
+      { ...resultsOf('this', second), startedAt: '2026-11-25T11:30:00.000Z' },
+      BENCHMARKS,
+    );
+    const page = readFileSync(join(directory, 'README.md'), 'utf8');
+    expect(page.match(/^.*2026-11-25.*$/gm)).toEqual([
+      'Measured on 2026-11-25 at 10:00 UTC, on this. Figures from another run say so.',
+      '**From another run:** 2026-11-25 at 11:30 UTC, on the same machine. The code may differ.',
+    ]);
+    expect(page).toContain('(#commit) | 3 ms | 3.00 × bare | ≤ 2 ×: not met |');
+    expect(page).toContain('(#failover) | 4 ms (another run) |');
+    expect(page).toContain('(#network) | not measured |');
   });
 
   it('the page names what was not measured, and links to the sizes instead of copying them', async () => {
@@ -171,7 +197,7 @@ describe('what is saved', () => {
     expect(page).toContain('(../../scripts/size.mjs)');
   });
 
-  it('saving writes a page with pictures', async () => {
+  it('saving writes a page with charts', async () => {
     const figures = ['3: p50', '5: p50', '3: 256 in flight', '5: 256 in flight', '5: p50 & <more>'];
     const rows = figures.map((figure, position) => row('members', position + 1, figure));
     await save(directory, resultsOf('this', ...rows), BENCHMARKS);
@@ -179,10 +205,10 @@ describe('what is saved', () => {
       ...['README.md', 'members-curve.svg', 'members.svg', 'results.json'],
     ]);
     const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page).toContain('| 3: 256 in flight | 3 ms | 3 – 3 | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: not met |');
+    expect(page).toContain('| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: not met |');
     const bars = readFileSync(join(directory, 'members.svg'), 'utf8');
     expect(bars).toContain('5: p50 &amp; &lt;more&gt;');
-    expect(bars).toContain('3: 256 in flight: 3 ms; bare 1 ms, 3.00 ×, aim ≤ 2 × not met');
+    expect(bars).toContain('3: 256 in flight: 3 ms; bare 1 ms, 3.00 ×, target ≤ 2 × not met');
     const curves = readFileSync(join(directory, 'members-curve.svg'), 'utf8');
     expect(curves.match(/<polyline class="figure-line"/g)).toHaveLength(2);
   });
