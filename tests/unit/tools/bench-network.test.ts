@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { NotFormedError } from '../../../src/tools/bench/app-tabs.ts';
+import { ElectionCounter } from '../../../src/tools/bench/app/elections.ts';
+import type { Lab } from '../../../src/tools/bench/lab.ts';
+import { badNetwork } from '../../../src/tools/bench/network.ts';
+
+it('a follower loses its leader once, however long it has none', () => {
+  const counter = new ElectionCounter();
+  const lostAfter = (term: number, leader: string | null, role: 'follower' | 'leader'): number => {
+    counter.logger({ type: 'election', term, leader, role, level: 'info', message: '' });
+    return counter.counts.leadersLost;
+  };
+  expect(lostAfter(1, 'A', 'follower')).toBe(0);
+  expect(lostAfter(1, null, 'follower')).toBe(1);
+  expect(lostAfter(2, null, 'follower')).toBe(1);
+  expect(lostAfter(2, 'A', 'follower')).toBe(1);
+  expect(lostAfter(3, 'B', 'leader')).toBe(2);
+  // A leader that steps down was no follower.
+  expect(lostAfter(3, null, 'follower')).toBe(2);
+  expect(counter.counts.term).toBe(3);
+});
+
+it('bad-network reports a cluster that does not form as a missed target', async () => {
+  const lab = { openAppOver: () => Promise.reject(new NotFormedError('too late')) } as unknown as Lab;
+  const rows = await badNetwork.run({
+    isQuick: true,
+    runs: 1,
+    durationMs: 0,
+    lab,
+    tell: () => undefined,
+    checkInterrupt: () => undefined,
+  });
+  expect(rows).toMatchObject([{ figure: 'the cluster did not form', value: 1, met: false }]);
+});
