@@ -67,7 +67,8 @@ export async function inForegroundLab<T>(
       floor: (what) => floor.run(what),
       cluster: (what) => cluster.run(page, what),
     };
-    await warm(context, stage);
+    // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
+    if (!context.isQuick) await warm(context, stage);
     return await measure(stage);
   } finally {
     await cluster.close();
