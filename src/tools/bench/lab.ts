@@ -67,8 +67,7 @@ export class Lab {
     const loadScript = await this.loadScript();
     const browser = await this.browser();
     const configFile = await this.#writeConfig(options.amend ?? ((config) => config));
-    const serverUrl = pathToFileURL(join(this.root, SERVER_ENTRY)).href;
-    const { startServer } = (await import(serverUrl)) as Pick<ClusterTools, 'startServer'>;
+    const { startServer } = await this.#server();
     return ClusterTabs.serve({ browser, startServer, productDir, loadScript, configFile }, options);
   }
 
@@ -182,6 +181,13 @@ export class Lab {
 
   #checkOpen(): void {
     if (this.#closing !== null) throw new Error('The laboratory is closed.');
+  }
+
+  async #server(): Promise<Pick<ClusterTools, 'startServer'>> {
+    // The tests bundle this command, and a bundler follows only a literal path.
+    if (this.root === ROOT) return import('../../../signaling/http.ts');
+    const url = pathToFileURL(join(this.root, SERVER_ENTRY)).href;
+    return (await import(url)) as Pick<ClusterTools, 'startServer'>;
   }
 
   async #launch(): Promise<RealBrowser> {
