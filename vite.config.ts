@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { defineConfig, type Plugin } from 'vite';
 import { keepFormerBuilds } from './scripts/former-builds.ts';
 import { offlineBuild } from './scripts/offline-build.ts';
+import { slimPeer } from './scripts/slim-peer.mjs';
 import { translation } from './scripts/translation.ts';
 import { startServices } from './signaling/services.ts';
 
@@ -78,6 +79,7 @@ export default defineConfig({
   plugins: [
     texts ? translation(texts) : null,
     signalingPlugin(),
+    slimPeer(),
     shortStyles(),
     noEmptyFiles(),
     keepFormerBuilds(),

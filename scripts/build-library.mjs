@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { ROOT } from './setup.mjs';
+import { slimPeer } from './slim-peer.mjs';
 
 /** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
 const WORKER = { source: '../../node/worker.ts', built: './worker.js' };
@@ -25,7 +26,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   for (const { file, source, minify } of FILES) {
     const bundle = await rolldown({
       ...{ input: join(ROOT, source), platform: 'browser', checks: { pluginTimings: false } },
-      plugins: [builtWorker()],
+      plugins: [builtWorker(), slimPeer()],
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
     });
