@@ -46,7 +46,7 @@ module.exports = {
     ),
     only(
       'cluster',
-      [CORE, CONFIG, '^src/(node|runtime|transport)/', PROTOCOL],
+      [CORE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
       'The library: it knows neither the lab nor the tools.',
     ),
     only(

@@ -1,5 +1,5 @@
-// Builds the part of the package that runs in browsers: lib/index.js and lib/worker.js. Each file is complete, so
-// that a page can load it from any server without a bundler. lib/react.js imports the first one.
+// Builds the part of the package that runs in browsers: lib/index.js, lib/worker.js and lib/worker-opfs.js. Each file
+// is complete, so that a page can load it from any server without a bundler. lib/react.js imports the first one.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -15,6 +15,8 @@ const FILES = [
   { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
   { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
+  // The worker loads this file only for a member that is stored in OPFS.
+  { file: 'worker-opfs.js', source: 'src/storage/opfs-storage.ts', minify: true },
 ];
 
 /**
@@ -26,7 +28,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   for (const { file, source, minify } of FILES) {
     const bundle = await rolldown({
       ...{ input: join(ROOT, source), platform: 'browser', checks: { pluginTimings: false } },
-      plugins: [builtWorker(), slimPeer()],
+      plugins: [builtWorker(), opfsOnDemand(), slimPeer()],
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
     });
@@ -45,8 +47,8 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   // With this directive, a server component can render the provider.
   await react.write({ file: join(outDir, 'react.js'), format: 'esm', banner: "'use client';" });
   await react.close();
-  // Apps start the worker and do not import it. Without a declaration, TypeScript would still refuse its name.
-  await writeFile(join(outDir, 'worker.d.ts'), 'export {};\n');
+  // Apps do not import these files. Without declarations, TypeScript would still refuse their names.
+  for (const name of ['worker', 'worker-opfs']) await writeFile(join(outDir, `${name}.d.ts`), 'export {};\n');
   await writeFile(join(outDir, 'licenses.md'), licences([...packages].sort()));
 }
 
@@ -72,6 +74,16 @@ function builtWorker() {
           throw new Error(`find-worker.ts does not name ${WORKER.source}`);
         return { code: code.replace(`'${WORKER.source}'`, `'${WORKER.built}'`), map: null };
       },
+    },
+  };
+}
+
+function opfsOnDemand() {
+  return {
+    name: 'opfs-on-demand',
+    resolveId: {
+      filter: { id: /^\.\/load-opfs\.ts$/ },
+      handler: () => join(ROOT, 'src/node/load-opfs-file.ts'),
     },
   };
 }

@@ -15,7 +15,14 @@ const KB = 1024;
  * another has saved. A change that makes a part grow by more than `ROOM` also sets its new size here, in the same
  * commit.
  */
-const USUAL_KB = { page: 123.7, worker: 90, both: 213.7, library: 71.1, 'library worker': 78.6 };
+const USUAL_KB = {
+  page: 101.1,
+  worker: 90.9,
+  both: 192,
+  library: 50.2,
+  'library worker': 72.9,
+  'OPFS on demand': 11,
+};
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
 
@@ -23,8 +30,9 @@ const HELP = `Usage: npm run size [-- --json]
 
 Measures the size of the lab's page and of the library, minified and compressed with gzip. The page counts
 with everything that it loads at first: its scripts, their static imports and its node's worker. The library
-counts with the module that an app imports and the worker of its node. Fails if a part is more than
-${Math.round((ROOM - 1) * 100)} % larger than when its limit was set.
+counts with the module that an app imports and the worker of its node. That worker loads one more file for
+a member in OPFS, which is listed apart. Fails if a part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit
+was set.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
   --help   print this text`;
@@ -75,7 +83,9 @@ function measure(outDir) {
 }
 
 function measureLibrary(outDir) {
-  return ['index.js', 'worker.js'].map((file) => sizeOf(`lib/${file}`, readFileSync(join(outDir, file))));
+  return ['index.js', 'worker.js', 'worker-opfs.js'].map((file) =>
+    sizeOf(`lib/${file}`, readFileSync(join(outDir, file))),
+  );
 }
 
 function sizeOf(file, code) {
@@ -104,8 +114,15 @@ function scriptsOf(html) {
 function report(pageFiles, libraryFiles) {
   const sum = (list) => list.reduce((total, { gzip }) => total + gzip, 0);
   const [worker, both] = [sum(pageFiles.filter(({ file }) => isWorker(file))), sum(pageFiles)];
-  const [library, libraryWorker] = libraryFiles.map(({ gzip }) => gzip);
-  const sizes = { page: both - worker, worker, both, library, 'library worker': libraryWorker };
+  const [library, libraryWorker, opfs] = libraryFiles.map(({ gzip }) => gzip);
+  const sizes = {
+    page: both - worker,
+    worker,
+    both,
+    library,
+    'library worker': libraryWorker,
+    'OPFS on demand': opfs,
+  };
   const parts = Object.entries(USUAL_KB).map(([part, usual]) => ({
     ...{ part, gzip: sizes[part], limit: Number((usual * ROOM).toFixed(1)) * KB },
   }));

@@ -87,7 +87,7 @@ export async function diagnose(
       roundTripMs: report?.links.find((view) => view.link === link?.id)?.roundTripMs ?? null,
     })),
     storage: {
-      kind: config.storage.kind,
+      kind: run?.storageKind ?? config.storage.kind,
       stateBytes: report?.stateBytes ?? null,
       usageBytes: site?.usage ?? null,
       quotaBytes: site?.quota ?? null,

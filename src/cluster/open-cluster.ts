@@ -17,12 +17,12 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const [parsed, platform] = await prepare<V>(options, call);
   const iceServers = openIceServers(hook?.simulated ? { ...parsed, iceServers: [] } : parsed);
   await iceServers.renew();
-  const { signalingUrl, voting } = parsed;
+  const { signalingUrl, voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,
     ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
     platform,
-    config: { ...APP_DEFAULTS, voting },
+    config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
     network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
     onNotice: tell,
   };

@@ -25,6 +25,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
   /** Where the node's worker is, if the bundler does not put it in its place. */
   readonly worker?: WorkerSource | undefined;
+  /**
+   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster. A
+   * stored member stays where it was created. Browsers without OPFS use IndexedDB.
+   */
+  readonly storage?: 'indexeddb' | 'opfs' | undefined;
   /** What turns values into texts and back. Absent: values are texts. */
   readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
   /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
@@ -61,12 +66,13 @@ export interface ParsedOptions<V> {
   readonly worker: WorkerSource | null;
   readonly codec: Codec<V>;
   readonly voting: VotingPolicy;
+  readonly storage?: 'indexeddb' | 'opfs';
   readonly schemas?: Schemas;
   readonly from?: Blob;
   readonly log?: Log;
 }
 
-const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger'];
+const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger', 'storage'];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', ...COMMON],
@@ -85,8 +91,9 @@ export function parseOptions<V>(
     throw new TypeError(`${call}: expected an object of options`);
   const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
-  const { app, signaling, invitation, iceServers, worker, codec, quorum, voters, schemas, from, logger } =
-    options as Partial<Record<string, unknown>>;
+  const given = options as Partial<Record<string, unknown>>;
+  const { app, signaling, invitation, iceServers, worker, storage } = given;
+  const { codec, quorum, voters, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
   if (from !== undefined && !isFile)
@@ -99,6 +106,7 @@ export function parseOptions<V>(
     worker: parseWorker(worker),
     codec: parseCodec(codec) as Codec<V>,
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
+    ...(storage !== undefined && storage !== null && { storage: parseStorage(storage) }),
     ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
     ...(from !== undefined && { from: from as Blob }),
     ...(logger !== undefined && logger !== null && { log: parseLogger(logger) }),
@@ -156,6 +164,11 @@ function parseWorker(worker: unknown): WorkerSource | null {
   if (typeof worker === 'string' || typeof worker === 'function' || worker instanceof URL)
     return worker as WorkerSource;
   throw new TypeError("worker: expected the address of tabraft's worker.js, or a function that starts it");
+}
+
+function parseStorage(storage: unknown): 'indexeddb' | 'opfs' {
+  if (storage === 'indexeddb' || storage === 'opfs') return storage;
+  throw new TypeError(`storage: expected "indexeddb" or "opfs", received ${shown(storage)}`);
 }
 
 function parseCodec(codec: unknown): Codec<unknown> {

@@ -50,7 +50,8 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 }
 
 export type StartResult =
-  | { readonly outcome: 'started' }
+  /** `storage`: where the member is stored, which may differ from the configuration. */
+  | { readonly outcome: 'started'; readonly storage: StorageKind }
   /** The node cannot run. `reason` is shown to people. */
   | { readonly outcome: 'stopped'; readonly reason: string; readonly canRestart: boolean }
   /** The backup cannot be restored. Nothing was stored. */

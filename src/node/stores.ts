@@ -1,9 +1,11 @@
 import type { MemberId } from '../core/ids.ts';
 import { deleteStoredMember, listStoredMembers, openIndexedDbStorage } from '../storage/indexeddb.ts';
+import { MemoryStorage } from '../storage/memory.ts';
 import { deleteOpfsMember, explained, listOpfsMembers } from '../storage/opfs.ts';
 import { whyNoPrivateFiles } from '../storage/private-files.ts';
 import type { MakeRoom, Storage, StorageError } from '../storage/storage.ts';
 import type { StorageKind } from './contract.ts';
+import { loadOpfs } from './load-opfs.ts';
 
 /**
  * Chooses the storage of a member. A member keeps the kind of storage that it was created with, even if the
@@ -21,6 +23,8 @@ export interface StoreHandlers {
   onLost(error: StorageError): void;
   /** A write has found no space. */
   readonly makeRoom: MakeRoom;
+  /** Reports the kind of storage that the member uses. */
+  onKind?(kind: StorageKind): void;
   /** Tells the person at the page about the choice of storage. */
   onNotice(level: 'info' | 'warning', text: string): void;
 }
@@ -40,14 +44,12 @@ export async function openMember(
   handlers: StoreHandlers,
 ): Promise<Storage> {
   const kind = isNew ? await kindOfNew(configured, handlers) : await kindOf(identity, configured, handlers);
-  // Most nodes use IndexedDB, so the other kinds are loaded on demand.
+  handlers.onKind?.(kind);
   switch (kind) {
-    case 'memory': {
-      const { MemoryStorage } = await explained(() => import('../storage/memory.ts'));
+    case 'memory':
       return new MemoryStorage();
-    }
     case 'opfs': {
-      const { openOpfsStorage } = await explained(() => import('../storage/opfs-storage.ts'));
+      const { openOpfsStorage } = await explained(loadOpfs);
       const { makeRoom } = handlers;
       return openOpfsStorage(identity, (error) => handlers.onLost(error), !isNew, undefined, makeRoom);
     }

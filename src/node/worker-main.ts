@@ -13,6 +13,7 @@ import type {
   OperationHandlers,
   StartOptions,
   StartResult,
+  StorageKind,
   NodeReport,
 } from './contract.ts';
 import { serveOperations } from './operation-port.ts';
@@ -163,8 +164,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
     try {
-      await this.#start(options);
-      return { outcome: 'started' };
+      return { outcome: 'started', storage: await this.#start(options) };
     } catch (error) {
       if (error instanceof BackupError) return { outcome: 'bad-backup', reason: error.message };
       if (error instanceof StorageError)
@@ -173,7 +173,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     }
   }
 
-  async #start({ bootstrap, initialState: given, config }: StartOptions<C>): Promise<void> {
+  /** Returns the kind of storage that the member uses. */
+  async #start({ bootstrap, initialState: given, config }: StartOptions<C>): Promise<StorageKind> {
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
     const initialState = given !== null && 'file' in given ? await this.#backups.read(given, config) : given;
@@ -181,9 +182,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     if (ports === null || identity === null || claim === null || this.#node !== null)
       throw new Error('Call connect, claim and start in this order, each once.');
     const space = config.storage.kind === 'memory' ? null : this.#watchSpace();
+    let storageKind = config.storage.kind;
     const open = (): Promise<Storage> =>
       this.platform.openMember(identity, claim.isNew, config.storage.kind, {
         onLost: (error) => this.#node?.fail(error),
+        onKind: (kind) => (storageKind = kind),
         onNotice: (level, text) => this.#notify({ level, text }),
         makeRoom: async () => space?.makeRoom(),
       });
@@ -210,6 +213,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     serveOperations(ports.operations, this.#node.operations, this.#node.subscriptions);
     if (space !== null) this.#node.setRoom(space.room);
     this.#scheduleReport();
+    return storageKind;
   }
 
   #watchSpace(): WatchedSpace {

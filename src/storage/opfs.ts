@@ -15,6 +15,11 @@ export async function deleteOpfsMember({ clusterId, memberId }: StoreIdentity): 
   await explained(() => removePrivateEntry([ROOT, clusterId], memberId));
 }
 
+/** Deletes all members of a cluster. A page may call this. Rejects if a worker keeps its files open. */
+export async function deleteOpfsCluster(clusterId: string): Promise<void> {
+  await removePrivateEntry([ROOT], clusterId);
+}
+
 /** Turns every error of `call` into a `StorageError`. */
 export async function explained<T>(call: () => Promise<T>): Promise<T> {
   try {

@@ -38,6 +38,7 @@ export async function privateDirectory(...path: readonly string[]): Promise<File
 
 /** The names in the directory at the end of `path`. None if the directory does not exist. */
 export async function privateEntries(...path: readonly string[]): Promise<string[]> {
+  if ((await whyNoPrivateFiles()) !== null) return [];
   const directory = await existingDirectory(path);
   if (directory === null) return [];
   const names: string[] = [];
@@ -45,10 +46,14 @@ export async function privateEntries(...path: readonly string[]): Promise<string
   return names;
 }
 
-/** Null: there is no such directory, or the browser has no private files. */
+/** Null: there is no such directory, or the browser has no private files. Works in pages, too. */
 async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
-  if ((await whyNoPrivateFiles()) !== null) return null;
-  let directory = await navigator.storage.getDirectory();
+  let directory: FileSystemDirectoryHandle;
+  try {
+    directory = await navigator.storage.getDirectory();
+  } catch {
+    return null;
+  }
   try {
     for (const name of path) directory = await directory.getDirectoryHandle(name);
     return directory;

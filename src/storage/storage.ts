@@ -135,6 +135,11 @@ export class StorageError extends Error {
     super(message, options);
   }
 
+  /** The package's `worker-opfs.js` has its own copy of this class. The worker must recognise the errors of both. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && value.name === 'StorageError';
+  }
+
   /** Opening the storage again may help, and loses nothing durable. Browsers free deleted data with a delay. */
   get isTransient(): boolean {
     return this.kind === 'lost' || this.kind === 'quota';

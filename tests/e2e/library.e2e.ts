@@ -7,6 +7,7 @@ import sirv from 'sirv';
 import { createServer as createViteServer } from 'vite';
 import { installPackage } from '../../scripts/install-package.mjs';
 import type * as Signaling from '../../signaling/index.ts';
+import { TEST_HOOK, type TestHook } from '../../src/cluster/test-hook.ts';
 import { BUILDS, placeExample } from './support/example-builds.ts';
 import { expect } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
@@ -69,13 +70,36 @@ async function openTabs(context: BrowserContext, url: string, count: number): Pr
 const addressOf = (server: Pick<Server, 'address'> | null): string =>
   `http://localhost:${(server?.address() as AddressInfo).port}/`;
 
+/** Runs in each page. It has the effect of the option `storage`, which the example does not set. */
+function secondTabInOpfs(hookName: string): void {
+  const hook: TestHook = {
+    adjust: (setup) => {
+      const kind = localStorage.getItem('has a tab') === null ? 'indexeddb' : 'opfs';
+      localStorage.setItem('has a tab', 'yes');
+      return { ...setup, config: { ...setup.config, storage: { kind } } };
+    },
+  };
+  Reflect.set(globalThis, Symbol.for(hookName), hook);
+}
+
+async function hasLogsInOpfs(): Promise<boolean> {
+  const root = await navigator.storage.getDirectory();
+  return (await root.keys().next()).value === 'tabraft-log';
+}
+
 // These tests need the worker that the bundler has built, which `tabraft/playwright` would replace.
 for (const [bundler, build] of Object.entries(BUILDS)) {
-  test(`built with ${bundler}, two tabs sell a seat once`, async ({ context, profile }) => {
+  test(`built with ${bundler}, two tabs sell a seat once, one of them from OPFS`, async ({
+    context,
+    profile,
+  }) => {
     const out = join(profile, 'built');
     await build(project, out);
     const server = await serve(out);
-    await sell(await openTabs(context, addressOf(server), 2), [1]);
+    await context.addInitScript(secondTabInOpfs, TEST_HOOK.description ?? '');
+    const pages = await openTabs(context, addressOf(server), 2);
+    await sell(pages, [1]);
+    expect(await pages[1]?.evaluate(hasLogsInOpfs)).toBe(true);
     server.closeAllConnections();
     server.close();
   });

@@ -1,4 +1,5 @@
 import { deleteDB } from 'idb';
+import { deleteOpfsCluster } from '../../storage/opfs.ts';
 
 const CHANNEL = 'tabraft/deleted';
 /** An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database goes. */
@@ -32,4 +33,5 @@ export async function erase(clusterId: string): Promise<void> {
     }
   }
   for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);
+  await deleteOpfsCluster(clusterId);
 }

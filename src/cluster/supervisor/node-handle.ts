@@ -130,6 +130,8 @@ export class NodeHandle<
   readonly operations: OperationCalls;
   /** As the worker has claimed it. */
   memberId: string | null = null;
+  /** Where the member is stored. Null: its node has not started. */
+  storageKind: NodeConfig['storage']['kind'] | null = null;
   readonly #calls: NodeCalls<NodeApi<S, C>>;
   readonly #links: MessagePort;
   readonly #reports: MessagePort;
@@ -220,7 +222,10 @@ export class NodeHandle<
       claiming,
       this.#calls.node.start({ bootstrap, initialState, config }),
     ]);
-    if (started.outcome === 'started') return memberId;
+    if (started.outcome === 'started') {
+      this.storageKind = started.storage;
+      return memberId;
+    }
     this.hasBadBackup = started.outcome === 'bad-backup';
     this.#onNodeStopped(started.reason, 'canRestart' in started && started.canRestart);
     return null;

@@ -59,6 +59,9 @@ export async function codeBlocksOf(
   );
 }
 
+/** An app needs the second one only for members in OPFS. */
+const WORKER_FILES = ['worker', 'worker-opfs'];
+
 /** How the example is built for the web, by bundler: docs/frameworks.md shows the same. */
 export const BUILDS: Readonly<Record<string, (project: string, out: string) => Promise<void>>> = {
   async Vite(project, out) {
@@ -75,7 +78,7 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
     await copyPage(project, out);
   },
   async esbuild(project, out) {
-    const entryPoints = ['main.js', resolveIn(project, 'tabraft/worker')];
+    const entryPoints = ['main.js', ...WORKER_FILES.map((name) => resolveIn(project, `tabraft/${name}`))];
     await esbuild({
       absWorkingDir: project,
       entryPoints,
@@ -92,7 +95,8 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
       plugins: [nodeResolve({ browser: true })],
     });
     await bundle.write({ dir: out, format: 'es' });
-    await copyFile(resolveIn(project, 'tabraft/worker'), join(out, 'worker.js'));
+    for (const name of WORKER_FILES)
+      await copyFile(resolveIn(project, `tabraft/${name}`), join(out, `${name}.js`));
     await copyPage(project, out);
   },
   /** The page imports the library's own file. */

@@ -122,6 +122,12 @@ describe('options', () => {
       { app: 'x', quorum: 'all' },
       'quorum: expected "fixed" or "dynamic", received "all"',
     ],
+    [
+      "the lab's storage in memory",
+      { app: 'x', storage: 'memory' },
+      'storage: expected "indexeddb" or "opfs", received "memory"',
+    ],
+    ['a storage as the lab configures it', { app: 'x', storage: { kind: 'opfs' } }, 'storage: expected'],
     ['an even number of voters', { app: 'x', voters: 4 }, 'voters: expected 3 or 5, received 4'],
     ['a level in place of a logger', { app: 'x', logger: 'debug' }, 'logger: expected a function'],
     ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],

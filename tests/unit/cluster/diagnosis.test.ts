@@ -6,6 +6,14 @@ const NO_NODE = 'The node did not answer. Its figures are from its last report, 
 const NO_STORAGE = 'The browser did not report its storage.';
 
 it(
+  'a simulated tab accepts the option storage, and reports it',
+  inTabs(async (tabs) => {
+    const cluster = await tabs.openTab().openCluster({ app: 'test', storage: 'opfs' });
+    expect((await cluster.diagnose()).storage.kind).toBe('opfs');
+  }),
+);
+
+it(
   'a follower reports members, current indexes, links and storage, also after a restart',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.openThree();

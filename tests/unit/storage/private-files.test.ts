@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { MemberId } from '../../../src/core/ids.ts';
-import { deleteOpfsMember, listOpfsMembers } from '../../../src/storage/opfs.ts';
+import { deleteOpfsCluster, deleteOpfsMember, listOpfsMembers } from '../../../src/storage/opfs.ts';
 import { whyNoPrivateFiles } from '../../../src/storage/private-files.ts';
 import { deleteStoredTrace } from '../../../src/trace/opfs-store.ts';
 
@@ -37,6 +37,7 @@ describe.each([
     expect(await whyNoPrivateFiles()).toBe(why);
     expect(await listOpfsMembers(CLUSTER)).toEqual([]);
     await deleteOpfsMember({ clusterId: CLUSTER, memberId: MEMBER });
+    await deleteOpfsCluster(CLUSTER);
     await deleteStoredTrace(CLUSTER, MEMBER);
   });
 });

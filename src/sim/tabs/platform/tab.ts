@@ -123,8 +123,9 @@ export class SimTab {
     };
   }
 
-  protected adjust<V>(setup: AppSetup<V>, { voters }: ClusterOptions): AppSetup<V> {
-    const { config, ignoresDepartures = false } = this.options;
+  protected adjust<V>(setup: AppSetup<V>, { voters, storage }: ClusterOptions): AppSetup<V> {
+    const { ignoresDepartures = false } = this.options;
+    const config = { ...this.options.config, ...(storage && { storage: { kind: storage } }) };
     const voting = {
       quorum: setup.config.voting?.quorum ?? 'fixed',
       voters: voters ?? config.servers.length,
