@@ -277,7 +277,7 @@ const STATES: Readonly<Record<string, State>> = {
     for (const rule of SAFETY_RULES.slice(0, 1))
       await controller.perform({ do: 'break', setup: setupWithout(rule) });
     Object.assign(app, { controller, here: 'rules' });
-    await expect.element(page.getByText(/^The invariant .* is violated/)).toBeVisible();
+    await expect.element(page.getByText(/The invariant .* is violated/)).toBeVisible();
   },
 };
 
