@@ -9,10 +9,13 @@ const executablePath = findHeadlessShell() ?? findBrowser();
 const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 /** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
 const LONG = [
-  'tests/sim/{command,coordination-history,idle-states,recordings,simulator,steered}.test.ts',
+  'tests/sim/command.test.ts',
   'tests/unit/signaling/{fleet,redis,turn}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];
+/** These need only the CPU. The gate runs them at the lowest priority, so they may have to wait for it. */
+const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,simulator,steered}.test.ts'];
+const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };
 const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
 const ISOLATED = [
@@ -40,11 +43,12 @@ export default defineConfig({
             'tests/{unit,paper,scenarios,sim,replays}/**/*.test.ts',
             'tests/contracts/**/*.node.test.ts',
           ],
-          exclude: [...ISOLATED, ...LONG, ...MUTANTS],
+          exclude: [...ISOLATED, ...LONG, ...SWEEPS, ...MUTANTS],
         },
       },
       { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: LONG } },
-      { test: { ...IN_NODE, name: 'mutants', include: MUTANTS } },
+      { test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
+      { test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
       { test: { ...IN_NODE, name: 'long', include: LONG } },
       {
         // Found while a test runs, a dependency makes Vite reload the page under it: name them all.

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, ROOT, setUp } from './setup.mjs';
 
-const HELP = `Usage: npm test [-- --all | --rest | --unit | --e2e | --nemesis] [ARGUMENT...]
+const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
        npm run test:watch [-- ARGUMENT...]
 
@@ -13,7 +13,8 @@ Installs missing packages and a missing browser, and builds the page. Then runs 
 of the simulator, and the main tests in real tabs. This takes about three minutes on two cores.
 
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
-  --rest      all tests that npm test leaves out
+  --sweeps    the long runs of the simulator, and its mutants
+  --rest      all tests that npm test and --sweeps leave out
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
@@ -32,14 +33,15 @@ const MAIN = projects('node', 'isolated');
 /** A run that names files gets them, however long they take. */
 const quick = (args) => [
   ...MAIN,
-  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long'] : [])),
+  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'sweeps'] : [])),
   ...args,
 ];
 
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
-  '--rest': () => ({ unit: projects('mutants', 'long', 'browser'), e2e: ['--grep-invert=@main'] }),
+  '--rest': () => ({ unit: projects('long', 'browser'), e2e: ['--grep-invert=@main'] }),
+  '--sweeps': () => ({ unit: projects('mutants', 'sweeps') }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
   '--unit': (args) => ({ unit: args }),
@@ -74,7 +76,7 @@ else if (run === undefined || (run.length === 0 && rest.length > 0)) {
   process.exitCode = 2;
 } else {
   if (option === '--nemesis') process.env.NEMESIS_SECONDS ??= '90';
-  await main(run(rest), option !== '--quick');
+  await main(run(rest), option !== '--quick' && option !== '--sweeps');
 }
 
 /** Runs until Ctrl-C and counts nothing. */

@@ -43,18 +43,16 @@ export class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.entries(range, options);
   }
 
-  async put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
+  /** The writes are not `async`: each further promise costs time and garbage, and thousands may be in flight. */
+  put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
     return this.#deps.data.put(key, value, options);
   }
 
-  async delete(key: string | { readonly prefix: string }, options?: T.CallOptions): Promise<T.Written> {
+  delete(key: string | { readonly prefix: string }, options?: T.CallOptions): Promise<T.Written> {
     return this.#deps.data.delete(key, options);
   }
 
-  async transact(
-    transaction: T.Transaction<Writable<V>>,
-    options?: T.CallOptions,
-  ): Promise<T.TransactionResult> {
+  transact(transaction: T.Transaction<Writable<V>>, options?: T.CallOptions): Promise<T.TransactionResult> {
     return this.#deps.data.transact(transaction, options);
   }
 

@@ -367,6 +367,17 @@ export class Reader {
     return decodeText(this.#view(length));
   }
 
+  /** Negative if the next text is smaller than `other`. Null: their common start is not ASCII. It reads the length only. */
+  compareAscii(other: string): number | null {
+    const length = this.#lengthWithin(Number.MAX_SAFE_INTEGER);
+    for (let at = 0; at < length && at < other.length; at += 1) {
+      const code = this.input[this.#position + at] ?? 0;
+      if (code >= 0x80) return null;
+      if (code !== other.charCodeAt(at)) return code - other.charCodeAt(at);
+    }
+    return length - other.length;
+  }
+
   /** Checks a text and goes past it. */
   skipText(maxBytes: number): void {
     const length = this.#lengthWithin(maxBytes);

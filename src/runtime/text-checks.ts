@@ -10,6 +10,9 @@ export interface WriteLimits {
 }
 
 export function checkWrite(instructions: readonly Instruction[], limits: WriteLimits): string | null {
+  const [only] = instructions;
+  if (instructions.length === 1 && only?.op === 'SET')
+    return checkKey(only.key, limits.keyBytes) ?? checkValue(only.val, limits.valueBytes);
   const counted = instructions.filter(({ op }) => op !== 'ELSE');
   if (counted.length > limits.transactionInstructions)
     return `transaction: expected at most ${limits.transactionInstructions} conditions and changes, received ${counted.length}`;

@@ -5,8 +5,6 @@ import { findMutant } from '../../src/sim/mutants.ts';
 import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/schedule.ts';
 import { World } from '../../src/sim/world.ts';
 
-const LIMIT = { timeout: 600_000 };
-
 /** What clients of locks and keys saw. Nothing but their history can tell of a bug. */
 async function record(seed: number, mutant: string | null): Promise<readonly HistoryEvent[]> {
   const world = new World({
@@ -23,7 +21,7 @@ async function record(seed: number, mutant: string | null): Promise<readonly His
 }
 
 describe('the history of simulated locks and transactions', () => {
-  it('is linearizable, and has answers of every kind', LIMIT, async () => {
+  it('is linearizable, and has answers of every kind', async () => {
     const answered = new Set<string>();
     for (const seed of [2, 5, 10]) {
       const history = await record(seed, null);
@@ -37,8 +35,8 @@ describe('the history of simulated locks and transactions', () => {
     ['token-of-session', 1],
     ['leader-frees-locks', 1],
     ['locks-not-in-snapshot', 2],
-    ['unlocks-any-holder', 17],
-  ])('is not linearizable with the bug %s', LIMIT, async (mutant, from) => {
+    ['unlocks-any-holder', 18],
+  ])('is not linearizable with the bug %s', async (mutant, from) => {
     expect(findMutant(mutant)).not.toBeNull();
     let detail = '';
     for (let seed = from; seed < from + 60 && detail === ''; seed += 1)

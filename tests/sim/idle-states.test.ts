@@ -14,36 +14,32 @@ const rest = (raft: Raft): Omit<RaftImage, 'log'> & RaftImage['log'] => {
   return { ...image, ...counts, ...log };
 };
 
-it(
-  'uneventful ticks change nothing in any state that a cluster can reach',
-  { timeout: 600_000 },
-  async () => {
-    const seen = { leader: 0, follower: 0 };
-    for (const seed of [11, 12, 13, 14, 15, 16]) {
-      const options = { seed, mutant: null, narrate: null, traces: null };
-      const [mix, faults] = [drawMix(seed, null, 'raft'), drawFaults(seed, 'raft')];
-      const world = new World({ ...options, mix, faults });
-      for (let until = 0; until < SAFETY_MS; until += 105) {
-        await world.runUntil(until);
-        for (const { raft } of world.members()) {
-          const count = uneventfulTicks(raft);
-          if (count === 0) continue;
-          const copy = raftOf(raftImage(raft), raft.rules);
-          const effects = step(
-            copy,
-            Array.from({ length: count }, () => ({ type: 'tick' as const })),
-          );
-          const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
-          const hasSameLog = isDeepStrictEqual(after, entries);
-          const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
-          const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };
-          // Tens of thousands of states: `expect` takes long, and is only needed to show a difference.
-          if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected);
-          seen[raft.leadership === null ? 'follower' : 'leader'] += 1;
-        }
+it('uneventful ticks change nothing in any state that a cluster can reach', async () => {
+  const seen = { leader: 0, follower: 0 };
+  for (const seed of [11, 12, 13, 14, 15, 16]) {
+    const options = { seed, mutant: null, narrate: null, traces: null };
+    const [mix, faults] = [drawMix(seed, null, 'raft'), drawFaults(seed, 'raft')];
+    const world = new World({ ...options, mix, faults });
+    for (let until = 0; until < SAFETY_MS; until += 105) {
+      await world.runUntil(until);
+      for (const { raft } of world.members()) {
+        const count = uneventfulTicks(raft);
+        if (count === 0) continue;
+        const copy = raftOf(raftImage(raft), raft.rules);
+        const effects = step(
+          copy,
+          Array.from({ length: count }, () => ({ type: 'tick' as const })),
+        );
+        const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
+        const hasSameLog = isDeepStrictEqual(after, entries);
+        const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
+        const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };
+        // Tens of thousands of states: `expect` takes long, and is only needed to show a difference.
+        if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected);
+        seen[raft.leadership === null ? 'follower' : 'leader'] += 1;
       }
     }
-    expect(seen.leader).toBeGreaterThan(500);
-    expect(seen.follower).toBeGreaterThan(5000);
-  },
-);
+  }
+  expect(seen.leader).toBeGreaterThan(500);
+  expect(seen.follower).toBeGreaterThan(5000);
+});

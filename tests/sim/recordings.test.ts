@@ -11,8 +11,6 @@ import { nameOf } from '../../src/sim/world.ts';
 import { parseRecording, Replay } from '../../src/trace/replay.ts';
 import type { RunOptions, RunResult } from '../../src/sim/result.ts';
 
-const LIMIT = { timeout: 600_000 };
-
 interface Recorded {
   readonly result: RunResult;
   readonly files: readonly { readonly name: string; readonly text: string }[];
@@ -105,28 +103,28 @@ function expectSameEffects({ files }: Recorded): void {
 }
 
 describe('what simulated nodes record', () => {
-  it('the traces of healthy nodes break no invariant', LIMIT, async () => {
+  it('the traces of healthy nodes break no invariant', async () => {
     for (const { files } of await healthyRuns()) expect(brokenIn(files)).toEqual([]);
   });
 
   it.each<[string, TraceInvariant, number]>([
-    ['forgets-vote', 'oneVote', 1],
+    ['forgets-vote', 'oneVote', 3],
     ['length-before-term', 'leaderCompleteness', 83],
-    ['keeps-tail', 'logMatching', 1],
+    ['keeps-tail', 'logMatching', 3],
     ['commit-index-assigned', 'commitMonotonic', 1],
-  ])('the traces of nodes with the bug %s break the invariant %s', LIMIT, async (mutant, invariant, from) => {
+  ])('the traces of nodes with the bug %s break the invariant %s', async (mutant, invariant, from) => {
     expect(await firstBroken(mutant, from, 60)).toContain(invariant);
   });
 
-  it('a recording of Raft replays to the same effects', LIMIT, async () => {
+  it('a recording of Raft replays to the same effects', async () => {
     for (const one of await healthyRuns()) expectSameEffects(one);
   });
 
-  it('a recording of the registers replays to the same effects', LIMIT, async () => {
+  it('a recording of the registers replays to the same effects', async () => {
     for (const seed of [11, 12, 13]) expectSameEffects(await record({ seed, algorithm: 'abd' }));
   });
 
-  it('a recording of a node with a mutant replays to other effects', LIMIT, async () => {
+  it('a recording of a node with a mutant replays to other effects', async () => {
     const mutant = findMutant('forgets-vote');
     expect(mutant).not.toBeNull();
     const { files } = await record({ seed: 3, mutant });
@@ -136,7 +134,7 @@ describe('what simulated nodes record', () => {
     expect(others.length).toBeGreaterThan(0);
   });
 
-  it('recording does not change a run', LIMIT, async () => {
+  it('recording does not change a run', async () => {
     for (const { result } of await healthyRuns()) {
       const options = { seed: result.seed, nodes: null, algorithm: 'raft', mutant: null } as const;
       expect((await run(options)).hash).toBe(result.hash);

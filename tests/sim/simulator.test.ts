@@ -4,11 +4,10 @@ import { run } from '../../src/sim/run.ts';
 import { drawFaults } from '../../src/sim/schedule.ts';
 import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
 
-const LIMIT = { timeout: 600_000 };
 const goOn = (): boolean => true;
 
 describe('the simulator', () => {
-  it('a seed gives the same run again, with and without a listener', LIMIT, async () => {
+  it('a seed gives the same run again, with and without a listener', async () => {
     for (const seed of [3, 4, 5]) {
       const options = { seed, nodes: null, algorithm: algorithmOf(seed, null), mutant: null };
       const lines: string[] = [];
@@ -20,17 +19,17 @@ describe('the simulator', () => {
     }
   });
 
-  it('another seed gives another run', LIMIT, async () => {
+  it('another seed gives another run', async () => {
     const hashes = new Set<string>();
     for (const seed of [7, 8, 9])
       hashes.add((await run({ seed, nodes: null, algorithm: 'raft', mutant: null })).hash);
     expect(hashes.size).toBe(3);
   });
 
-  it('a mutant breaks its invariant, and fewer faults suffice after shrinking', LIMIT, async () => {
+  it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
-      from: 19,
+      from: 25,
       seeds: 400,
       nodes: null,
       algorithm: 'raft',
@@ -44,7 +43,7 @@ describe('the simulator', () => {
     expect((await run({ ...options, faults })).violation?.invariant).toBe('reads are not stale');
   });
 
-  it('no invariant breaks in more than an hour of virtual time', LIMIT, async () => {
+  it('no invariant breaks in more than an hour of virtual time', async () => {
     const result = await sweep({
       from: 1001,
       seeds: 90,

@@ -15,7 +15,7 @@ export function instructionsOf<V>(
   transaction: Transaction<V>,
   codec: Codec<V>,
   limits: WriteLimits,
-  schemas: Schemas = {},
+  schemas?: Schemas,
 ): Instruction[] {
   const { if: conditions = [], then: changes = [], else: others } = transaction;
   if (!Array.isArray(conditions) || !Array.isArray(changes) || !Array.isArray(others ?? []))
@@ -28,6 +28,20 @@ export function instructionsOf<V>(
     ...changes.map(toInstruction),
     ...(others === undefined ? [] : [{ op: 'ELSE', key: '' } as const, ...others.map(toInstruction)]),
   ];
+  return withinLimits(instructions, limits);
+}
+
+/** The same for a single change, without the lists of a transaction. */
+export function instructionsOfChange<V>(
+  change: Change<V>,
+  codec: Codec<V>,
+  limits: WriteLimits,
+  schemas?: Schemas,
+): Instruction[] {
+  return withinLimits([instructionOf(change, codec, schemas)], limits);
+}
+
+function withinLimits(instructions: Instruction[], limits: WriteLimits): Instruction[] {
   const problem = checkWrite(instructions, limits);
   if (problem !== null) throw invalid(problem);
   return instructions;
@@ -66,7 +80,7 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   return { op: 'ASSERT_LOCK', key, token: compare };
 }
 
-function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas): Instruction {
+function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas | undefined): Instruction {
   if ('deletePrefix' in change) {
     if (typeof change.deletePrefix === 'string' && Object.keys(change).length === 1)
       return { op: 'DELETE_PREFIX', key: change.deletePrefix };
@@ -95,9 +109,9 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas):
   return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
 }
 
-function checked<V>(schemas: Schemas, key: unknown, value: V): V {
+function checked<V>(schemas: Schemas | undefined, key: unknown, value: V): V {
   try {
-    return typeof key === 'string' ? validate(schemas, key, value) : value;
+    return schemas !== undefined && typeof key === 'string' ? validate(schemas, key, value) : value;
   } catch (error) {
     throw invalid(`The value for the key "${String(key)}" is invalid: ${messageOf(error)}`, { cause: error });
   }

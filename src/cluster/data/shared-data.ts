@@ -1,18 +1,20 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/error-text.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { WatchScope } from '../../node/contract.ts';
 import type { ItemView } from '../../node/item-view.ts';
-import type { Failure } from '../../runtime/results.ts';
+import type { Failure, WriteResult } from '../../runtime/results.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
 import type { Codec } from './codec.ts';
-import { instructionsOf } from './instructions.ts';
+import { instructionsOf, instructionsOfChange } from './instructions.ts';
 import { keyRangeOf } from './key-range.ts';
 import { ClusterLocks } from './locks.ts';
 import type { OperationCalls } from '../supervisor/operation-calls.ts';
 import { checkKey } from '../../runtime/text-checks.ts';
 import type {
   CallOptions,
+  Change,
   Entry,
   KeyChange,
   PutOptions,
@@ -102,9 +104,13 @@ export class SharedData<V> implements Shared<V> {
 
   async put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
     check(checkOptions(options, ['ephemeral', 'timeoutMs']));
-    const { ephemeral = false, ...rest } = options ?? {};
-    const { revision } = await this.transact({ then: [{ put: key, value, ephemeral }] }, rest);
-    return { revision };
+    const { codec, config, schemas } = this.deps;
+    const change = { put: key, value: value as V, ephemeral: options?.ephemeral };
+    const instructions = instructionsOfChange(change as Change<V>, codec, config.limits, schemas);
+    const result = await this.calls.write(instructions, timeoutOf(options, config));
+    if (this.views.size > 0) await this.#untilShown(instructions, result);
+    if (result.outcome === 'ok') return { revision: result.index };
+    throw this.deps.errorOf(result);
   }
 
   async delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written> {
@@ -120,15 +126,17 @@ export class SharedData<V> implements Shared<V> {
     const { codec, config, schemas } = this.deps;
     const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
     const result = await this.calls.write(instructions, timeoutOf(options, config));
-    const { index } = result;
-    if (this.views.size > 0 && index !== undefined) {
-      const keys = instructions.map(({ key }) => key);
-      await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, index) ?? []));
-    }
+    if (this.views.size > 0) await this.#untilShown(instructions, result);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
     throw this.deps.errorOf(result);
+  }
+
+  async #untilShown(instructions: readonly Instruction[], { index }: WriteResult): Promise<void> {
+    if (index === undefined) return;
+    const keys = instructions.map(({ key }) => key);
+    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, index) ?? []));
   }
 
   watch(

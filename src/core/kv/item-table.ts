@@ -1,7 +1,7 @@
 import { broken } from '../assert.ts';
 import { lendEncoded, type Reader } from '../bytes.ts';
 import { countedBytes, readItem, readKey, writeRecord, type Item } from './item.ts';
-import { OrderedKeys } from './ordered-keys.ts';
+import { compareKeys, OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
@@ -18,7 +18,10 @@ export class ItemTable {
   readonly #freeNumbers: number[] = [];
   /** The number of the block that takes new keys. Null: the next key starts one. */
   #newest: number | null = null;
-  readonly #keys = new OrderedKeys((id) => this.#keyOf(id));
+  readonly #keys = new OrderedKeys(
+    (id) => this.#keyOf(id),
+    (id, key) => this.#reader(id).compareAscii(key) ?? compareKeys(this.#keyOf(id), key),
+  );
   /** A view may read any block of an earlier generation, so a write copies such a block first. */
   #generation = 0;
   /** Items that were changed last before this revision count as created with it. 0: there are none. */

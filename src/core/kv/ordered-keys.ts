@@ -32,7 +32,11 @@ export class OrderedKeys {
   #place = 0;
   #isFound = false;
 
-  constructor(private readonly keyOf: (id: number) => string) {
+  /** `compare` is negative if the stored key is smaller than the given one. It saves making a string of the stored one. */
+  constructor(
+    private readonly keyOf: (id: number) => string,
+    private readonly compare = (id: number, key: string): number => compareKeys(keyOf(id), key),
+  ) {
     this.#leaves.push(this.#leaf);
   }
 
@@ -108,12 +112,12 @@ export class OrderedKeys {
     for (let high = leaf.count; low < high;) {
       const middle = (low + high) >>> 1;
       const otherHead = leaf.pairs[2 * middle] ?? 0;
-      const other = otherHead === head ? this.keyOf(idAt(leaf, middle)) : null;
-      if (other === key) {
+      const order = otherHead === head ? this.compare(idAt(leaf, middle), key) : otherHead - head;
+      if (order === 0) {
         this.#place = middle;
         return true;
       }
-      if (other === null ? otherHead < head : other < key) low = middle + 1;
+      if (order < 0) low = middle + 1;
       else high = middle;
     }
     this.#place = low;
@@ -140,6 +144,10 @@ export class OrderedKeys {
     for (let place = 0; place < leaf.count; place += 1)
       leaf.pairs[2 * place] = headOf(this.keyOf(idAt(leaf, place)), shared);
   }
+}
+
+export function compareKeys(one: string, other: string): number {
+  return one === other ? 0 : one < other ? -1 : 1;
 }
 
 function idAt({ pairs }: Leaf, place: number): number {

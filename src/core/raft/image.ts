@@ -2,7 +2,7 @@ import { IntegerMap } from '../integer-map.ts';
 import { FIRST_LEVEL } from '../level.ts';
 import { RaftLog } from './log.ts';
 import type { Rules } from './rules.ts';
-import type { Raft } from './state.ts';
+import type { Leadership, Raft } from './state.ts';
 
 /**
  * The whole state of a `Raft` between two steps, as plain data. What `step` changes is copied, the rest is shared.
@@ -21,7 +21,7 @@ export function imageWithoutLog(raft: Raft): Omit<RaftImage, 'log'> {
 }
 
 /** What images of earlier releases lack. */
-const missing = (): Partial<RaftImage> => ({
+const missing = ({ electionTimeoutTicks }: Raft['options']): Partial<RaftImage> => ({
   levels: [],
   memberLevels: new Map<never, never>(),
   suppliers: new Set<never>(),
@@ -30,6 +30,13 @@ const missing = (): Partial<RaftImage> => ({
   failedSnapshotIndex: 0,
   snapshotSequence: 0,
   hurry: null,
+  offer: null,
+  timeoutTicks: electionTimeoutTicks,
+});
+const missingOfLeader = (): Partial<Leadership> => ({
+  heldReads: new Map(),
+  unoffered: new Map(),
+  offeredIndex: 0,
 });
 
 /** Creates a `Raft` that continues from the image. */
@@ -37,8 +44,9 @@ export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   const image = copied(rest) as typeof rest;
   const options = { ...{ level: FIRST_LEVEL }, ...image.options };
   return {
-    ...missing(),
+    ...missing(options),
     ...image,
+    leadership: image.leadership && { ...missingOfLeader(), ...image.leadership },
     options,
     rules,
     log: new RaftLog(log.entries, log.base, rules.uncompressedLength),

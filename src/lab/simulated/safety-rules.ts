@@ -9,16 +9,16 @@ const SEEDS: Readonly<Record<keyof typeof rules, number>> = {
   'vote-before-durable': 1,
   'forgets-vote': 3,
   'leader-votes-again': 2,
-  'counts-vote-twice': 12,
+  'counts-vote-twice': 18,
   'length-before-term': 84,
-  'keeps-tail': 2,
+  'keeps-tail': 3,
   'ack-before-durable': 2,
   'own-write-not-awaited': 1,
   'commit-older-term': 9,
   'commit-index-assigned': 1,
-  'half-a-joint-quorum': 19,
-  'early-read-index': 3,
-  'read-without-quorum': 22,
+  'half-a-joint-quorum': 28,
+  'early-read-index': 6,
+  'read-without-quorum': 25,
 };
 
 export const SAFETY_RULES = (Object.keys(SEEDS) as (keyof typeof rules)[]).map((mutant) => ({

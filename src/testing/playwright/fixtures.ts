@@ -9,8 +9,8 @@ const FLUSH_LIMIT_MS = 3000;
 const TEARDOWN_MS = 120_000;
 const MAX_SEED = 1_000_000;
 
-type Arguments = typeof base extends TestType<infer T, infer W> ? [T, W] : never;
-export type TabraftTest = TestType<Arguments[0] & TabraftFixtures, Arguments[1]>;
+export type TabraftTest =
+  typeof base extends TestType<infer T, infer W> ? TestType<T & TabraftFixtures, W> : never;
 
 /** `findScripts` is called for each test that uses the fixture. */
 export function createTest(findScripts: () => KitScripts | Promise<KitScripts>): TabraftTest {

@@ -272,6 +272,7 @@ describe('a request', () => {
       const requested = vi.spyOn(leader.tab.worker?.replica?.values.locks ?? { request: vi.fn() }, 'request');
       follower.tab.browser.isOffline = false;
       await hold(follower).granted;
+      await leader.cluster.locks.query(); // A follower may apply its own request before the leader does.
       expect(requested).toHaveBeenCalledOnce();
     }),
   );
