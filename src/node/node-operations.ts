@@ -42,9 +42,11 @@ export class NodeOperations implements OperationHandlers {
   ): void {
     const send = (bytes: Uint8Array, leftMs: number): void => {
       const deadline = this.deps.clock.now() + leftMs;
-      const whenApplied = (result: WriteResult): void =>
-        this.deps.applied.hold(result.index ?? 0, deadline, () => done(result));
-      const onResult = this.#traced('transact', bytes, writeResultOf, whenApplied);
+      const { follow, applied } = this.deps;
+      // Without a trace, a write in flight keeps only one closure of these alive.
+      const onResult =
+        follow?.('transact', bytes, writeResultOf, (result) => applied.hold(result, deadline, done)) ??
+        ((result: CommandResult) => applied.hold(writeResultOf(result), deadline, done));
       if (session === null) this.deps.session.command(bytes, leftMs, onResult);
       else this.deps.clients.command(session, bytes, leftMs, onResult);
     };

@@ -1,5 +1,6 @@
 import type { Raft } from '../core/raft/state.ts';
 import type { Clock } from './clock.ts';
+import type { WriteResult } from './results.ts';
 
 interface Held {
   readonly index: number;
@@ -17,9 +18,10 @@ export class AppliedWrites {
   ) {}
 
   /** The write has happened in any case. So a node that was cut off just now answers at the deadline. */
-  hold(index: number, deadline: number, answer: () => void): void {
-    if (this.raft.appliedIndex >= index) answer();
-    else this.#held.push({ index, deadline, answer });
+  hold(result: WriteResult, deadline: number, done: (result: WriteResult) => void): void {
+    const { index = 0 } = result;
+    if (this.raft.appliedIndex >= index) done(result);
+    else this.#held.push({ index, deadline, answer: () => done(result) });
   }
 
   onTurn(): void {

@@ -13,6 +13,11 @@ export function sleep(clock: Pick<Clock, 'after'>, delayMs: number): Promise<voi
 }
 
 let taskTime: number | null = null;
+const RESOLVED = Promise.resolve();
+
+function forgetTime(): void {
+  taskTime = null;
+}
 
 /**
  * One time for a whole task. Thousands of operations come together, and asking the browser for each would be slow.
@@ -20,9 +25,8 @@ let taskTime: number | null = null;
 function timeOfTask(): number {
   if (taskTime === null) {
     taskTime = performance.now();
-    queueMicrotask(() => {
-      taskTime = null;
-    });
+    // A promise stays inside the JavaScript engine, so it costs less than `queueMicrotask`.
+    void RESOLVED.then(forgetTime);
   }
   return taskTime;
 }

@@ -9,6 +9,8 @@ interface Sizes {
 }
 
 const KB = 1024;
+const APP_PARTS = ['library', 'library worker'];
+const APP_TARGET_KB = 110;
 
 export const size: Benchmark = {
   name: 'size',
@@ -23,11 +25,19 @@ export const size: Benchmark = {
       throw error;
     });
     const { parts } = JSON.parse(stdout) as Sizes;
-    return parts.map(({ part, gzip, limit }) =>
+    const appBytes = parts.reduce((sum, { part, gzip }) => sum + (APP_PARTS.includes(part) ? gzip : 0), 0);
+    const app = rowOf('size', {
+      figure: 'library and worker together',
+      unit: 'KB',
+      values: [appBytes / KB],
+      aim: { bound: 'at most', limit: APP_TARGET_KB, of: 'value' },
+    });
+    const rows = parts.map(({ part, gzip, limit }) =>
       rowOf('size', {
         ...{ figure: part, unit: 'KB', values: [gzip / KB] },
         aim: { bound: 'at most', limit: limit / KB, of: 'value' },
       }),
     );
+    return [...rows, app];
   },
 };
