@@ -16,12 +16,12 @@ const KB = 1024;
  * commit.
  */
 const USUAL_KB = {
-  page: 101.1,
-  worker: 90.9,
-  both: 192,
-  library: 50.2,
-  'library worker': 72.9,
-  'OPFS on demand': 11,
+  page: 101.3,
+  worker: 92.2,
+  both: 193.4,
+  library: 50.3,
+  'library worker': 74.2,
+  'OPFS on demand': 11.1,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');

@@ -25,10 +25,13 @@ import {
   FAILURE_CODES,
   MAX_PLACEMENTS,
   type AppendResult,
+  type CommitOffer,
   type ConfigurationChange,
+  type JoinRequest,
   type LeaderOperation,
   type OperationResult,
   type Route,
+  type SnapshotRequest,
 } from './raft/message.ts';
 
 /**
@@ -186,10 +189,7 @@ function writeFields(writer: Writer, message: Message): void {
       writer.integer(message.readRound);
       return;
     case 'snapshotRequest':
-      writeRoute(writer, message.route);
-      writeSnapshotMetadata(writer, message.metadata);
-      writer.integer(message.offset);
-      writer.bytes(message.part);
+      writeSnapshotRequest(writer, message);
       return;
     case 'snapshotResponse':
       writer.integer(message.index);
@@ -216,18 +216,10 @@ function writeFields(writer: Writer, message: Message): void {
       writeResult(writer, message.result);
       return;
     case 'commitOffer':
-      writer.integer(message.storedIndex);
-      writer.integer(message.placements.length);
-      for (const { request, attempt, index } of message.placements) {
-        writer.integer(request);
-        writer.integer(attempt);
-        writer.integer(index);
-      }
+      writeCommitOffer(writer, message);
       return;
     case 'joinRequest':
-      writeMemberId(writer, message.joiner);
-      if (message.memberAt > 0 || message.after !== undefined) writer.integer(message.memberAt);
-      if (message.after !== undefined) writer.integer(message.after);
+      writeJoinRequest(writer, message);
       return;
     case 'removedNotice':
       writer.integer(message.configurationIndex);
@@ -235,6 +227,29 @@ function writeFields(writer: Writer, message: Message): void {
     default:
       unreachable(message);
   }
+}
+
+function writeSnapshotRequest(writer: Writer, message: SnapshotRequest): void {
+  writeRoute(writer, message.route);
+  writeSnapshotMetadata(writer, message.metadata);
+  writer.integer(message.offset);
+  writer.bytes(message.part);
+}
+
+function writeCommitOffer(writer: Writer, message: CommitOffer): void {
+  writer.integer(message.storedIndex);
+  writer.integer(message.placements.length);
+  for (const { request, attempt, index } of message.placements) {
+    writer.integer(request);
+    writer.integer(attempt);
+    writer.integer(index);
+  }
+}
+
+function writeJoinRequest(writer: Writer, message: JoinRequest): void {
+  writeMemberId(writer, message.joiner);
+  if (message.memberAt > 0 || message.after !== undefined) writer.integer(message.memberAt);
+  if (message.after !== undefined) writer.integer(message.after);
 }
 
 function writeRegisterMessage(writer: Writer, message: RegisterMessage): void {

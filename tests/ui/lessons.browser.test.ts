@@ -80,7 +80,7 @@ describe('the list', () => {
 
 test.each([1280, 390])('nothing moves when none can begin any more, at %i px', async (width) => {
   await page.viewport(width, 900);
-  const begin = button('Begin: The leader dies');
+  const begin = page.getByRole('button', { name: /(Begin|Simulate): The leader dies/ });
   const heading = page.getByRole('heading', { name: 'Lessons' });
   const top = (): number =>
     Math.round(begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top);

@@ -57,6 +57,10 @@ export class Lessons extends LitElement {
           min-block-size: 6.6rem;
         }
       }
+      /* “Begin” and “Simulate” leave the same room for the text beside them. */
+      li wa-button {
+        min-inline-size: 6.2rem;
+      }
       h3 {
         font-size: 1rem;
       }
@@ -239,7 +243,7 @@ function stateBox(state: Hindrance, act: (action: Action) => void): unknown {
     appearance=${isReady ? 'plain' : 'filled-outlined'}
   >
     <div class="state">
-      <p>${state.text} ${isReady ? nothing : text.orSimulate}</p>
+      <p>${state.text}</p>
       ${
         offer === null
           ? nothing

@@ -174,7 +174,7 @@ export class LogGrid extends LitElement {
       data-index=${index}
     >
       <span>${term ?? (kind === 'none' || kind === 'compacted' ? nothing : '?')}</span>
-      ${label.kind === 'unknown' ? nothing : html`<bdi>${label.text}</bdi>`}
+      <bdi>${label.text}</bdi>
     </div>`;
   }
 

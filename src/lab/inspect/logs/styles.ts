@@ -124,14 +124,16 @@ export const gridStyles = [
       outline-offset: -1px;
       z-index: 1;
     }
-    [role='gridcell']:has(bdi) {
+    [role='gridcell'] {
       align-content: center;
       font-size: 0.6875rem;
     }
-    [role='gridcell']:has(bdi) span {
+    [role='gridcell'] span {
       font-weight: 400;
     }
+    /* It keeps its line while it is empty, so that the term stays in place when the content arrives. */
     bdi {
+      min-block-size: 1.2em;
       max-inline-size: 100%;
       overflow: hidden;
       text-overflow: ellipsis;

@@ -7,6 +7,8 @@ import type { LogSummary } from '../../../node/contract.ts';
 const MAX_COLUMNS = 12;
 /** Room for a word in a marked box without an entry, in characters. */
 const MARKED_WIDTH = 5;
+/** Once writes fill the strip, all get the smallest of these widths that fits each known one. So no box moves any more. */
+const WRITE_WIDTHS = [6, 10, 15];
 
 /** An entry of one log, or the place where the log has none. */
 export interface Box extends Cell {
@@ -32,8 +34,14 @@ export function columnsOf(
   marked: number | null,
 ): readonly Column[] {
   const labelOf = labelsOf(entries);
+  const needed = (entries ?? []).map(({ index, term }) => {
+    const { kind, text } = labelOf(index, term);
+    return kind === 'write' ? String(term).length + 1 + text.length : 0;
+  });
+  const widest = Math.max(0, ...needed);
+  const writeWidth = widest === 0 ? 0 : (WRITE_WIDTHS.find((width) => width >= widest) ?? widest);
   const last = marked ?? Math.max(0, ...logs.map((log) => log?.last ?? 0));
-  return Array.from({ length: Math.min(MAX_COLUMNS, last) }, (_, back) => {
+  const columns = Array.from({ length: Math.min(MAX_COLUMNS, last) }, (_, back) => {
     const index = last - back;
     const isMarked = index === marked;
     const boxes = logs.map((log): Box => {
@@ -49,6 +57,9 @@ export function columnsOf(
     });
     return { index, boxes, isMarked, width: Math.max(isMarked ? MARKED_WIDTH : 0, ...boxes.map(widthOf)) };
   });
+  const hasInternal = columns.some(({ boxes }) => boxes.some(({ label }) => label.kind === 'internal'));
+  if (hasInternal || marked !== null || columns.length < MAX_COLUMNS) return columns;
+  return columns.map((column) => ({ ...column, width: Math.max(column.width, writeWidth) }));
 }
 
 function widthOf({ term, label, showsTerm }: Box): number {

@@ -77,7 +77,7 @@ const logStyles = css`
     );
     display: inline-flex;
     align-items: center;
-    justify-content: center;
+    padding-inline: 2.5px;
     gap: 0.4ch;
     inline-size: calc(var(--width) * 1ch + 8px);
     max-inline-size: 75%;
@@ -116,6 +116,7 @@ const logStyles = css`
   }
   .box.thin {
     inline-size: 6px;
+    padding: 0;
   }
   .box.none,
   .box.compacted {

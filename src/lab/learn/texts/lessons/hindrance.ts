@@ -6,7 +6,7 @@ export const testRuns = 'A consistency test is under way. Wait for its end, or c
 export const lessonElsewhere = 'A lesson is under way in another tab. It heals the cluster at its end.';
 export const broken = 'Something is broken. Press Heal, and a lesson can begin.';
 export const votesCome = 'Three tabs are open. They get their votes in a moment.';
-export const threeTabs = 'Lessons need three tabs. Open them, and come back to this one.';
+export const threeTabs = 'Lessons need three tabs. Open them, or simulate a lesson here.';
 
 export function tooMany(voters: number): string {
   return `Lessons need a cluster of three voters, and this one has ${voters}. Name three "servers" in config.json, and start a new cluster.`;

@@ -6,7 +6,6 @@ export const secondCourse = 'Second course';
 export const about = 'Three browser tabs keep one shared log. Break one and see what happens.';
 export const aboutSimulated =
   'Three simulated tabs keep one shared log. They run the same code as real tabs.';
-export const orSimulate = 'Until then, you can simulate each lesson in this tab.';
 export const simulate = 'Simulate';
 export const switchOff = 'Switch off a rule';
 export const seen = 'seen';
