@@ -37,19 +37,13 @@ and the target.`;
 
 /** Returns the page as Markdown: the headline figures, the method, and a section for each benchmark. */
 export function pageOf(rows: readonly SavedRow[], benchmarks: readonly Benchmark[]): string {
-  const main = mainRunOf(rows);
+  // The page's run is the one that measured its first figure.
+  const [main] = rows;
   const sections = benchmarks.map((benchmark) => {
     const own = rows.filter((row) => row.benchmark === benchmark.name);
     return own.length === 0 ? emptySectionOf(benchmark) : sectionOf(benchmark, own, main);
   });
   return `${[summaryOf(rows, main), METHOD, ...sections].join('\n\n')}\n`;
-}
-
-/** Returns a row of the run that measured the most benchmarks. Of equal runs, the latest wins. */
-function mainRunOf(rows: readonly SavedRow[]): SavedRow | undefined {
-  const firsts = rows.filter((row, at) => row.benchmark !== rows[at - 1]?.benchmark);
-  const size = (run: SavedRow): number => firsts.filter((row) => isSameRun(row, run)).length;
-  return [...firsts].sort((a, b) => size(b) - size(a) || timeOf(b).localeCompare(timeOf(a)))[0];
 }
 
 function isSameRun(a: SavedRow, b: SavedRow | undefined): boolean {
