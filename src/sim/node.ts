@@ -91,6 +91,7 @@ interface Run extends AssembledParts {
 /** A member of a simulated cluster. It runs the same node as a tab, with a simulated clock, disk and network. */
 export class SimNode {
   #run: Run;
+  #staysDown = false;
   /** How often this member has restarted. */
   incarnation = 0;
   /** The level that this member reads. A change counts from its next start on. */
@@ -185,7 +186,14 @@ export class SimNode {
     return this.parts.disk.crash();
   }
 
+  /** Crashes the node, and ignores the restarts that are still scheduled. */
+  crashForGood(): void {
+    this.#staysDown = true;
+    this.crash();
+  }
+
   restart(): void {
+    if (this.#staysDown) return;
     if (this.process.isAlive) this.crash();
     this.incarnation += 1;
     this.#run = this.#start();

@@ -137,7 +137,7 @@ function keepSomeInTrouble(world: World, seed: number): SimNode | null {
   world.narrate(
     `${nameOf(node.id)} stays in trouble (${['crashed', 'deaf', 'mute', 'cut off'][kind] ?? ''})`,
   );
-  if (kind === 0) node.crash();
+  if (kind === 0) node.crashForGood();
   if (kind === 1) world.nemesis.cut((_, to) => to === node.id);
   if (kind === 2) world.nemesis.cut((from) => from === node.id);
   if (kind === 3) world.nemesis.cut((from, to) => (from === node.id) !== (to === node.id));

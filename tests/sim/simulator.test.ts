@@ -26,6 +26,17 @@ describe('the simulator', () => {
     expect(hashes.size).toBe(3);
   });
 
+  it('the node that stays crashed in the liveness phase is not restarted by an earlier fault', async () => {
+    const lines: string[] = [];
+    const options = { seed: 500_277, nodes: 3, algorithm: 'raft', mutant: null } as const;
+    const { violation } = await run({ ...options, narrate: (line) => lines.push(line) });
+    // This seed crashes B 5 ms before the faults end, so its restart is still due.
+    const at = lines.findIndex((line) => line.includes('B stays in trouble (crashed)'));
+    expect(lines[at - 1]).toContain('fault: no-write');
+    expect(lines.slice(at).filter((line) => line.includes(' B: '))).toEqual([]);
+    expect(violation).toBeNull();
+  });
+
   it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
