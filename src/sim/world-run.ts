@@ -116,7 +116,7 @@ async function checkLiveness(world: World, seed: number): Promise<void> {
   await checkReads(world, healthy());
   if (world.hasRegisters) await checkRegisters(world, healthy());
   await checkStability(world, healthy());
-  await checkCoordination(world, healthy());
+  await checkCoordination(world, healthy);
 }
 
 /** Leaves at most one voter crashed, or cut off in one direction or both. The others are a majority. */
@@ -199,11 +199,17 @@ async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<
 }
 
 /** What tabs own that are gone must go, even if nobody writes. */
-async function checkCoordination(world: World, nodes: readonly SimNode[]): Promise<void> {
-  if (world.coordination === null || world.invariants.violation !== null) return;
-  world.coordination.settle(nodes);
-  await world.runUntil(world.scheduler.now + OWNED_MS);
-  world.coordination.check(nodes);
+async function checkCoordination(world: World, healthy: () => readonly SimNode[]): Promise<void> {
+  const { coordination, scheduler, invariants } = world;
+  if (coordination === null || invariants.violation !== null) return;
+  // The faulty node may have been replaced since the cluster converged. Its successor first needs the state.
+  const deadline = scheduler.now + RECOVERY_MS;
+  while (healthy().some(({ values }) => !values.hasRevisions) && scheduler.now < deadline)
+    await world.runUntil(scheduler.now + POLL_MS);
+  const nodes = healthy();
+  coordination.settle(nodes);
+  await world.runUntil(scheduler.now + OWNED_MS);
+  coordination.check(nodes);
 }
 
 /** A node that is cut off must neither disturb a working majority (§9.6) nor keep raising its term. */

@@ -37,6 +37,15 @@ describe('the simulator', () => {
     expect(violation).toBeNull();
   });
 
+  it('a member that joins during the liveness phase gets the state before it serves a watch', async () => {
+    const lines: string[] = [];
+    const options = { seed: 500_882, nodes: 3, algorithm: 'coordination', mutant: null } as const;
+    const { violation } = await run({ ...options, narrate: (line) => lines.push(line) });
+    const at = lines.findIndex((line) => line.includes('C stays in trouble'));
+    expect(lines.slice(at)).toContainEqual(expect.stringContaining('C loses its disk'));
+    expect(violation).toBeNull();
+  });
+
   it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
