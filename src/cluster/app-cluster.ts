@@ -249,7 +249,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#standIns.setHost(status);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     this.#signpost.pointTo(status?.role === 'leader' ? keys : null);
-    this.#setStatus(this.#buildStatus(this.#isSettled()));
+    // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
+    this.#setStatus(isClosed ? this.#status : this.#buildStatus(this.#isSettled()));
   }
 
   /** False for some seconds after a start. The status is looked at again then. */

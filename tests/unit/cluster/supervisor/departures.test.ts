@@ -289,6 +289,18 @@ describe('leave()', () => {
       })(),
   );
 
+  it.each([0, 1])('shows tab %i no message but the one that it is closed', (at) =>
+    inTabs(async (tabs) => {
+      const { cluster } = (await tabs.gather('ab'))[at] ?? expect.unreachable();
+      const shown: unknown[] = [];
+      cluster.addEventListener('change', ({ status: { phase, message } }) => {
+        if (phase !== 'ready' || message !== null) shown.push([phase, message]);
+      });
+      await cluster.leave();
+      expect(shown).toEqual([['closed', 'This cluster was closed.']]);
+    })(),
+  );
+
   it(
     'makes the browser forget the cluster',
     inTabs(async (tabs) => {
