@@ -91,6 +91,8 @@ export default defineConfig({
     // The page holds other people's code, whose licences want to go with it.
     license: { fileName: 'licenses.md' },
     rolldownOptions: {
+      // A busy machine would get a warning that no user can act on.
+      checks: { bundlerTimings: false },
       treeshake: { moduleSideEffects: (id) => !isUnusedIcon(id) },
       // Each text goes where it is used, and not into the first file that needs one of its module.
       optimization: { inlineConst: true },

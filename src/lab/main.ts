@@ -21,7 +21,7 @@ const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advic
   page: ['This is no page of a browser', 'Open it in a browser.'],
   'secure-address': [
     'This address is not secure',
-    'On the machine of the server, open it at localhost. For other devices, start the server with npm start -- --https --host 0.0.0.0 (installed from npm: npx tabraft --https --host 0.0.0.0), and open an https: address that it prints.',
+    'On the machine of the server, open it at localhost. For other devices, start the server with npm start -- --https --host 0.0.0.0 (in an app with the package: npx tabraft --https --host 0.0.0.0), and open an https: address that it prints.',
   ],
   feature: ['This browser cannot run a node', 'Update it, or open this page in another one.'],
   storage: [

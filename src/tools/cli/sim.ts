@@ -217,7 +217,7 @@ async function explain(
 function printSweep(result: SweepResult, realMs: number, failure: Explanation | null): void {
   const virtualS = result.virtualMs / 1000;
   const ratio = Math.round(virtualS / (realMs / 1000));
-  console.log(`${result.seeds} seeds, ${result.steps} steps`);
+  console.log(`${countOfSeeds(result.seeds)}, ${result.steps} steps`);
   console.log(`${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s, ${ratio} to 1`);
   console.log(
     `${result.operations} operations, ${result.acknowledged} answered, ${result.committed} entries committed, ${result.elections} elections`,
@@ -296,10 +296,7 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
       return mayGoOn();
     },
     onSweep: (mutant, count, seeds) => {
-      const outcome =
-        seeds === null
-          ? `survived ${maxSeeds} seeds`
-          : `caught after ${seeds === 1 ? '1 seed' : `${seeds} seeds`}`;
+      const outcome = seeds === null ? `survived ${maxSeeds} seeds` : `caught after ${countOfSeeds(seeds)}`;
       progress.clear();
       console.error(`${placeOf(mutant, count)}: ${outcome}`);
     },
@@ -311,7 +308,12 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
   return results.every(({ median }) => median !== null) ? 0 : 1;
 }
 
+function countOfSeeds(count: number): string {
+  return count === 1 ? '1 seed' : `${count} seeds`;
+}
+
 function row({ name, bug, caughtBy, seedsNeeded, median }: MutantResult, sweeps: number): string {
-  const caught = median === null ? `SURVIVED (${seedsNeeded.length} of ${sweeps} sweeps)` : `${median} seeds`;
+  const caught =
+    median === null ? `SURVIVED (${seedsNeeded.length} of ${sweeps} sweeps)` : countOfSeeds(median);
   return `${name.padEnd(26)}${caught.padEnd(14)}${(caughtBy ?? '').padEnd(48)}${bug}`;
 }
