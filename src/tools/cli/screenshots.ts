@@ -76,8 +76,8 @@ async function somethingToSee(context: BrowserContext, url: string): Promise<Pag
   }
   if (page === null) throw new Error('There are no tabs.');
   await page.evaluate(async () => {
-    for (const [at, colour] of ['teal', 'amber', 'indigo', 'coral'].entries())
-      await window.tabraft.raft.put(`colour ${at + 1}`, colour);
+    for (const [at, key] of ['a', 'b', 'c', 'd'].entries())
+      await window.tabraft.raft.put(key, String(at + 1));
   });
   // Waits until this page has the state of every member.
   await page.getByText('not heard').first().waitFor({ state: 'hidden' });
@@ -87,9 +87,10 @@ async function somethingToSee(context: BrowserContext, url: string): Promise<Pag
 }
 
 async function takeAll(page: Page, directory: string): Promise<void> {
+  let count = 0;
   const take = async (name: string): Promise<void> => {
     // Writes a value, so that messages are in flight in the picture.
-    await page.evaluate((value) => window.tabraft.raft.put('picture', value), name);
+    await page.evaluate((value) => window.tabraft.raft.put('x', value), String((count += 1)));
     const path = join(directory, `${name}.png`);
     await page.screenshot({ path });
     console.log(path);
