@@ -1,6 +1,15 @@
 import type { Page } from '@playwright/test';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
-import { agreedLeader, expect, EXTRA, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
+import {
+  agreedLeader,
+  expect,
+  EXTRA,
+  extraIf,
+  openCluster,
+  openTabs,
+  test,
+  type Tab,
+} from './support/fixtures.ts';
 import { answers, goOn, lesson, next, sentence } from './support/lesson-reader.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
@@ -134,7 +143,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 
   for (const where of ['leader', 'follower'] as const)
-    test(`the network splits, read in the tab of a ${where}`, async () => {
+    test(`the network splits, read in the tab of a ${where}`, extraIf(where === 'leader'), async () => {
       const reader = await begin(tabs, 'The network splits', where);
       const { page, leader } = reader;
       expect(await press(page, 'Split the network')).toMatch(
@@ -166,7 +175,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 
   for (const where of ['leader', 'follower'] as const)
-    test(`Figure 8, read in the tab of a ${where}`, async () => {
+    test(`Figure 8, read in the tab of a ${where}`, extraIf(where === 'leader'), async () => {
       const reader = await begin(tabs, 'Figure 8', where);
       const { page, own } = reader;
       expect(await press(page, `Cut ${own} off, and write`)).toContain('That is part (a) of the figure.');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { MonitorReport } from '../../src/tools/cli/merge-files.ts';
 import { runClient, type ClientResult } from './support/client-command.ts';
 import { runCommand } from './support/command.ts';
-import { expect, test, TestServer } from './support/fixtures.ts';
+import { expect, extraIf, test, TestServer } from './support/fixtures.ts';
 import { buildMutants } from './support/mutant-build.ts';
 
 /** `npm run test:nemesis` makes it 90; whatever it is, every kind of fault has to strike. */
@@ -55,27 +55,29 @@ async function expectGoodTrace(logDir: string): Promise<void> {
   expect(replayed.status).toBe(0);
 }
 
-test('both algorithms are linearizable while every fault strikes, and the trace says the same', async ({
-  server,
-  profile,
-}) => {
-  const seed = Math.floor(Math.random() * 1e6);
-  const { reports, status, err } = await nemesis(server.url, seed, profile, ['--duration', `${SECONDS}s`]);
-  expect(reports.map(({ algorithm }) => algorithm)).toEqual(['raft', 'abd']);
-  for (const report of reports) {
-    expect(report.error ?? 'it passed', err).toBe('it passed');
-    expect(report).toMatchObject({ passed: true, verdict: 'linearizable' });
-    expect(report.completed).toBeGreaterThanOrEqual((SECONDS * 100) / 3);
-    expect(Object.keys(report.faults).sort()).toEqual([...EVERY_FAULT].sort());
-    const description = `${report.algorithm}: ${report.completed} operations in ${(report.durationMs / 1000).toFixed(0)} s`;
-    test.info().annotations.push({ type: 'measured', description });
-  }
-  expect(reports[0]?.steps).toContainEqual(
-    expect.stringMatching(/^the library: [1-9]\d* transactions, [1-9]\d* locks/),
-  );
-  expect(status).toBe(0);
-  await expectGoodTrace(profile);
-});
+for (const algorithm of ['raft', 'abd']) {
+  const title = `${algorithm} is linearizable while every fault strikes, and the trace says the same`;
+  test(title, extraIf(algorithm === 'abd'), async ({ server, profile }) => {
+    const seed = Math.floor(Math.random() * 1e6);
+    const options = ['--algorithm', algorithm, '--duration', `${SECONDS}s`];
+    const { reports, status, err } = await nemesis(server.url, seed, profile, options);
+    expect(reports.map((report) => report.algorithm)).toEqual([algorithm]);
+    for (const report of reports) {
+      expect(report.error ?? 'it passed', err).toBe('it passed');
+      expect(report).toMatchObject({ passed: true, verdict: 'linearizable' });
+      expect(report.completed).toBeGreaterThanOrEqual((SECONDS * 100) / 3);
+      expect(Object.keys(report.faults).sort()).toEqual([...EVERY_FAULT].sort());
+      const description = `${report.completed} operations in ${(report.durationMs / 1000).toFixed(0)} s`;
+      test.info().annotations.push({ type: 'measured', description });
+    }
+    if (algorithm === 'raft')
+      expect(reports[0]?.steps).toContainEqual(
+        expect.stringMatching(/^the library: [1-9]\d* transactions, [1-9]\d* locks/),
+      );
+    expect(status).toBe(0);
+    await expectGoodTrace(profile);
+  });
+}
 
 test('the same nemesis catches a mutant of each algorithm', async ({ profile }) => {
   test.setTimeout(180_000 + MAX_RUNS * 60_000);

@@ -18,6 +18,7 @@ declare global {
 export const MAIN = { tag: '@main' };
 /** Marks long variants of other tests. `npm run test:all` runs them, and the gate has no time for them. */
 export const EXTRA = { tag: '@extra' };
+export const extraIf = (isExtra: boolean): { tag?: string } => (isExtra ? EXTRA : {});
 
 export const ROOT = join(import.meta.dirname, '../../..');
 
