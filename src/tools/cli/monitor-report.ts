@@ -2,6 +2,7 @@ import { TRACE_INVARIANTS, type EventReference, type TraceVerdict } from '../../
 import { countOf, runOf } from '../../trace/event.ts';
 import { textTime } from '../../trace/formats.ts';
 import type { MonitorReport } from './merge-files.ts';
+import { plural } from './plural.ts';
 
 const SHOWN = 10;
 /** A smaller change of a clock's offset within a run is not worth a line. */
@@ -78,8 +79,4 @@ function verdictLines({ invariant, verdict, checked, violations }: TraceVerdict)
 
 function eventLine({ name, node, seq, time }: EventReference): string {
   return `    ${textTime(time)} ${name ?? node} ${runOf(seq)}:${countOf(seq)}`;
-}
-
-function plural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
 }

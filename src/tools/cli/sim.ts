@@ -19,6 +19,7 @@ import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 import type { RunResult } from '../../sim/result.ts';
+import { plural } from './plural.ts';
 
 const USAGE = usageOf(
   'sim',
@@ -217,7 +218,7 @@ async function explain(
 function printSweep(result: SweepResult, realMs: number, failure: Explanation | null): void {
   const virtualS = result.virtualMs / 1000;
   const ratio = Math.round(virtualS / (realMs / 1000));
-  console.log(`${countOfSeeds(result.seeds)}, ${result.steps} steps`);
+  console.log(`${plural(result.seeds, 'seed')}, ${result.steps} steps`);
   console.log(`${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s, ${ratio} to 1`);
   console.log(
     `${result.operations} operations, ${result.acknowledged} answered, ${result.committed} entries committed, ${result.elections} elections`,
@@ -296,7 +297,7 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
       return mayGoOn();
     },
     onSweep: (mutant, count, seeds) => {
-      const outcome = seeds === null ? `survived ${maxSeeds} seeds` : `caught after ${countOfSeeds(seeds)}`;
+      const outcome = seeds === null ? `survived ${maxSeeds} seeds` : `caught after ${plural(seeds, 'seed')}`;
       progress.clear();
       console.error(`${placeOf(mutant, count)}: ${outcome}`);
     },
@@ -308,12 +309,8 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
   return results.every(({ median }) => median !== null) ? 0 : 1;
 }
 
-function countOfSeeds(count: number): string {
-  return count === 1 ? '1 seed' : `${count} seeds`;
-}
-
 function row({ name, bug, caughtBy, seedsNeeded, median }: MutantResult, sweeps: number): string {
   const caught =
-    median === null ? `SURVIVED (${seedsNeeded.length} of ${sweeps} sweeps)` : countOfSeeds(median);
+    median === null ? `SURVIVED (${seedsNeeded.length} of ${sweeps} sweeps)` : plural(median, 'seed');
   return `${name.padEnd(26)}${caught.padEnd(14)}${(caughtBy ?? '').padEnd(48)}${bug}`;
 }

@@ -7,7 +7,10 @@ import type { LogSummary } from '../../../node/contract.ts';
 const MAX_COLUMNS = 12;
 /** Room for a word in a marked box without an entry, in characters. */
 const MARKED_WIDTH = 5;
-/** Once writes fill the strip, all get the smallest of these widths that fits each known one. So no box moves any more. */
+/**
+ * Box widths, in characters. When the strip shows only writes, each box gets the smallest width that fits the longest
+ * known write. Equal boxes do not shift when a new write arrives.
+ */
 const WRITE_WIDTHS = [6, 10, 15];
 
 /** An entry of one log, or the place where the log has none. */
@@ -34,12 +37,6 @@ export function columnsOf(
   marked: number | null,
 ): readonly Column[] {
   const labelOf = labelsOf(entries);
-  const needed = (entries ?? []).map(({ index, term }) => {
-    const { kind, text } = labelOf(index, term);
-    return kind === 'write' ? String(term).length + 1 + text.length : 0;
-  });
-  const widest = Math.max(0, ...needed);
-  const writeWidth = widest === 0 ? 0 : (WRITE_WIDTHS.find((width) => width >= widest) ?? widest);
   const last = marked ?? Math.max(0, ...logs.map((log) => log?.last ?? 0));
   const columns = Array.from({ length: Math.min(MAX_COLUMNS, last) }, (_, back) => {
     const index = last - back;
@@ -59,6 +56,12 @@ export function columnsOf(
   });
   const hasInternal = columns.some(({ boxes }) => boxes.some(({ label }) => label.kind === 'internal'));
   if (hasInternal || marked !== null || columns.length < MAX_COLUMNS) return columns;
+  const needed = (entries ?? []).map(({ index, term }) => {
+    const { kind, text } = labelOf(index, term);
+    return kind === 'write' ? String(term).length + 1 + text.length : 0;
+  });
+  const widest = Math.max(0, ...needed);
+  const writeWidth = widest === 0 ? 0 : (WRITE_WIDTHS.find((width) => width >= widest) ?? widest);
   return columns.map((column) => ({ ...column, width: Math.max(column.width, writeWidth) }));
 }
 
