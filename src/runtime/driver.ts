@@ -9,6 +9,7 @@ import { isSameSnapshot, type Raft } from '../core/raft/state.ts';
 import { messageOf } from '../core/error-text.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 import type { Clock } from './clock.ts';
+import { CommitIndexWriter } from './commit-index-writer.ts';
 import { Disk } from './disk.ts';
 import { Outbox } from './outbox.ts';
 import { PendingRequests } from './pending-requests.ts';
@@ -58,6 +59,7 @@ type OnResult = (result: OperationResult) => void;
 export class Driver {
   /** Also takes the writes of the registers, so that they are merged with Raft's. */
   readonly disk: Disk;
+  readonly #commitIndexWriter: CommitIndexWriter;
   readonly #ticker: Ticker;
   #inputs: Input[] = [];
   #isScheduled = false;
@@ -78,6 +80,7 @@ export class Driver {
   ) {
     this.#requests = new PendingRequests(options.firstRequest);
     this.disk = new Disk(deps.storage, (error) => this.fail(error));
+    this.#commitIndexWriter = new CommitIndexWriter(deps.clock, raft, this.disk);
     this.#outbox = new Outbox((message) => deps.send(message));
     const snapshotDeps = {
       machine: deps.machine,
@@ -103,7 +106,7 @@ export class Driver {
       onGap: (gapMs) => this.#onGap(gapMs),
     });
     this.#ticker.start();
-    // Applies what was committed before the restart, without waiting for a tick.
+    // Applies what was committed before the restart. That turn precedes the first call, which comes in a later task.
     this.#schedule();
   }
 
@@ -189,6 +192,7 @@ export class Driver {
     if (this.#isPaused || this.#stopped !== null) return;
     this.#isPaused = true;
     this.#ticker.stop();
+    this.#commitIndexWriter.cancel();
     this.#outbox.setPaused(true);
     this.deps.onEvent({ kind: 'paused' });
     this.deps.onTurn();
@@ -233,6 +237,7 @@ export class Driver {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
     this.#ticker.stop();
+    this.#commitIndexWriter.cancel();
     this.#snapshots.cancel();
     this.#inputs = [];
     this.#outbox.clear();
@@ -299,6 +304,7 @@ export class Driver {
       this.stop(messageOf(error));
     }
     this.#ticker.scheduleWake();
+    if (this.stoppedReason === null && !this.isPaused) this.#commitIndexWriter.onTurn();
     this.deps.onTurn();
   }
 

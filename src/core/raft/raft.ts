@@ -292,8 +292,8 @@ function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
 function emitWrites(raft: Raft): void {
   const { term, votedFor, commitIndex, writtenHardState } = raft;
   const isNewVote = term !== writtenHardState.term || votedFor !== writtenHardState.votedFor;
-  // A new commit index alone is not worth a write: it travels with the next one. The exception is a server that it
-  // removes from the cluster, which must know that after a restart.
+  // A new commit index alone is not worth a write: it travels with the next one, or the driver stores it once the node
+  // is idle. The exception is a server that it removes from the cluster, which must know that after a restart.
   const isRemoval = raft.removed && commitIndex > writtenHardState.commitIndex;
   const hasEntries = raft.unwrittenFrom <= raft.log.lastIndex;
   const isIdle = !hasEntries && raft.removeFrom === null && !raft.unwrittenSnapshot;
