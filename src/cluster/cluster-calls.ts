@@ -1,6 +1,7 @@
 import { checkNames } from '../config/option-names.ts';
 import { checkKey } from '../runtime/text-checks.ts';
 import { invalid } from './cluster-error.ts';
+import { consistencyOf, timeoutOf } from './data/call-options.ts';
 import { createLiveView } from './data/live.ts';
 import { createPresence, type OwnPresence } from './data/presence.ts';
 import type { Writable } from './data/schemas.ts';
@@ -94,14 +95,19 @@ export class ClusterCalls<V> extends EventTarget {
     return own.presence;
   }
 
-  /** The read brings this tab's copy up to date. The worker then writes the file from that copy. */
+  /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
   async export(options: T.ReadOptions = {}): Promise<Blob> {
     const { data, supervisor, setup } = this.#deps;
     const problem = checkNames(options, ['consistency', 'timeoutMs']);
     if (problem !== null) throw invalid(problem);
-    await data.items([], options);
+    const call = { method: 'capture', consistency: consistencyOf(options) } as const;
+    const captured = await data.calls.call(call, timeoutOf(options, data.deps.config));
+    if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
     const { run } = supervisor;
-    const file = run?.isRunning === true ? await run.node.backup(setup.app ?? '').catch(nullIfGone) : null;
+    const file =
+      run?.isRunning === true
+        ? await run.node.backup(setup.app ?? '', captured.value).catch(nullIfGone)
+        : null;
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }

@@ -11,7 +11,8 @@ export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
   gist: (status) => [gistOf(status), status.resent],
   backups: {
-    write: ({ core }, app, { inShortTasks }) => writeBackup(core.values, app, inShortTasks),
+    write: ({ operations }, app, capture, { inShortTasks }) =>
+      writeBackup(operations.takeCapture(capture), app, inShortTasks),
     read: readBackup,
   },
 };

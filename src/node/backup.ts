@@ -8,6 +8,7 @@ import { encodingOf } from '../text/decode.ts';
 import { LineSplitter } from '../text/lines.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { Backup } from './contract.ts';
+import type { Capture } from './node-operations.ts';
 import type { WorkerPlatform } from './platform.ts';
 
 /** Writes and reads backups. docs/library-reference.md describes the format. */
@@ -20,16 +21,16 @@ const CHUNK_SIZE = 1024 * 1024;
 /** The message says what is wrong with the file. */
 export class BackupError extends Error {}
 
-/** Takes the state as it is at the call. The node goes on meanwhile. */
+/** The node goes on meanwhile. */
 export async function writeBackup(
-  values: KeyValueMachine,
+  { revision, view }: Capture,
   app: string,
   inShortTasks: WorkerPlatform['inShortTasks'],
 ): Promise<Blob> {
   const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
   const chunks: Blob[] = [];
-  let [text, keys] = [lineOf({ format: FORMAT, version: VERSION, app, revision: values.revision }), 0];
-  await inShortTasks(values.view().items(), ([key, read]) => {
+  let [text, keys] = [lineOf({ format: FORMAT, version: VERSION, app, revision }), 0];
+  await inShortTasks(view.items(), ([key, read]) => {
     const { value, owner } = read();
     if (owner !== 0) return;
     keys += 1;

@@ -211,6 +211,8 @@ export type OperationCall =
       /** It sets an ephemeral key. */
       readonly needsOwner?: boolean;
     }
+  /** A read that keeps the whole state. Its result names that state for `NodeApi.backup`. */
+  | { readonly method: 'capture'; readonly consistency: Consistency }
   /** Reads the queues of all locks. */
   | { readonly method: 'locks' }
   /** Gives up this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
@@ -234,6 +236,7 @@ export type LocksResult =
 
 interface Results {
   readonly items: ItemsResult;
+  readonly capture: { readonly outcome: 'ok'; readonly value: string } | Failure;
   readonly locks: LocksResult;
   readonly leave: ReadResult;
   readonly transact: WriteResult;
@@ -322,8 +325,8 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
-  /** The keys that this node holds now, without the ephemeral ones. */
-  backup(app: string): Promise<Blob>;
+  /** The keys that the operation `capture` has kept, without the ephemeral ones. Called once for each capture. */
+  backup(app: string, capture: string): Promise<Blob>;
   /** Stays for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a result. */
   handOver(wish: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
   /** Resolves once another worker waits for this member's lock. */

@@ -1,4 +1,6 @@
 import type { RegisterResult } from '../core/abd/interface.ts';
+import { assert } from '../core/assert.ts';
+import type { TableView } from '../core/kv/item-table.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import { decodeResult, type Refusal } from '../core/kv/transaction.ts';
 import type { Failure, WriteResult } from '../runtime/results.ts';
@@ -23,6 +25,12 @@ export type Follow = <T, R extends { readonly outcome: string }>(
   done: (answer: R) => void,
 ) => (result: T) => void;
 
+/** All keys at one revision. The state machine may change while a caller reads them. */
+export interface Capture {
+  readonly revision: number;
+  readonly view: TableView;
+}
+
 const LEFT = { outcome: 'ok', value: null } as const;
 const NO_REGISTERS: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node has no registers.' };
 
@@ -33,6 +41,9 @@ type Done<R> = (result: R) => void;
  * slow.
  */
 export class NodeOperations implements OperationHandlers {
+  readonly #captures = new Map<string, Capture>();
+  #captureCount = 0;
+
   constructor(private readonly deps: NodeOperationDeps) {}
 
   transact(
@@ -61,6 +72,19 @@ export class NodeOperations implements OperationHandlers {
     const answerOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
     const about = 'limit' in of ? of.from : (of[0] ?? null);
     this.deps.calls.read(timeoutMs, this.#traced('read', about, answerOf, done));
+  }
+
+  /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
+  capture(done: Done<ResultOf<'capture'>>, { consistency }: CallOf<'capture'>, timeoutMs: number): void {
+    if (consistency === 'local') done(this.#capture());
+    else this.deps.calls.read(timeoutMs, (failure) => done(failure ?? this.#capture()));
+  }
+
+  takeCapture(name: string): Capture {
+    const capture = this.#captures.get(name);
+    assert(capture !== undefined, 'the page takes each capture once');
+    this.#captures.delete(name);
+    return capture;
   }
 
   locks(done: Done<LocksResult>, _: CallOf<'locks'>, timeoutMs: number): void {
@@ -100,6 +124,14 @@ export class NodeOperations implements OperationHandlers {
     const onResult = this.#traced('register write', key, registerWriteOf, done);
     if (this.deps.registers === null) done(NO_REGISTERS);
     else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
+  }
+
+  #capture(): ResultOf<'capture'> {
+    const { values } = this.deps;
+    this.#captureCount += 1;
+    const name = String(this.#captureCount);
+    this.#captures.set(name, { revision: values.revision, view: values.view() });
+    return { outcome: 'ok', value: name };
   }
 
   #items(of: readonly string[] | KeyRange): ItemsResult {

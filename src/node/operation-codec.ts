@@ -10,7 +10,7 @@ import type { ItemView } from './item-view.ts';
  * from the same build, so invalid data is a bug.
  */
 
-const METHODS = ['locks', 'leave', 'transact', 'readRegister', 'writeRegister', 'items'] as const;
+const METHODS = ['locks', 'leave', 'transact', 'readRegister', 'writeRegister', 'items', 'capture'] as const;
 const ANSWERS = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
@@ -22,6 +22,9 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
   switch (call.method) {
     case 'locks':
     case 'leave':
+      return;
+    case 'capture':
+      writer.bool(call.consistency === 'local');
       return;
     case 'items':
       writer.bool(call.consistency === 'local');
@@ -48,6 +51,8 @@ export function readCall(reader: Reader): OperationCall {
     case 'locks':
     case 'leave':
       return { method };
+    case 'capture':
+      return { method, consistency: reader.bool() ? 'local' : 'linearizable' };
     case 'items':
       return { method, consistency: reader.bool() ? 'local' : 'linearizable', of: readKeys(reader) };
     case 'transact':

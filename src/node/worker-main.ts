@@ -65,7 +65,7 @@ export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C ex
   gist(status: S): unknown;
   /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
   readonly backups?: {
-    write(node: N, app: string, platform: WorkerPlatform): Promise<Blob>;
+    write(node: N, app: string, capture: string, platform: WorkerPlatform): Promise<Blob>;
     read(backup: Backup, config: C): Promise<BootstrapState>;
   };
   /** Deletes other data that this kind of node has stored for a member. */
@@ -108,7 +108,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       status: () => this.status(),
       bootstrapState: () => this.node.bootstrapState(),
-      backup: (app) => this.#backups.write(this.node, app, this.platform),
+      backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),

@@ -6,6 +6,10 @@ const withLimits = (limits: object) => ({
   config: { ...NODE_DEFAULTS, limits: { ...NODE_DEFAULTS.limits, ...limits } },
 });
 
+async function keysIn(backup: Blob): Promise<string[]> {
+  return Array.from((await backup.text()).matchAll(/"key":"(.*?)"/g), ([, key = '']) => key).sort();
+}
+
 describe.each([
   ['leader', 0],
   ['follower', 1],
@@ -34,6 +38,59 @@ describe.each([
         values.map((value) => Promise.all([cluster.put('a', value, options), cluster.get('a', options)])),
       );
       expect(pairs.map(([, read]) => read?.value)).toEqual(values);
+    }),
+  );
+
+  it(
+    'a backup has the writes before it, and none after it',
+    inTabs(async (tabs) => {
+      const { cluster } = (await tabs.openThree())[at];
+      const [first, one, , two, , none] = await Promise.all([
+        cluster.put('game/1', 'won'),
+        cluster.export(),
+        cluster.put('game/2', 'lost'),
+        cluster.export(),
+        cluster.delete({ prefix: 'game/' }),
+        cluster.export(),
+      ]);
+      expect(await Promise.all([one, two, none].map(keysIn))).toEqual([['game/1'], ['game/1', 'game/2'], []]);
+      expect(await one.text()).toContain(`"revision":${first.revision}}`);
+    }),
+  );
+
+  it.each(['linearizable', 'local'] as const)(
+    'a %s backup precedes a later delete, also while the node restarts',
+    (consistency) =>
+      inTabs(
+        async (tabs) => {
+          const { cluster, tab } = (await tabs.openThree())[at];
+          const archive = async (): Promise<string[]> => {
+            const [backup] = await Promise.all([cluster.export({ consistency }), cluster.delete('game')]);
+            return keysIn(backup);
+          };
+          await cluster.put('game', 'won');
+          expect(await archive()).toEqual(['game']);
+
+          await cluster.put('game', 'lost');
+          await tabs.sleep(1000);
+          tab.worker?.crash();
+          await tabs.until(() => cluster.status.phase === 'starting');
+          expect(await archive()).toEqual(['game']);
+        },
+        { portMs: [20, 40] },
+      )(),
+  );
+
+  it(
+    'a backup fails if the node ends before the file is written',
+    inTabs(async (tabs) => {
+      const { cluster, tab } = (await tabs.openThree())[at];
+      await cluster.put('game', 'won');
+      const backup = cluster.export({ consistency: 'local' }).catch((error: unknown) => error);
+      await cluster.get('game', { consistency: 'local' });
+      tab.worker?.crash();
+      expect(await backup).toMatchObject({ code: 'not-running', outcome: 'failed' });
+      expect(await keysIn(await cluster.export())).toEqual(['game']);
     }),
   );
 
