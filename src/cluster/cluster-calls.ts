@@ -1,13 +1,15 @@
 import { checkNames } from '../config/option-names.ts';
 import { checkKey } from '../runtime/text-checks.ts';
 import { invalid } from './cluster-error.ts';
+import type { QuorumState } from './data/absent-entries.ts';
 import { consistencyOf, timeoutOf } from './data/call-options.ts';
 import { createLiveView } from './data/live.ts';
-import { createPresence, type OwnPresence } from './data/presence.ts';
+import { Presences } from './data/presence.ts';
 import type { Writable } from './data/schemas.ts';
 import type { SharedData } from './data/shared-data.ts';
 import { Transactions } from './data/transactions.ts';
 import type { Platform } from './platform.ts';
+import type { ClusterStatus } from './status.ts';
 import { nullIfGone } from './supervisor/node-calls.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
 import { ENDED } from './supervisor/operation-calls.ts';
@@ -15,22 +17,31 @@ import type * as T from './types.ts';
 
 interface CallsDeps<V> {
   readonly data: SharedData<V>;
+  readonly listeners: Set<() => void>;
   readonly supervisor: { readonly run: NodeHandle | null };
   readonly setup: { readonly platform: Platform; readonly app: string | null };
 }
 
 /** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
-export class ClusterCalls<V> extends EventTarget {
+export abstract class ClusterCalls<V> extends EventTarget {
   readonly #deps: CallsDeps<V>;
   readonly #transactions: Transactions<V>;
-  readonly #presences = new Map<string, OwnPresence<V>>();
+  readonly #presences: Presences<V>;
 
   constructor(deps: CallsDeps<V>) {
     super();
     this.#deps = deps;
     this.#transactions = new Transactions(deps.data, () => deps.setup.platform.random());
-    this.addEventListener('change', () => this.#presences.forEach((own) => own.onChange()));
+    this.#presences = new Presences({
+      data: deps.data,
+      memberOf: () => deps.supervisor.run?.memberId ?? null,
+      quorumOf: () => quorumOf(this.status),
+      isReached: (member) => isReached(deps.supervisor.run, member),
+    });
+    deps.listeners.add(() => this.#presences.onChange());
   }
+
+  abstract get status(): ClusterStatus;
 
   get locks(): T.LockManager {
     return this.#deps.data.locks;
@@ -86,13 +97,9 @@ export class ClusterCalls<V> extends EventTarget {
   }
 
   presence(name: string): T.Presence<V> {
-    const { data, supervisor } = this.#deps;
+    const { data } = this.#deps;
     if (checkKey(name, data.deps.config.limits.keyBytes) !== null) throw invalid('presence: expected a name');
-    const memberOf = (): string | null => supervisor.run?.memberId ?? null;
-    const own =
-      this.#presences.get(name) ?? createPresence(data, name, memberOf, () => this.#presences.delete(name));
-    this.#presences.set(name, own);
-    return own.presence;
+    return this.#presences.hold(name);
   }
 
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
@@ -111,4 +118,17 @@ export class ClusterCalls<V> extends EventTarget {
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }
+}
+
+function quorumOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
+  if (hasQuorum) return 'present';
+  return outage === null || outage.cause === 'election' ? 'unknown' : 'lost';
+}
+
+function isReached(run: NodeHandle | null, member: string): boolean {
+  const { members = [], voting } = run?.status ?? {};
+  return (
+    members.some(({ id, reachable }) => id === member && reachable) &&
+    voting?.ending?.includes(member) !== true
+  );
 }

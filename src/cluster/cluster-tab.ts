@@ -56,6 +56,8 @@ const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This clust
 export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
+  /** Called after each change of the member or its node, once the owner has handled it. */
+  readonly listeners = new Set<() => void>();
   /** This opening's key of `tabStorage` for each cluster that it has been in. */
   readonly #memoryKeys = new Map<string, string>();
   #owner: TabOwner<H, C> | null = null;
@@ -147,6 +149,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     this.data.setNode(stop === null && run?.isRunning === true ? run.operations : null, stop);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
     this.#owner?.onChange();
+    for (const listener of this.listeners) listener();
   }
 
   /** Why no node will run. Null: one runs, or starts. */

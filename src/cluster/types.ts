@@ -209,8 +209,13 @@ export interface LiveView<V> {
 export interface Presence<V> extends LiveView<V> {
   /** The key of this tab's entry. A reload keeps it. */
   readonly key: string;
-  /** Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is lost. */
+  /**
+   * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
+   * lost. Resolves once this value or a later one is stored.
+   */
   readonly set: (value: Writable<V> | null) => Promise<void>;
+  /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
+  readonly close: () => void;
 }
 
 /** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
@@ -267,7 +272,10 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
   /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
   live<P extends string>(scope: LiveScope<P>): LiveView<ValueUnder<V, S, P>>;
-  /** Who is there. The entries are ephemeral keys under `name/`. Each call with one name returns the same object. */
+  /**
+   * Who is there. The entries are ephemeral keys under `name/`. Each call with one name returns the same object, which
+   * stays open until each caller has closed it.
+   */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
   /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
   export(options?: ReadOptions): Promise<Blob>;

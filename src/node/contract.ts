@@ -138,6 +138,8 @@ export interface VotingStatus {
   readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
   /** The members whose tabs are known to be closed. */
   readonly left: readonly string[];
+  /** The members that a stand-in or a closing tab runs. Absent: there are none. */
+  readonly ending?: readonly string[];
 }
 
 /** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */

@@ -108,6 +108,9 @@ export class Departures {
       lastTerm: raft.log.lastTerm,
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),
+      ending: allMembers(configuration).flatMap(({ id }) =>
+        (this.#roster.wishOf(id) ?? 'stay') === 'stay' ? [] : id,
+      ),
     };
   }
 

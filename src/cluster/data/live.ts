@@ -2,18 +2,12 @@ import type { WatchMessage } from '../../node/contract.ts';
 import type { ItemView } from '../../node/item-view.ts';
 import { checkNames } from '../../config/option-names.ts';
 import { invalid, type ClusterError } from '../cluster-error.ts';
-import type { Entry, LiveScope, LiveView, Snapshot } from '../types.ts';
+import type { Entry, LiveScope, LiveView } from '../types.ts';
 import type { SharedData } from './shared-data.ts';
+import { createViewStore } from './view-store.ts';
 
 /** A node that has answered a write has applied it. Only a node that has ended since takes longer to say so. */
 const SHOWN_WITHIN_MS = 5000;
-
-const LOADING: Snapshot<never> = Object.freeze({
-  loaded: false,
-  revision: 0,
-  entries: Object.freeze([]),
-  error: null,
-});
 
 interface Known<V> {
   readonly item: ItemView;
@@ -27,26 +21,11 @@ export function createLiveView<V>(data: SharedData<V>, given: LiveScope): LiveVi
   if (problem !== null) throw invalid(`live: ${problem}`);
   const scope = data.scopeOf(given);
   const name = 'key' in scope ? scope.key : scope.prefix;
-  const listeners = new Set<(snapshot: Snapshot<V>) => void>();
+  const { publish, ...store } = createViewStore<V>(data.deps.platform.clock);
   /** The writes that wait for this view, with their revisions. */
   const waiting = new Map<() => void, number>();
   let known = new Map<string, Known<V>>();
-  let snapshot: Snapshot<V> = LOADING;
   let reached = 0;
-
-  const publish = (changes: Partial<Snapshot<V>>): void => {
-    snapshot = Object.freeze({ ...snapshot, ...changes });
-    for (const listener of [...listeners]) {
-      try {
-        if (listeners.has(listener)) listener(snapshot);
-      } catch (error) {
-        // The page reports it, as it does for an event listener.
-        data.deps.platform.clock.soon(() => {
-          throw error;
-        });
-      }
-    }
-  };
 
   const onMessage = (message: WatchMessage): void => {
     if (message.type === 'state' || message.changes.length > 0) {
@@ -93,16 +72,7 @@ export function createLiveView<V>(data: SharedData<V>, given: LiveScope): LiveVi
   data.views.add(untilShown);
   void follow();
 
-  return {
-    getSnapshot: () => snapshot,
-    subscribe: (listener) => {
-      const own = (next: Snapshot<V>): void => listener(next);
-      listeners.add(own);
-      listener(snapshot);
-      return () => void listeners.delete(own);
-    },
-    close: () => void watch.return(),
-  };
+  return { ...store, close: () => void watch.return() };
 }
 
 /** Keeps the entries that have not changed. */

@@ -1,102 +1,130 @@
-import { sleep } from '../../runtime/clock.ts';
 import { invalid } from '../cluster-error.ts';
-import type { Change, Presence } from '../types.ts';
-import { instructionsOf } from './instructions.ts';
+import type { LiveView, Presence } from '../types.ts';
+import { AbsentEntries, type QuorumState } from './absent-entries.ts';
 import { createLiveView } from './live.ts';
+import { OwnEntry } from './own-entry.ts';
 import type { SharedData } from './shared-data.ts';
+import { createViewStore, LOADING } from './view-store.ts';
 
-const RETRY_MS = 1000;
-
-/** `onChange` must be called when this tab's member may be another one. */
-export interface OwnPresence<V> {
-  readonly presence: Presence<V>;
-  onChange(): void;
+export interface PresenceDeps<V> {
+  readonly data: SharedData<V>;
+  /** This tab's member. Null: it has none now. */
+  memberOf(): string | null;
+  quorumOf(): QuorumState;
+  /** Whether this tab reaches an open tab that runs the member. */
+  isReached(member: string): boolean;
 }
 
 /**
- * One ephemeral key for each tab, named after its member. A reloaded tab has the same member and replaces its former entry.
- * A duplicated tab has another one.
+ * The presences of one opening. Each has one ephemeral key for each tab, named after its member. A reloaded tab has the
+ * same member and replaces its former entry. A duplicated tab has another one.
  */
-export function createPresence<V>(
-  data: SharedData<V>,
-  name: string,
-  memberOf: () => string | null,
-  onClose: () => void,
-): OwnPresence<V> {
-  const view = createLiveView(data, { prefix: `${name}/` });
-  let key = `${name}/${memberOf()}`;
-  let wanted: V | null = null;
-  /** The keys of this tab's earlier members, which the next write deletes. */
-  const former = new Set<string>();
-  let isDirty = false;
-  let isWriting = false;
-  let isClosed = false;
-  let writing = Promise.resolve();
+export class Presences<V> {
+  readonly #held = new Map<string, HeldPresence<V>>();
+  /** An entry outlives its presence until it is removed. So the writes of the next presence cannot overtake that. */
+  readonly #entries = new Map<string, OwnEntry<V>>();
 
-  const changeOf = (value: V | null): Change<V> =>
-    value === null ? { delete: key } : { put: key, value, ephemeral: true };
+  constructor(private readonly deps: PresenceDeps<V>) {}
 
-  const write = async (): Promise<void> => {
-    isWriting = true;
-    while (isDirty && data.calls.stop === null) {
-      isDirty = false;
-      const stale = [...former];
-      try {
-        await data.transact({ then: [...stale.map((old) => ({ delete: old })), changeOf(wanted)] });
-        for (const old of stale) former.delete(old);
-        isDirty ||= isMissing();
-      } catch {
-        // `set` has checked the value, so the cause is one that may pass.
-        isDirty = true;
-        await sleep(data.deps.platform.clock, RETRY_MS);
-      }
-    }
-    isWriting = false;
-  };
-  const store = (): Promise<void> => {
-    isDirty = true;
-    if (!isWriting) writing = write();
-    return writing;
-  };
-  const isMissing = (): boolean => {
-    const { loaded, entries } = view.getSnapshot();
-    return wanted !== null && loaded && !entries.some((entry) => entry.key === key);
-  };
-  const onChange = (): void => {
-    const member = memberOf();
-    if (member !== null && key !== `${name}/${member}`) {
-      if (wanted !== null) former.add(key);
-      key = `${name}/${member}`;
-      isDirty = wanted !== null;
-    }
-    if (!isWriting && (isDirty || isMissing())) void store();
-  };
-  view.subscribe(onChange);
+  /** Each call adds a holder, and each `close` takes one away. */
+  hold(name: string): Presence<V> {
+    const entry = this.#entries.get(name) ?? this.#createEntry(name);
+    const onClosed = (): void => {
+      this.#held.delete(name);
+      this.#forgetUnused(name);
+    };
+    const held = this.#held.get(name) ?? new HeldPresence(name, entry, this.deps, onClosed);
+    this.#entries.set(name, entry);
+    this.#held.set(name, held);
+    held.holders += 1;
+    return held.presence;
+  }
 
-  const set = async (value: V | null): Promise<void> => {
-    const { codec, config, schemas } = data.deps;
-    if (isClosed) throw invalid('This presence was closed.');
-    const [change] = instructionsOf({ then: [changeOf(value)] }, codec, config.limits, schemas);
-    // This is a copy, which the caller cannot change. A value that the view would leave out throws here.
-    wanted = change?.op === 'OWN' ? data.decode(key, change.val) : null;
-    await store();
-  };
-  const close = (): void => {
-    if (isClosed) return;
-    if (wanted !== null) void set(null);
-    isClosed = true;
-    view.close();
-    onClose();
-  };
-  return {
-    onChange,
-    presence: {
-      ...view,
-      set: set as Presence<V>['set'],
-      close,
+  /** This tab's member, its quorum or the tabs that it reaches may have changed. */
+  onChange(): void {
+    for (const held of this.#held.values()) held.refresh();
+  }
+
+  #createEntry(name: string): OwnEntry<V> {
+    const { deps } = this;
+    return new OwnEntry(`${name}/${deps.memberOf()}`, {
+      data: deps.data,
+      keyOf: () => (deps.memberOf() === null ? null : `${name}/${deps.memberOf()}`),
+      stored: () => this.#held.get(name)?.stored.getSnapshot() ?? LOADING,
+      onIdle: () => this.#forgetUnused(name),
+    });
+  }
+
+  #forgetUnused(name: string): void {
+    if (!this.#held.has(name) && this.#entries.get(name)?.isWriting === false) this.#entries.delete(name);
+  }
+}
+
+/** The object that all holders of one name share. It shows the stored entries without those of absent tabs. */
+class HeldPresence<V> {
+  holders = 0;
+  readonly presence: Presence<V>;
+  readonly stored: LiveView<V>;
+  readonly #shown;
+  readonly #absent: AbsentEntries;
+  #isClosed = false;
+
+  constructor(
+    private readonly name: string,
+    private readonly entry: OwnEntry<V>,
+    private readonly deps: PresenceDeps<V>,
+    private readonly onClosed: () => void,
+  ) {
+    const { clock } = deps.data.deps.platform;
+    this.stored = createLiveView(deps.data, { prefix: `${name}/` });
+    this.#shown = createViewStore<V>(clock);
+    this.#absent = new AbsentEntries(clock, () => this.refresh());
+    this.presence = {
+      getSnapshot: this.#shown.getSnapshot,
+      subscribe: this.#shown.subscribe,
+      set: (value) => this.#set(value as V | null),
+      close: () => this.#release(),
       get key() {
-        return key;
+        return entry.key;
       },
-    },
-  };
+    };
+    this.stored.subscribe(() => this.refresh());
+  }
+
+  refresh(): void {
+    if (this.#isClosed) return;
+    const { entry, deps, name } = this;
+    entry.review();
+    const stored = this.stored.getSnapshot();
+    const isReached = (key: string): boolean =>
+      key === entry.key ? entry.isSet : deps.isReached(key.slice(name.length + 1));
+    this.#absent.update(stored.entries, deps.quorumOf(), isReached);
+    const entries = stored.entries.filter(({ key }) => !this.#absent.has(key));
+    const shown = this.#shown.getSnapshot();
+    const isSame =
+      shown.loaded === stored.loaded &&
+      shown.revision === stored.revision &&
+      shown.error === stored.error &&
+      shown.entries.length === entries.length &&
+      shown.entries.every((each, at) => each === entries[at]);
+    if (!isSame) this.#shown.publish({ ...stored, entries: Object.freeze(entries) });
+  }
+
+  async #set(value: V | null): Promise<void> {
+    if (this.#isClosed) throw invalid('This presence was closed.');
+    const stored = this.entry.set(value);
+    // Without a quorum, nothing else would show or hide the tab's stored entry.
+    this.deps.data.deps.platform.clock.soon(() => this.refresh());
+    await stored;
+  }
+
+  #release(): void {
+    this.holders -= 1;
+    if (this.holders !== 0) return;
+    this.#isClosed = true;
+    if (this.entry.isSet) void this.entry.set(null);
+    this.stored.close();
+    this.#absent.close();
+    this.onClosed();
+  }
 }

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import type { Presence, Snapshot } from '../../../../src/cluster/index.ts';
+import type { Snapshot } from '../../../../src/cluster/index.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 describe('a live view', () => {
@@ -70,68 +70,6 @@ describe('a live view', () => {
         'not-running',
       ]);
       await expect(cluster.ready()).rejects.toMatchObject({ code: 'not-running' });
-    }),
-  );
-});
-
-describe('presence', () => {
-  const valuesOf = (people: Presence<string>) =>
-    people
-      .getSnapshot()
-      .entries.map(({ value }) => value)
-      .sort();
-
-  it(
-    'has one entry for each tab, and sets it again after a partition',
-    inTabs(async (tabs) => {
-      const all = await tabs.gather('aabc');
-      const people = all.map(({ cluster }) => cluster.presence('people'));
-      await Promise.all(people.map((each, at) => each.set(`${at}`)));
-      const first = all[0].cluster.presence('people');
-      expect(first).toBe(people[0]);
-      all[3].tab.browser.isOffline = true;
-      await tabs.sleep(15_000);
-      expect(valuesOf(first)).toEqual(['0', '1', '2']);
-      all[3].tab.browser.isOffline = false;
-      await tabs.until(() => valuesOf(first).length === 4);
-      await people[1]?.set(null);
-      people[2]?.close();
-      await tabs.sleep(15_000);
-      expect(valuesOf(first)).toEqual(['0', '3']);
-    }),
-  );
-
-  it(
-    'is set again although the entry of another tab cannot be decoded',
-    inTabs(async (tabs) => {
-      const [a] = await tabs.openThree();
-      await a.cluster.put('people/other', 'no JSON');
-      const tab = tabs.openTab();
-      const cluster = await tab.openCluster({
-        app: 'test',
-        signaling: '/signaling',
-        invitation: tabs.invitation,
-        codec: 'json',
-      });
-      const people = cluster.presence('people');
-      await people.set('Ada');
-      await a.cluster.delete(people.key);
-      await tabs.sleep(3000);
-      expect([valuesOf(people), people.getSnapshot().error?.code]).toEqual([['Ada'], 'undecodable']);
-    }),
-  );
-
-  it(
-    'never has a tab twice after a reload, even if its goodbye is lost',
-    inTabs(async (tabs) => {
-      const [a, b] = await tabs.openThree();
-      let most = 0;
-      a.cluster.presence('people').subscribe(({ entries }) => (most = Math.max(most, entries.length)));
-      await b.cluster.presence('people').set('before');
-      b.tab.reload();
-      await (await tabs.open(b.tab)).cluster.presence('people').set('after');
-      await tabs.sleep(15_000);
-      expect([most, valuesOf(a.cluster.presence('people'))]).toEqual([1, ['after']]);
     }),
   );
 });

@@ -1,0 +1,41 @@
+import type { Clock } from '../../runtime/clock.ts';
+import type { LiveView, Snapshot } from '../types.ts';
+
+export const LOADING: Snapshot<never> = Object.freeze({
+  loaded: false,
+  revision: 0,
+  entries: Object.freeze([]),
+  error: null,
+});
+
+/** The snapshot of a view, and its listeners. */
+export interface ViewStore<V> extends Omit<LiveView<V>, 'close'> {
+  readonly publish: (changes: Partial<Snapshot<V>>) => void;
+}
+
+export function createViewStore<V>(clock: Clock): ViewStore<V> {
+  const listeners = new Set<(snapshot: Snapshot<V>) => void>();
+  let snapshot: Snapshot<V> = LOADING;
+  return {
+    getSnapshot: () => snapshot,
+    subscribe: (listener) => {
+      const own = (next: Snapshot<V>): void => listener(next);
+      listeners.add(own);
+      listener(snapshot);
+      return () => void listeners.delete(own);
+    },
+    publish: (changes) => {
+      snapshot = Object.freeze({ ...snapshot, ...changes });
+      for (const listener of [...listeners]) {
+        try {
+          if (listeners.has(listener)) listener(snapshot);
+        } catch (error) {
+          // The page reports it, as it does for an event listener.
+          clock.soon(() => {
+            throw error;
+          });
+        }
+      }
+    },
+  };
+}
