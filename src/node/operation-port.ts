@@ -31,7 +31,8 @@ export function serveOperations(
       try {
         const done = (result: OperationAnswer): void => write((writer) => writeAnswer(writer, id, result));
         // The handler's name is the call's method, so the types match.
-        handlers[call.method](done, call as never, timeoutMs);
+        const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
+        handle.call(handlers, done, call as never, timeoutMs);
       } catch (error) {
         write((writer) => writeBug(writer, id, error));
       }
