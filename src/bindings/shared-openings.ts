@@ -22,8 +22,13 @@ export function identityOf({ app, signaling, invitation }: AnyOptions): string {
   return JSON.stringify([app, signaling, secret || (text.startsWith('#') ? '' : text)]);
 }
 
-/** Opens the cluster unless this page has it open. It is closed soon after the last user has released it. */
-export function acquire(options: AnyOptions): [opened: Promise<Cluster<unknown>>, release: () => void] {
+/**
+ * Opens the cluster unless this page has it open. It is closed soon after the last user has released it. `hold` adds
+ * another user of the same opening.
+ */
+export function acquire(
+  options: AnyOptions,
+): [opened: Promise<Cluster<unknown>>, release: () => void, hold: () => () => void] {
   const [openings, identity] = [(page[OPENINGS] ??= new Map()), identityOf(options)];
   const forget = (): void => {
     for (const [name, each] of openings) if (each === opening) openings.delete(name);
@@ -40,8 +45,6 @@ export function acquire(options: AnyOptions): [opened: Promise<Cluster<unknown>>
   };
   const opening = (openings.get(identity) as Opening | undefined) ?? open();
   openings.set(identity, opening);
-  opening.users += 1;
-  clearTimeout(opening.timer);
   const release = (): void => {
     opening.users -= 1;
     if (opening.users > 0) return;
@@ -51,5 +54,10 @@ export function acquire(options: AnyOptions): [opened: Promise<Cluster<unknown>>
       opening.opened.then((cluster) => cluster.close()).catch(() => undefined);
     }, LINGER_MS);
   };
-  return [opening.opened, release];
+  const hold = (): (() => void) => {
+    opening.users += 1;
+    clearTimeout(opening.timer);
+    return release;
+  };
+  return [opening.opened, hold(), hold];
 }
