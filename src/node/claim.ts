@@ -35,13 +35,11 @@ export async function claimMember(
   wanted: Omit<ClaimOptions, 'clusterId' | 'storage'>,
   list: () => Promise<readonly string[]>,
 ): Promise<Claim> {
-  const { preferredMember: preferred, lastLeader, isStandIn = false, mayBeRemoved = false } = wanted;
+  const { preferredMember: preferred, lastLeader, isStandIn = false, isReplaceable = false } = wanted;
   const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
     platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
   const stored = await list();
-  // Clearing the site's data deletes all members. If others remain, a sibling tab has deleted this one after its removal.
-  const wasRemoved = mayBeRemoved && stored.length > 0 && !stored.some((memberId) => memberId === preferred);
-  const isSameMember = isStandIn || (wanted.isSameMember && !wasRemoved);
+  const isSameMember = isStandIn || (wanted.isSameMember && !isReplaceable);
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
@@ -56,6 +54,8 @@ export async function claimMember(
     release();
   }
   if (isSameMember) throw ranElsewhere();
+  // Only clearing the site's data deletes all members. A new member would undo what the user has asked for.
+  if (wanted.isSameMember && (await list()).length === 0) throw deleted();
   const memberId = platform.createId() as MemberId;
   const release = await acquire(memberId, 0);
   if (release === null) throw new Error('A lock with a random name is taken: this should be impossible.');

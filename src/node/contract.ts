@@ -30,8 +30,8 @@ export interface ClaimOptions {
   readonly isSameMember: boolean;
   /** The worker claims the preferred member only if it is free now, and no other. */
   readonly isStandIn?: boolean;
-  /** The cluster removes closed tabs. If it has removed the preferred member, the worker claims another one. */
-  readonly mayBeRemoved?: boolean;
+  /** Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab. */
+  readonly isReplaceable?: boolean;
   readonly storage: StorageKind;
 }
 

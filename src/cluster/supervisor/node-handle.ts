@@ -209,7 +209,7 @@ export class NodeHandle<
         preferredMember,
         isSameMember,
         isStandIn: this.options.isStandIn ?? false,
-        mayBeRemoved: config.voting !== undefined,
+        isReplaceable: config.voting !== undefined,
         storage: config.storage.kind,
         lastLeader: this.options.platform.browserStorage.getItem(leaderKey(keys)),
       })

@@ -68,6 +68,45 @@ describe('a learner', () => {
   );
 });
 
+it.each([
+  ['the leader', 0],
+  ['a follower', 1],
+] as const)('%s goes on as a new member if another tab claims its member during a restart', (_, at) =>
+  inTabs(async (tabs) => {
+    const first = (await tabs.openThree())[at];
+    const { tab, cluster } = first;
+    const member = idOf(first);
+    const people = cluster.presence('people');
+    await people.set('first');
+    const phases = new Set<string>();
+    cluster.addEventListener('change', ({ status }) => phases.add(status.phase));
+
+    // The second restart waits a second, in which the other tab opens.
+    tab.worker?.crash();
+    await tabs.until(() => tab.notices.some((text) => text.includes('runs again')));
+    tab.worker?.crash();
+    await tabs.until(() => cluster.status.phase === 'starting');
+    const waiting = cluster.put('seat', 'Ada', { timeoutMs: 30_000 });
+    const second = await tabs.open(tabs.openTab(tab.browser));
+    expect(idOf(second)).toBe(member);
+    await second.cluster.presence('people').set('second');
+
+    await waiting;
+    await tabs.sleep(5000);
+    expect([cluster.status.phase, phases.has('stopped'), idOf(first) === member]).toEqual([
+      'ready',
+      false,
+      false,
+    ]);
+    expect(
+      people
+        .getSnapshot()
+        .entries.map(({ value }) => value)
+        .sort(),
+    ).toEqual(['first', 'second']);
+  })(),
+);
+
 it(
   'a node that stops again and again is given up, says so, and has its data after a reload',
   inTabs(async (tabs) => {
