@@ -2,7 +2,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { Log } from './logger.ts';
 import type { ClusterKeys } from './mesh/secret.ts';
-import { lastSuccessor, type Catalog, type PageEvent, type Platform } from './platform.ts';
+import { lastSuccessor, type Catalog, type PageEvent, type Platform, type UsedKeys } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 import type { Failure } from '../runtime/results.ts';
@@ -168,8 +168,8 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   }
 }
 
-/** A page that opens one cluster several times runs as many members. Each finds its own member again after a reload. */
-function freeKey(used: ReadonlySet<string>, { clusterId }: ClusterKeys): string {
+/** A tab that opens one cluster several times runs as many members. Each finds its own member again after a reload. */
+function freeKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
   for (let number = 1; ; number += 1) {
     const key = `tabraft/${clusterId}/${number}`;
     if (!used.has(key)) return key;

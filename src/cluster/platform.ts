@@ -21,8 +21,7 @@ export interface Platform {
   readonly tabStorage: HintStorage;
   /** Shared by all tabs of this browser. */
   readonly browserStorage: HintStorage;
-  /** The keys of `tabStorage` that the open clusters of this page use. */
-  readonly usedKeys: Set<string>;
+  readonly usedKeys: UsedKeys;
   /** Tells all pages of this browser, this one included, that a cluster is being deleted. */
   announceDeletion(clusterId: string): void;
   /** Returns a function that removes the listener. */
@@ -31,6 +30,13 @@ export interface Platform {
   erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
+}
+
+/** The keys of `tabStorage` that the open clusters of this tab use, in whichever frame. */
+export interface UsedKeys {
+  has(key: string): boolean;
+  add(key: string): void;
+  delete(key: string): void;
 }
 
 /**

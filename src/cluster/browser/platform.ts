@@ -4,8 +4,7 @@ import { createSecret, deriveKeys } from '../mesh/secret.ts';
 import type { HintStorage, NodeWorker, PageEvent, Platform } from '../platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
-
-const usedKeys = new Set<string>();
+import { usedKeys } from './used-keys.ts';
 
 export function browserPlatform(startWorker: () => NodeWorker): Platform {
   return {

@@ -1,0 +1,47 @@
+import type { UsedKeys } from '../platform.ts';
+
+/**
+ * The frames of one origin in a tab share its `sessionStorage`, so they must agree on who uses which key. Each of their
+ * windows keeps a table from keys to the documents that use them.
+ */
+const TABLE = Symbol.for('tabraft/used-keys');
+
+type Table = Map<string, Document>;
+
+export const usedKeys: UsedKeys = {
+  has: (key) => tables().some((table) => isShown(table.get(key))),
+  add: (key) => tables().forEach((table) => table.set(key, document)),
+  delete: (key) => tables().forEach((table) => table.delete(key)),
+};
+
+/** A frame in a shadow root is not among the frames of its parent. So the search starts at each ancestor. */
+function tables(): Table[] {
+  const windows = new Set<Window>([window]);
+  for (const each of windows) {
+    const parent = each.parent as Window | null; // A removed frame has none.
+    if (parent !== null) windows.add(parent);
+    // A window of another origin has a length and indexes, but no iterator.
+    for (const at of Array.from({ length: each.length }).keys()) windows.add(each[at] ?? each);
+  }
+  return [...windows].flatMap((each) => ifSameOrigin(() => tableOf(each)) ?? []);
+}
+
+function tableOf(owner: Window): Table {
+  const table = (Reflect.get(owner, TABLE) as Table | undefined) ?? new Map<string, Document>();
+  Reflect.set(owner, TABLE, table);
+  return table;
+}
+
+/** A frame that is removed or loads another page does not close its clusters. */
+function isShown(user: Document | undefined): boolean {
+  return user !== undefined && ifSameOrigin(() => user.defaultView?.document) === user;
+}
+
+/** The browser throws if a script touches a window of another origin. */
+function ifSameOrigin<T>(use: () => T): T | null {
+  try {
+    return use();
+  } catch {
+    return null;
+  }
+}
