@@ -15,6 +15,7 @@ import type {
   WriteBatch,
 } from '../../src/storage/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
+import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -689,6 +690,27 @@ describe('a snapshot in pieces', () => {
     expect(await load(storage)).toMatchObject({ snapshot });
     await storage.close();
   });
+
+  it.each([4, 5])(
+    'opens a database that release 0.2.0 has written on level %i, and takes more',
+    async (level) => {
+      const identity = newIdentity();
+      const old = await v0_2_0.openIndexedDbStorage(identity, unexpected);
+      await old.load();
+      const hardState = { term: 1, votedFor: identity.memberId, commitIndex: 4 };
+      const log = [...entries(1, 3), { index: 4, term: 1, payload: { kind: 'level', level } } as const];
+      await old.write(batch({ hardState, entries: log }));
+      const snapshot = await stage(old, 4, 'abc');
+      await old.write(batch(named(snapshot)));
+      await old.close();
+
+      const storage = await open(identity);
+      expect(await load(storage)).toEqual({ hardState, snapshot, entries: log });
+      await storage.write(batch({ entries: entries(5, 5) }));
+      expect((await load(storage)).entries).toEqual([...log, ...entries(5, 5)]);
+      await storage.close();
+    },
+  );
 
   it('the data of release 0.0.1 stays as it was until a snapshot is large, and earlier releases call it newer then', async () => {
     const identity = FIXTURE_MEMBERS['0.0.1'];

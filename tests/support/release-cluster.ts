@@ -19,16 +19,22 @@ import { MemberLink } from '../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
 import * as v0_0_1 from '../fixtures/0.0.1/node.js';
 import * as v0_1_0 from '../fixtures/0.1.0/node.js';
+import * as v0_2_0 from '../fixtures/0.2.0/node.js';
+import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
 import { refuseTooNew } from '../../src/runtime/version-gate.ts';
 
 /** What a tab runs: an earlier release, or this one. A number is the level that this one reads. */
-export type Release = '0.0.1' | '0.1.0' | number;
+export type Release = Version | number;
 
 const levelOf = (release: Release): number =>
-  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3 }[release];
+  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5 }[release];
+
+/** The code of any release after 0.0.1, whose parts fit together in another way. */
+const codeOf = (release: Release): { createReplica: typeof createReplica; MemberLink: typeof MemberLink } =>
+  release === '0.1.0' ? v0_1_0 : release === '0.2.0' ? v0_2_0 : { createReplica, MemberLink };
 
 interface Tab {
   readonly release: Release;
@@ -177,7 +183,7 @@ export class ReleaseCluster {
       onRefused: () => undefined,
       onClose: () => undefined,
     };
-    const Link = tab.release === '0.1.0' ? v0_1_0.MemberLink : MemberLink;
+    const Link = codeOf(tab.release).MemberLink;
     const link =
       tab.release === '0.0.1'
         ? new v0_0_1.LinkSession(carrier, wiring, handlers)
@@ -208,10 +214,14 @@ type Create = (
 ) => Parts;
 
 const optionsOf = (name: string, release: Release): RaftOptions =>
-  options(name, { replaceVoterTicks: 100, ...(release === '0.0.1' ? {} : { level: levelOf(release) }) });
+  options(name, {
+    replaceVoterTicks: 100,
+    offersCommit: true,
+    ...(release === '0.0.1' ? {} : { level: levelOf(release) }),
+  });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
-  (release === '0.1.0' ? v0_1_0.createReplica : createReplica)({
+  codeOf(release).createReplica({
     ...{ clock, stored, storage, send, maxPausedMessages: 100 },
     options: optionsOf(name, release),
     random: createRandom(name.charCodeAt(0)),

@@ -4,6 +4,7 @@ import type { StoreIdentity } from '../../src/storage/storage.ts';
 export const RELEASE_COMMITS = {
   '0.0.1': 'dc71417',
   '0.1.0': '630fe27',
+  '0.2.0': 'ed76ec1f',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

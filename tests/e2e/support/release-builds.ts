@@ -47,7 +47,7 @@ export async function buildReleasePage(version: '0.0.1', outDir: string): Promis
 }
 
 /** Builds `index.js` and `worker.js` of an earlier release. */
-export async function buildReleaseLibrary(version: '0.1.0', outDir: string): Promise<void> {
+export async function buildReleaseLibrary(version: Exclude<Version, '0.0.1'>, outDir: string): Promise<void> {
   await withSources(version, async (root) => {
     const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
     await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(outDir);

@@ -1,17 +1,24 @@
 import { describe, expect, it } from 'vitest';
+import { APP_DEFAULTS } from '../../../src/config/node-config.ts';
+import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
+import { SessionMachine } from '../../../src/core/session/machine.ts';
+import { inShortTasks } from '../../../src/storage/tasks.ts';
 import { encodeTransaction, type Instruction } from '../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../src/core/kv/transaction.ts';
+import { LEVEL } from '../../../src/core/level.ts';
 import { firstConfiguration } from '../../../src/core/raft/configuration.ts';
 import { createRandom } from '../../../src/core/random.ts';
+import { readBackup } from '../../../src/node/backup.ts';
 import { loadState } from '../../../src/node/load-state.ts';
 import { createReplica, type Replica } from '../../../src/node/replica.ts';
 import { fakeFiles } from '../../../src/sim/fake-files.ts';
 import { openLogStorage } from '../../../src/storage/wal/storage.ts';
 import * as v0_1_0 from '../../fixtures/0.1.0/node.js';
+import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
 import { id, options } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const RELEASES = { 3: v0_1_0, 4: { loadState, createReplica, openLogStorage } };
+const RELEASES = { '0.1.0': v0_1_0, '0.2.0': v0_2_0, current: { loadState, createReplica, openLogStorage } };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
 const LARGE = 'x'.repeat(20_000);
 
@@ -23,8 +30,8 @@ class Member {
 
   constructor(private readonly form: string) {}
 
-  async start(level: 3 | 4): Promise<Replica> {
-    const release = RELEASES[level];
+  async start(version: keyof typeof RELEASES, level: number): Promise<Replica> {
+    const release = RELEASES[version];
     this.#files = fakeFiles(this.#files.map(({ bytes }) => bytes));
     const storage = release.openLogStorage(this.#files, {
       identity,
@@ -56,7 +63,10 @@ class Member {
       maxPausedMessages: 1,
       send: () => undefined,
     });
-    await this.#until(() => node.raft.role === 'leader' && node.machine.level === level);
+    const { raft, machine } = node;
+    await this.#until(
+      () => raft.role === 'leader' && machine.level === level && raft.appliedIndex === raft.log.lastIndex,
+    );
     return node;
   }
 
@@ -92,6 +102,10 @@ class Member {
   }
 }
 
+/** Each key with its value and revisions. */
+const itemsOf = ({ values }: Replica): unknown[] =>
+  Array.from(values.view().items(), ([key, read]) => [key, { ...read() }]);
+
 describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage with %s', (form) => {
   const create: Instruction[] = [
     { op: 'ASSERT', key: 'large', val: null },
@@ -100,16 +114,16 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
 
   it('of release 0.1.0 opens, loses its long replies, and matches JSON conditions', async () => {
     const member = new Member(form);
-    const old = await member.start(3);
+    const old = await member.start('0.1.0', 3);
     await member.transact(old, [{ op: 'SET', key: 'pawn', val: '{"y":2,"x":1}' }], create);
     await member.transact(old, ...Array.from({ length: 20 }, () => create));
     await old.driver.close('closed');
     // The next run has another session, so the replies of this one stay.
-    const last = await member.start(3);
+    const last = await member.start('0.1.0', 3);
     await member.stop(last);
     expect(last.machine.snapshot().length).toBeGreaterThan(20 * LARGE.length);
 
-    const node = await member.start(4);
+    const node = await member.start('current', 4);
     expect(Object.fromEntries(node.values.entries())).toEqual({
       pawn: '{"y":2,"x":1}',
       large: LARGE,
@@ -123,10 +137,55 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
 
   it('of level 4 is a newer version to release 0.1.0, which leaves it intact', async () => {
     const member = new Member(form);
-    const node = await member.start(4);
+    const node = await member.start('current', 4);
     await member.transact(node, create, create);
     await member.stop(node);
-    await expect(member.start(3)).rejects.toThrow('newer version');
-    expect((await member.start(4)).values.get('large')).toBe(LARGE);
+    await expect(member.start('0.1.0', 3)).rejects.toThrow('newer version');
+    expect((await member.start('current', 4)).values.get('large')).toBe(LARGE);
   });
+
+  it.each([4, 5])('of release 0.2.0 on level %i opens with its values and revisions', async (level) => {
+    const member = new Member(form);
+    const old = await member.start('0.2.0', level);
+    await member.transact(old, create, [{ op: 'SET', key: 'seat/1', val: 'Ада' }]);
+    if (level === 5)
+      await member.transact(
+        old,
+        [{ op: 'SET', key: 'gone/1', val: '' }],
+        [{ op: 'DELETE_PREFIX', key: 'gone/' }],
+      );
+    await member.stop(old);
+
+    const node = await member.start('current', LEVEL);
+    expect(Object.fromEntries(node.values.entries())).toEqual({
+      large: LARGE,
+      last: 'write',
+      'seat/1': 'Ада',
+    });
+    expect(itemsOf(node)).toEqual(itemsOf(old));
+    expect(await member.transact(node, create, [{ op: 'SET', key: 'new', val: '' }])).toEqual([false, true]);
+  });
+
+  it('of level 5 opens in release 0.2.0', async () => {
+    const member = new Member(form);
+    const node = await member.start('current', 5);
+    await member.transact(node, create);
+    await member.stop(node);
+    expect(itemsOf(await member.start('0.2.0', 5))).toEqual(itemsOf(node));
+  });
+});
+
+it('a backup of release 0.2.0 is restored', async () => {
+  const member = new Member('a log');
+  const old = await member.start('0.2.0', 5);
+  const written = { large: LARGE, 'seat/1': '"Ада"\n' };
+  await member.transact(
+    old,
+    Object.entries(written).map(([key, val]) => ({ op: 'SET', key, val })),
+  );
+  const file = await v0_2_0.writeBackup(old.values, 'seats', inShortTasks);
+
+  const values = new KeyValueMachine();
+  new SessionMachine(values).restore((await readBackup({ file, app: 'seats' }, APP_DEFAULTS)).data);
+  expect(Object.fromEntries(values.entries())).toEqual(written);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { LEVEL } from '../../../src/core/level.ts';
 import { levelInForce } from '../../../src/core/raft/levels.ts';
 import type { Member } from '../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, type Release } from '../../support/release-cluster.ts';
@@ -138,10 +139,13 @@ const swap = (from: unknown, to: unknown): Instruction[] =>
 describe.each<[Release, number]>([
   ['0.0.1', 1],
   ['0.1.0', 3],
+  ['0.2.0', 5],
   [4, 4],
 ])('a follower of a leader of release %s, on level %i', (release, level) => {
+  const follower = Math.max(4, level);
+
   it('keeps the order of its writes when one is lost', async () => {
-    const cluster = await clusterOf(release, 4, 4);
+    const cluster = await clusterOf(release, follower, follower);
     expect(await cluster.put('B', 'k', '0')).toBe('ok');
     let forwards = 0;
     cluster.isLost = ({ type }) => type === 'forwardRequest' && (forwards += 1) === 2;
@@ -155,7 +159,7 @@ describe.each<[Release, number]>([
   });
 
   it('matches equal JSON values, also while its own copy is behind', async () => {
-    const cluster = await clusterOf(release, 4, 4);
+    const cluster = await clusterOf(release, follower, follower);
     const healedAt = cluster.clock.now() + 500;
     cluster.isLost = ({ type, to }) =>
       type === 'appendRequest' && to === cluster.tab('B').raft.id && cluster.clock.now() < healedAt;
@@ -204,5 +208,54 @@ describe('tabs of release 0.1.0 and of a later one', () => {
     await cluster.open('C', '0.1.0');
     await cluster.until(() => cluster.tab('C').stopped !== null);
     expect(cluster.tab('C').stopped).toBe('This cluster uses a newer version. Reload the page.');
+  });
+});
+
+describe('tabs of release 0.2.0 and of this one', () => {
+  it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
+    const cluster = await clusterOf('0.2.0', '0.2.0', '0.2.0');
+    const written: Record<string, string> = {};
+    for (const reloaded of 'ABC') {
+      expect(levelInForce(cluster.tab('A').raft)).toBe(5);
+      await cluster.open(reloaded, LEVEL);
+      for (const name of 'ABC') {
+        expect(await cluster.put(name, reloaded + name, name)).toBe('ok');
+        written[reloaded + name] = name;
+      }
+    }
+    await cluster.pass(1000);
+    for (const name of 'ABC')
+      expect([levelInForce(cluster.tab(name).raft), contents(cluster, name)]).toEqual([LEVEL, written]);
+  });
+
+  it.each<[Release, Release]>([
+    ['0.2.0', LEVEL],
+    [5, '0.2.0'],
+  ])('commit by an offer, with a leader of %s and a follower of %s', async (leader, follower) => {
+    const cluster = await clusterOf(leader, follower, follower);
+    await cluster.pass(1000);
+    cluster.isLost = ({ type }) => type === 'appendResponse';
+    const { commitIndex } = cluster.tab('A').raft;
+    expect(await cluster.put('B', 'k', 'offered')).toBe('ok');
+    expect(cluster.tab('A').raft.commitIndex).toBe(commitIndex);
+    cluster.isLost = () => false;
+    await cluster.pass(1000);
+    for (const name of 'ABC') expect(contents(cluster, name)).toEqual({ k: 'offered' });
+  });
+
+  it.each<[Release, Release]>([
+    ['0.2.0', LEVEL],
+    [5, '0.2.0'],
+  ])('send a snapshot from a leader of %s to a new tab of %s', async (leader, joiner) => {
+    const cluster = await clusterOf(leader);
+    expect(await cluster.put('A', 'k', 'x'.repeat(20_000))).toBe('ok');
+    const { driver, raft } = cluster.tab('A');
+    const { appliedIndex } = raft;
+    driver.compact();
+    await cluster.until(() => (raft.snapshot?.metadata.index ?? 0) >= appliedIndex);
+    await cluster.open('B', joiner);
+    await cluster.until(() => cluster.tab('B').values.get('k') !== null);
+    expect(cluster.tab('B').raft.snapshot?.metadata.index).toBeGreaterThanOrEqual(appliedIndex);
+    expect(contents(cluster, 'B')).toEqual(contents(cluster, 'A'));
   });
 });
