@@ -1,12 +1,27 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import type { Violation } from '../../src/sim/invariants.ts';
 import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants.ts';
-import { sweep } from '../../src/sim/sweep.ts';
+import { run } from '../../src/sim/run.ts';
+import type { Algorithm } from '../../src/sim/schedule.ts';
 
-const SEEDS = 1500;
+/** The invariant that each mutant must break. The tables of the manual are the only list of them. */
+const INVARIANTS: ReadonlyMap<string, string> = new Map(
+  Array.from(
+    readFileSync(new URL('../../docs/testing/mutants.md', import.meta.url), 'utf8').matchAll(
+      /^\| `([\w-]+)`: .* \| (.+) \|$/gm,
+    ),
+    ([, mutant = '', invariant = '']) => [mutant, invariant],
+  ),
+);
+
+/** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
+const maxSeeds = (algorithm: Algorithm): number =>
+  ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
 
 /**
- * A seed that catches each mutant, where seed 1 does not. After a change of the simulator it may catch it no longer. The
- * sweep then continues with the next seeds, and only takes longer.
+ * The seed at which the search starts, if not 1. It only saves time: after a change of the simulator, the search continues
+ * with the next seeds, and prints the new entry.
  */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'commit-older-term': 6,
@@ -15,6 +30,8 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'counts-vote-twice': 18,
   'leader-votes-again': 2,
   'length-before-term': 83,
+  'keeps-tail': 3,
+  'ack-before-durable': 2,
   'next-below-match': 40,
   'offers-before-durable': 2,
   'offer-without-own-write': 2,
@@ -60,9 +77,10 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'abd-reused-tags': 27,
   'expires-by-writes': 92,
   'lock-outlives-session': 2,
-  'unlocks-any-holder': 18,
+  'leader-frees-locks': 30,
+  'unlocks-any-holder': 20,
   'lock-queues-twice': 10,
-  'given-up-lock-stays': 194,
+  'given-up-lock-stays': 261,
   'watch-skips-snapshot': 10,
   'watch-forgets-history': 15,
   'watch-tells-again': 2,
@@ -80,14 +98,39 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'absent-keys-not-counted': 15,
 };
 
-it.each(MUTANTS)('the simulator catches $name: $bug', async (mutant) => {
-  const { failure } = await sweep({
-    from: FIRST_SEEDS[mutant.name] ?? 1,
-    seeds: SEEDS,
-    nodes: null,
-    algorithm: algorithmOfMutant(mutant),
-    mutant,
-    onSeed: () => true,
-  });
-  expect(failure?.violation).toBeDefined();
+const controls = new Map<string, Violation | null>();
+
+/** The violation of a seed without a mutant. Many mutants share a seed. */
+async function control(algorithm: Algorithm, seed: number): Promise<Violation | null | undefined> {
+  const key = `${algorithm} ${seed}`;
+  if (!controls.has(key))
+    controls.set(key, (await run({ seed, nodes: null, algorithm, mutant: null })).violation);
+  return controls.get(key);
+}
+
+it('the manual names an invariant for each mutant, and lists no other mutant', () => {
+  expect([...INVARIANTS.keys()].sort()).toEqual(MUTANTS.map(({ name }) => name).sort());
+});
+
+it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
+  const invariant = INVARIANTS.get(mutant.name);
+  expect(invariant, 'its row in docs/testing/mutants.md').toBeDefined();
+  const algorithm = algorithmOfMutant(mutant);
+  const first = FIRST_SEEDS[mutant.name] ?? 1;
+  const end = first + maxSeeds(algorithm);
+  const others = new Set<string>();
+  for (let seed = first; seed < end; seed += 1) {
+    const { violation } = await run({ seed, nodes: null, algorithm, mutant });
+    if (violation === null) continue;
+    if (violation.invariant !== invariant) {
+      others.add(violation.invariant);
+      continue;
+    }
+    expect(await control(algorithm, seed), `${algorithm} seed ${seed} without the mutant`).toBeNull();
+    if (seed !== first) console.info(`For FIRST_SEEDS: '${mutant.name}': ${seed},`);
+    return;
+  }
+  expect.fail(
+    `No seed from ${first} to ${end - 1} breaks "${invariant}". They break: ${[...others].join('; ') || 'nothing'}.`,
+  );
 });
