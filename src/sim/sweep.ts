@@ -45,6 +45,8 @@ export interface SweepResult {
 
 /** Coverage is checked only from this many seeds on. Fewer are for repeating a run. */
 const MIN_SEEDS_FOR_COVERAGE = 30;
+/** A shorter sweep may miss a rare event by chance, so its shortcomings are only warnings. */
+export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
 const MIN_OPERATIONS_PER_SEED = 50;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [

@@ -12,6 +12,12 @@ describe('npm run sim', () => {
     expect(status).toBe(0);
   });
 
+  it('a short sweep that covers too little warns, and gives status 0', LIMIT, async () => {
+    const { status, out } = await runCommand('sim', ['--seeds', '30']);
+    expect(out).toMatch(/^warning, in a short sweep: ".+" never happened$/m);
+    expect(status).toBe(0);
+  });
+
   it('--json sums a sweep up for programs', LIMIT, async () => {
     const { out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5', '--json']);
     expect(JSON.parse(out)).toMatchObject({ seeds: 3, violation: null, shortcomings: [] });

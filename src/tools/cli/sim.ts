@@ -6,6 +6,7 @@ import { run } from '../../sim/run.ts';
 import { ALGORITHMS, type Algorithm, type Fault } from '../../sim/schedule.ts';
 import {
   algorithmOf,
+  MIN_SEEDS_FOR_FULL_COVERAGE,
   shrink,
   sweep,
   sweepMutants,
@@ -49,9 +50,9 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --json          print one JSON object instead of text${HOME.aboutJson}
   --help          print this text
 
-Exit status: 0 success; 1 an invariant was violated, a mutant survived, or the sweep covered too
-little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a link to its
-moment in the lab.`;
+Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a sweep of ${MIN_SEEDS_FOR_FULL_COVERAGE} seeds or
+more covered too little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
+link to its moment in the lab.`;
 
 const LAST_EVENTS = 40;
 /** Where the lab is by default. A link works on any other address too. */
@@ -167,7 +168,11 @@ async function runSweep({ json, ...settings }: Settings): Promise<number> {
   if (json) printJson(result, realMs, failure);
   else printSweep(result, realMs, failure);
   if (isInterrupted) return 130;
-  return result.failure !== null || result.shortcomings.length > 0 ? 1 : 0;
+  return result.failure !== null || coveredTooLittle(result) ? 1 : 0;
+}
+
+function coveredTooLittle({ seeds, shortcomings }: SweepResult): boolean {
+  return shortcomings.length > 0 && seeds >= MIN_SEEDS_FOR_FULL_COVERAGE;
 }
 
 interface Explanation {
@@ -226,7 +231,8 @@ function printSweep(result: SweepResult, realMs: number, failure: Explanation | 
   if (result.lost > 0) console.log(`${result.lost} clusters lost their quorum for good`);
   console.log(`faults: ${counts(result.faults)}`);
   console.log(`coverage: ${counts(result.coverage)}`);
-  for (const shortcoming of result.shortcomings) console.log(`TOO LITTLE: ${shortcoming}`);
+  const label = coveredTooLittle(result) ? 'TOO LITTLE' : 'warning, in a short sweep';
+  for (const shortcoming of result.shortcomings) console.log(`${label}: ${shortcoming}`);
   if (result.failure === null || failure === null) return;
   console.log(
     `\nVIOLATED: ${result.failure.violation?.invariant ?? ''}: ${result.failure.violation?.detail ?? ''}`,
