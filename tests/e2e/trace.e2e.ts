@@ -145,14 +145,23 @@ test('a cluster’s trace tells a write from the client to all logs, in an order
   const [asked, first] = [await nameOf(leader), await nameOf(follower)];
   const holdsEntry = (event: TraceEvent): boolean =>
     event.kind === 'append' && event.first <= index && index < event.first + event.terms.length;
-  const order = [
+  const third =
+    (await Promise.all(tabs.map(nameOf))).find((name) => name !== asked && name !== first) ?? null;
+  const appended = (name: string | null): number => place(name, holdsEntry);
+  const committed = (name: string | null): number =>
+    place(name, (event) => event.kind === 'commit' && event.to >= index);
+  const expectOrder = (...order: number[]): void => expect(order).toEqual([...order].sort((a, b) => a - b));
+  // The caller's node may commit before the leader, by an offer (decision 54). Either commit needs two logs.
+  expectOrder(
     place(asked, (event) => event.kind === 'invoke' && event.keys.includes('colour')),
-    place(first, holdsEntry),
-    place(first, (event) => event.kind === 'commit' && event.to >= index),
+    appended(first),
+    Math.min(appended(asked), appended(third)),
+    Math.min(committed(first), committed(asked)),
     place(asked, (event) => event.kind === 'result' && event.keys.includes('colour')),
-  ];
-  expect(order).toEqual([...order].sort((a, b) => a - b));
-  for (const tab of tabs) place(await nameOf(tab), holdsEntry);
+  );
+  for (const name of [asked, third]) expectOrder(appended(first), appended(name), committed(name));
+  // The third node gets no offer.
+  expectOrder(committed(first), committed(third));
 
   const invariants = new TraceInvariants();
   for (const event of events) invariants.feed(event);
