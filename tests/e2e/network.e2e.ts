@@ -39,17 +39,30 @@ async function expectToWriteFor(writer: Tab, readers: readonly Tab[]): Promise<v
 declare global {
   interface Window {
     lostChannels: number;
-    connections: number;
+    /** The connections that the page has created since `watchConnections`. */
+    connections: RTCPeerConnection[];
+    /** Each resolves once the page has checked that its worker has taken a channel. */
+    channelChecks: Promise<void>[];
   }
 }
 
-/** Runs in the page before all else. */
-function countConnections(): void {
-  window.connections = 0;
+/** Runs in the page. */
+function watchConnections(): void {
+  const TAKEN_TIMEOUT_MS = 10_000; // as in src/cluster/mesh/remote.ts
+  const later = window.setTimeout.bind(window);
+  window.channelChecks = [];
+  window.setTimeout = ((handler: TimerHandler, delayMs?: number, ...given: unknown[]) => {
+    const timer = later(handler, delayMs, ...given);
+    // Timers with one delay fire in the order of their start.
+    if (delayMs === TAKEN_TIMEOUT_MS)
+      window.channelChecks.push(new Promise((resolve) => later(resolve, delayMs)));
+    return timer;
+  }) as typeof setTimeout;
+  window.connections = [];
   window.RTCPeerConnection = class extends RTCPeerConnection {
     constructor(configuration?: RTCConfiguration) {
       super(configuration);
-      window.connections += 1;
+      window.connections.push(this);
     }
   };
 }
@@ -235,16 +248,27 @@ test('node controls: pause, resume, restart, campaign', async () => {
 test('a tab whose node has crashed keeps its connections, and another tab restarts the node', async () => {
   const [, second, third] = await cluster.tabs();
   await second.page.evaluate(() => window.tabraft.node.crash());
-  await third.page.addInitScript(countConnections);
+  await second.page.evaluate(watchConnections);
+  await third.page.addInitScript(watchConnections);
   await third.reload();
   await third.ready();
   await third.show();
   await goTo(third.page, 'Inspect', 'Faults');
   await expect(third.page.getByRole('rowheader', { name: 'B stopped' })).toBeVisible();
-  const connections = await third.page.evaluate(() => window.connections);
-  // As long as a channel's taking over is waited for, and longer.
-  await third.page.waitForTimeout(12_000);
-  expect(await third.page.evaluate(() => window.connections)).toBe(connections);
+  const states = (tab: Tab): Promise<string[]> =>
+    tab.page.evaluate(() => window.connections.map(({ signalingState }) => signalingState));
+  // A page checks each new connection once: the second tab has one to the third, and the third has two.
+  for (const [tab, count] of [
+    [second, 1],
+    [third, 2],
+  ] as const)
+    await expect
+      .poll(() => tab.page.evaluate(() => window.channelChecks.length))
+      .toBeGreaterThanOrEqual(count);
+  const before = [await states(second), await states(third)];
+  expect(before.map((each) => each.filter((state) => state === 'stable').length)).toEqual([1, 2]);
+  for (const tab of [second, third]) await tab.page.evaluate(() => Promise.all(window.channelChecks));
+  expect([await states(second), await states(third)]).toEqual(before);
   await third.page.evaluate(() => window.tabraft.node.restart('B'));
   expect(await second.ready()).toMatchObject({ name: 'B' });
 });
