@@ -13,8 +13,8 @@ const LONG = [
   'tests/unit/signaling/{fleet,redis,turn}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];
-/** These need only the CPU. The gate runs them at the lowest priority, so they may have to wait for it. */
-const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,simulator,steered}.test.ts'];
+/** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
+const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,seeds,simulator,steered}.test.ts'];
 const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };
 const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */

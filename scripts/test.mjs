@@ -14,7 +14,7 @@ of the simulator, and the main tests in real tabs. This takes about three minute
 
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants
-  --rest      all tests that npm test and --sweeps leave out, except those with the tag @extra
+  --rest      all tests that npm test and --sweeps leave out
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
@@ -40,7 +40,7 @@ const quick = (args) => [
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
-  '--rest': () => ({ unit: projects('long', 'browser'), e2e: ['--grep-invert=@main|@extra'] }),
+  '--rest': () => ({ unit: projects('long', 'browser'), e2e: ['--grep-invert=@main'] }),
   '--sweeps': () => ({ unit: projects('mutants', 'sweeps') }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),

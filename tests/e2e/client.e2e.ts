@@ -5,7 +5,7 @@ import { operationsOf, type HistoryEvent } from '../../src/check/history.ts';
 import { PRESETS } from '../../src/faults/presets.ts';
 import { runClient } from './support/client-command.ts';
 import type { Tab } from './support/fixtures.ts';
-import { expect, EXTRA, MAIN, openTabs, ROOT, test, TestServer } from './support/fixtures.ts';
+import { expect, MAIN, openTabs, ROOT, test, TestServer } from './support/fixtures.ts';
 
 test.describe.configure({ mode: 'parallel' });
 
@@ -28,7 +28,7 @@ async function serverFor(voters: number, directory: string): Promise<TestServer>
 for (const voters of [3, 5]) {
   test(
     `the consistency tests pass on ${voters} tabs`,
-    voters === 3 ? MAIN : EXTRA,
+    voters === 3 ? MAIN : {},
     async ({ profile, realBrowser }) => {
       test.setTimeout(1_200_000);
       const server = await serverFor(voters, profile);

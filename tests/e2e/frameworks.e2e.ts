@@ -10,7 +10,7 @@ import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../scripts/install-package.mjs';
 import type plugin from '../../src/bindings/vite.ts';
 import { codeBlocksOf, placeExample } from './support/example-builds.ts';
-import { expect, extraIf, ROOT } from './support/fixtures.ts';
+import { expect, ROOT } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
 
 // The bindings, the game and the manual's code, in projects that have the package from its tarball.
@@ -95,41 +95,39 @@ test('three browsers play the game to its end while the host leaves', async ({ t
 });
 
 for (const major of [6, 7]) {
-  test(
-    `Vite ${major} serves the worker and signaling with the plugin, and the remedy without it`,
-    extraIf(major === 7),
-    async ({ otherBrowser }) => {
-      const vite = await load<typeof vite8>(
-        installed.olderTools,
-        `node_modules/vite-${major}/dist/node/index.js`,
-      );
-      expect(vite.version).toMatch(new RegExp(`^${major}\\.`));
-      const root = await placeExample(installed.fromTarball);
-      const { default: tabraft } = await load<{ default: typeof plugin }>(
-        root,
-        'node_modules/tabraft/lib/vite.js',
-      );
-      const config = { ...QUIET, root, configFile: false, build: { target: 'es2022' } } as const;
-      const [host, guest] = [await (await otherBrowser()).newPage(), await (await otherBrowser()).newPage()];
-      const meet = async (url: string) => {
-        await host.goto(url);
-        await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
-        await guest.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
-        await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 2');
-      };
+  test(`Vite ${major} serves the worker and signaling with the plugin, and the remedy without it`, async ({
+    otherBrowser,
+  }) => {
+    const vite = await load<typeof vite8>(
+      installed.olderTools,
+      `node_modules/vite-${major}/dist/node/index.js`,
+    );
+    expect(vite.version).toMatch(new RegExp(`^${major}\\.`));
+    const root = await placeExample(installed.fromTarball);
+    const { default: tabraft } = await load<{ default: typeof plugin }>(
+      root,
+      'node_modules/tabraft/lib/vite.js',
+    );
+    const config = { ...QUIET, root, configFile: false, build: { target: 'es2022' } } as const;
+    const [host, guest] = [await (await otherBrowser()).newPage(), await (await otherBrowser()).newPage()];
+    const meet = async (url: string) => {
+      await host.goto(url);
+      await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
+      await guest.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
+      await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 2');
+    };
 
-      const dev = await (await vite.createServer({ ...config, plugins: [tabraft()] })).listen();
-      await meet(urlOf(dev));
-      await vite.build({ ...config, plugins: [tabraft()] });
-      const preview = await vite.preview({ ...config, plugins: [tabraft()] });
-      await meet(urlOf(preview));
-      await dev.close();
-      const bare = await (await vite.createServer(config)).listen();
-      await guest.goto(urlOf(bare));
-      await expect(guest.locator('#cluster')).toContainText('optimizeDeps.exclude');
-      await Promise.all([preview.close(), bare.close()]);
-    },
-  );
+    const dev = await (await vite.createServer({ ...config, plugins: [tabraft()] })).listen();
+    await meet(urlOf(dev));
+    await vite.build({ ...config, plugins: [tabraft()] });
+    const preview = await vite.preview({ ...config, plugins: [tabraft()] });
+    await meet(urlOf(preview));
+    await dev.close();
+    const bare = await (await vite.createServer(config)).listen();
+    await guest.goto(urlOf(bare));
+    await expect(guest.locator('#cluster')).toContainText('optimizeDeps.exclude');
+    await Promise.all([preview.close(), bare.close()]);
+  });
 }
 
 for (const major of [18, 19]) {

@@ -7,7 +7,7 @@ import { installPackage } from '../../scripts/install-package.mjs';
 import { WORKER_PATH } from '../../src/testing/playwright/bridge.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { placeExample } from './support/example-builds.ts';
-import { expect, extraIf, test } from './support/fixtures.ts';
+import { expect, test } from './support/fixtures.ts';
 
 // `tabraft/testing` and `tabraft/playwright` in the examples, as projects that have the package from its tarball.
 
@@ -60,22 +60,18 @@ for (const [name, extension, files] of [
   ['seats', 'js', ['seats.test.js', 'seats.e2e.js']],
   ['game', 'ts', ['room.test.tsx', 'game.e2e.ts']],
 ] as const) {
-  test(
-    `the unit tests and the Playwright test of the ${name} pass, and each file has at most 30 lines`,
-    extraIf(name === 'game'),
-    async () => {
-      const project = await placeExample(installation, name);
-      for (const file of files)
-        expect(
-          (await readFile(join(project, file), 'utf8')).trimEnd().split('\n').length,
-        ).toBeLessThanOrEqual(30);
-      const { code, output } = await run(project, 'npm', 'test');
-      expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
-      expect(output).not.toContain('tabraft:');
-      const results = Object.values(await runPlaywright(project, extension));
-      expect(results).toMatchObject([{ status: 'passed', errors: [], attachments: [] }]);
-    },
-  );
+  test(`the unit tests and the Playwright test of the ${name} pass, and each file has at most 30 lines`, async () => {
+    const project = await placeExample(installation, name);
+    for (const file of files)
+      expect((await readFile(join(project, file), 'utf8')).trimEnd().split('\n').length).toBeLessThanOrEqual(
+        30,
+      );
+    const { code, output } = await run(project, 'npm', 'test');
+    expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
+    expect(output).not.toContain('tabraft:');
+    const results = Object.values(await runPlaywright(project, extension));
+    expect(results).toMatchObject([{ status: 'passed', errors: [], attachments: [] }]);
+  });
 }
 
 const GET_THEN_PUT = `const applied = (await cluster.get(seat)) === null;

@@ -1,15 +1,6 @@
 import type { Page } from '@playwright/test';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
-import {
-  agreedLeader,
-  expect,
-  EXTRA,
-  extraIf,
-  openCluster,
-  openTabs,
-  test,
-  type Tab,
-} from './support/fixtures.ts';
+import { agreedLeader, expect, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
 import { answers, goOn, lesson, next, sentence } from './support/lesson-reader.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
@@ -143,7 +134,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 
   for (const where of ['leader', 'follower'] as const)
-    test(`the network splits, read in the tab of a ${where}`, extraIf(where === 'leader'), async () => {
+    test(`the network splits, read in the tab of a ${where}`, async () => {
       const reader = await begin(tabs, 'The network splits', where);
       const { page, leader } = reader;
       expect(await press(page, 'Split the network')).toMatch(
@@ -175,7 +166,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 
   for (const where of ['leader', 'follower'] as const)
-    test(`Figure 8, read in the tab of a ${where}`, extraIf(where === 'leader'), async () => {
+    test(`Figure 8, read in the tab of a ${where}`, async () => {
       const reader = await begin(tabs, 'Figure 8', where);
       const { page, own } = reader;
       expect(await press(page, `Cut ${own} off, and write`)).toContain('That is part (a) of the figure.');
@@ -248,30 +239,29 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 });
 
-test(
-  'all lessons, one after the other, in a browser as a person runs it: the other tabs are hidden',
-  EXTRA,
-  async ({ realBrowser, server }) => {
-    // A minute at rest; seven lessons on a machine that does other things as well take their time.
-    test.setTimeout(600_000);
-    const tabs = await openTabs(realBrowser, server.url, 3);
-    await agreedLeader(tabs);
-    const page = tabs[2]?.page;
-    if (page === undefined) throw new Error('three tabs');
-    const hidden = tabs.map((tab) => tab.page.evaluate(() => document.visibilityState));
-    expect(await Promise.all(hidden)).toEqual(['hidden', 'hidden', 'visible']);
-    await page.getByRole('button', { name: `Begin: ${LESSONS[0].title}` }).click();
-    for (const [at, { title }] of LESSONS.entries()) {
-      await expect(lesson(page).getByRole('heading', { name: title, exact: true })).toBeVisible();
-      await goOn(page);
-      await expect(sentence(page)).toContainText('That was it. All is healed.');
-      await expect(page.locator('tabraft-lessons')).toContainText(`${at + 1} of 7 seen`);
-      const following = lesson(page).getByRole('button', { name: /^Next: / });
-      if (at + 1 < LESSONS.length) await following.click();
-      else await expect(following).toHaveCount(0);
-    }
-  },
-);
+test('all lessons, one after the other, in a browser as a person runs it: the other tabs are hidden', async ({
+  realBrowser,
+  server,
+}) => {
+  // A minute at rest; seven lessons on a machine that does other things as well take their time.
+  test.setTimeout(600_000);
+  const tabs = await openTabs(realBrowser, server.url, 3);
+  await agreedLeader(tabs);
+  const page = tabs[2]?.page;
+  if (page === undefined) throw new Error('three tabs');
+  const hidden = tabs.map((tab) => tab.page.evaluate(() => document.visibilityState));
+  expect(await Promise.all(hidden)).toEqual(['hidden', 'hidden', 'visible']);
+  await page.getByRole('button', { name: `Begin: ${LESSONS[0].title}` }).click();
+  for (const [at, { title }] of LESSONS.entries()) {
+    await expect(lesson(page).getByRole('heading', { name: title, exact: true })).toBeVisible();
+    await goOn(page);
+    await expect(sentence(page)).toContainText('That was it. All is healed.');
+    await expect(page.locator('tabraft-lessons')).toContainText(`${at + 1} of 7 seen`);
+    const following = lesson(page).getByRole('button', { name: /^Next: / });
+    if (at + 1 < LESSONS.length) await following.click();
+    else await expect(following).toHaveCount(0);
+  }
+});
 
 test('a lesson leaves what the person has set alone, and says what it lacks', async ({ context, server }) => {
   const [first, second] = await openCluster(context, server.url, 2);

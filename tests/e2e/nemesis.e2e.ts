@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { MonitorReport } from '../../src/tools/cli/merge-files.ts';
 import { runClient, type ClientResult } from './support/client-command.ts';
 import { runCommand } from './support/command.ts';
-import { expect, extraIf, test, TestServer } from './support/fixtures.ts';
+import { expect, test, TestServer } from './support/fixtures.ts';
 import { buildMutants } from './support/mutant-build.ts';
 
 /** `npm run test:nemesis` makes it 90; whatever it is, every kind of fault has to strike. */
@@ -57,7 +57,7 @@ async function expectGoodTrace(logDir: string): Promise<void> {
 
 for (const algorithm of ['raft', 'abd']) {
   const title = `${algorithm} is linearizable while every fault strikes, and the trace says the same`;
-  test(title, extraIf(algorithm === 'abd'), async ({ server, profile }) => {
+  test(title, async ({ server, profile }) => {
     const seed = Math.floor(Math.random() * 1e6);
     const options = ['--algorithm', algorithm, '--duration', `${SECONDS}s`];
     const { reports, status, err } = await nemesis(server.url, seed, profile, options);

@@ -16,9 +16,6 @@ declare global {
 
 /** Marks the tests of `npm test`: a cluster forms, survives faults and reloads, is consistent, and works offline. */
 export const MAIN = { tag: '@main' };
-/** Marks long variants of other tests. `npm run test:all` runs them, and the gate has no time for them. */
-export const EXTRA = { tag: '@extra' };
-export const extraIf = (isExtra: boolean): { tag?: string } => (isExtra ? EXTRA : {});
 
 export const ROOT = join(import.meta.dirname, '../../..');
 
