@@ -1,15 +1,23 @@
 import { createHash } from 'node:crypto';
 import ts from 'typescript';
 
-/** Finds the one-line edits of a source file, each of which may be a bug. */
+/** Finds the small edits of a source file, each of which may be a bug. */
 
-export type EditKind = 'condition' | 'operator' | 'statement' | 'argument' | 'option' | 'constant';
+export type EditKind = 'condition' | 'operator' | 'statement' | 'argument' | 'swap' | 'option' | 'constant';
 
 interface Change {
   readonly kind: EditKind;
   readonly start: number;
   readonly end: number;
   readonly text: string;
+}
+
+/** The statement or expression that must run for an edit to have an effect. `start` and `end` are offsets in the source. */
+export interface Site {
+  /** `statement`: one in a list. `body`: the only statement of a branch or a loop. */
+  readonly form: 'statement' | 'body' | 'expression';
+  readonly start: number;
+  readonly end: number;
 }
 
 export interface Edit {
@@ -19,9 +27,14 @@ export interface Edit {
   readonly file: string;
   /** The first line is 1. */
   readonly line: number;
+  /** The whole lines that change. */
   readonly before: string;
   readonly after: string;
+  readonly site: Site;
 }
+
+/** An edit of more lines is no subtle bug. */
+const MAX_LINES = 6;
 
 const OPERATORS: Readonly<Record<string, string>> = {
   '<': '<=',
@@ -52,48 +65,51 @@ const OPPOSITE_METHODS = new Map([
 /** `within`: edits only the functions, methods and variables whose names match. */
 export function editsOf(file: string, source: string, within?: RegExp): Edit[] {
   const tree = ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true);
-  const changes: Change[] = [];
+  const changes: (Change & { readonly site: Site })[] = [];
   const visit = (node: ts.Node, isInside: boolean): void => {
     if (isExempt(node)) return;
     const isChosen = isInside || within?.test(declaredName(node)) === true;
-    if (isChosen)
-      changes.push(...conditions(node), ...operators(node), ...omissions(node), ...constants(node));
+    const found = isChosen
+      ? [conditions, operators, omissions, swaps, constants].flatMap((find) => find(node))
+      : [];
+    changes.push(...found.map((change) => ({ ...change, site: siteOf(node) })));
     node.forEachChild((child) => visit(child, isChosen));
   };
   visit(tree, within === undefined);
 
   const lines = source.split('\n');
   const edits = new Map<string, Edit>();
-  for (const { kind, start, end, text } of changes) {
-    if (source.slice(start, end).includes('\n')) continue;
+  for (const { kind, start, end, text, site } of changes) {
+    const lineCount = source.slice(start, end).split('\n').length;
+    if (lineCount > MAX_LINES) continue;
     const { line, character } = tree.getLineAndCharacterOfPosition(start);
-    const before = lines[line] ?? '';
+    const before = lines.slice(line, line + lineCount).join('\n');
     const after = before.slice(0, character) + text + before.slice(character + end - start);
-    const copies = lines.slice(0, line).filter((other) => other.trim() === before.trim()).length;
+    const copies = lines.slice(0, line).filter((other) => other.trim() === lines[line]?.trim()).length;
     const id = digest(file, before.trim(), after.trim(), copies).slice(0, 8);
-    if (after !== before) edits.set(id, { id, kind, file, line: line + 1, before, after });
+    if (after !== before) edits.set(id, { id, kind, file, line: line + 1, before, after, site });
   }
   return [...edits.values()];
 }
 
-export function applyEdit(source: string, { line, after }: Edit): string {
+export function applyEdit(source: string, { line, before, after }: Edit): string {
   return source
     .split('\n')
-    .with(line - 1, after)
+    .toSpliced(line - 1, before.split('\n').length, after)
     .join('\n');
 }
 
-/** A uniform sample. A larger one with the same seed starts with the same edits. */
-export function sampleOf(edits: readonly Edit[], seed: number, count: number): Edit[] {
+/** All edits in the random order of this seed. Each prefix is a uniform sample. */
+export function shuffled(edits: readonly Edit[], seed: number): Edit[] {
   const ranked = edits.map((edit) => ({ edit, rank: digest(seed, edit.id) }));
-  return ranked
-    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
-    .slice(0, count)
-    .map(({ edit }) => edit);
+  return ranked.sort((a, b) => (a.rank < b.rank ? -1 : 1)).map(({ edit }) => edit);
 }
 
 export function diffOf({ id, kind, file, line, before, after }: Edit): string {
-  return `--- a/${file}\n+++ b/${file}\n@@ -${line} +${line} @@ ${id} ${kind}\n-${before}\n+${after}`;
+  const range = (text: string): string =>
+    text.includes('\n') ? `${line},${text.split('\n').length}` : `${line}`;
+  const head = `--- a/${file}\n+++ b/${file}\n@@ -${range(before)} +${range(after)} @@ ${id} ${kind}`;
+  return [head, before.replaceAll(/^/gm, '-'), after.replaceAll(/^/gm, '+')].join('\n');
 }
 
 function digest(...parts: readonly (string | number)[]): string {
@@ -109,6 +125,18 @@ function isExempt(node: ts.Node): boolean {
 function declaredName(node: ts.Node): string {
   const isNamed = ts.isFunctionDeclaration(node) || ts.isClassElement(node) || ts.isVariableDeclaration(node);
   return isNamed ? (node.name?.getText() ?? '') : '';
+}
+
+function siteOf(node: ts.Node): Site {
+  const { parent } = node;
+  const site = (form: Site['form']): Site => ({ form, start: node.getStart(), end: node.end });
+  if ('statements' in parent && ts.isStatement(node)) return site('statement');
+  if (ts.isStatement(node)) return site('body');
+  const runsApart =
+    (ts.isArrowFunction(parent) && parent.body === node) ||
+    (ts.isConditionalExpression(parent) && parent.condition !== node) ||
+    ((ts.isPropertyDeclaration(parent) || ts.isParameter(parent)) && parent.initializer === node);
+  return runsApart ? site('expression') : siteOf(parent);
 }
 
 function replace(kind: EditKind, node: ts.Node, text: string): Change {
@@ -148,7 +176,10 @@ function operators(node: ts.Node): Change[] {
 function omissions(node: ts.Node): Change[] {
   // The only statement of an `if` is covered by the condition `false`.
   const isAction =
-    ts.isExpressionStatement(node) || (ts.isReturnStatement(node) && node.expression === undefined);
+    ts.isExpressionStatement(node) ||
+    ts.isBreakOrContinueStatement(node) ||
+    ts.isThrowStatement(node) ||
+    (ts.isReturnStatement(node) && node.expression === undefined);
   if (isAction)
     return ts.isIfStatement(node.parent) && node.parent.thenStatement === node
       ? []
@@ -161,6 +192,19 @@ function omissions(node: ts.Node): Change[] {
   // Options, signals and timeouts come last.
   const last = node.arguments?.slice(1).at(-1);
   return last === undefined ? [] : [replace('argument', last, '')];
+}
+
+/** Swaps two neighbouring arguments. The compiler rejects the edit unless their types agree. */
+function swaps(node: ts.Node): Change[] {
+  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return [];
+  if (/^Math\.(min|max)$/.test(node.expression.getText())) return [];
+  const { text: source } = node.getSourceFile();
+  return [...(node.arguments ?? [])].flatMap((first, at): Change[] => {
+    const second = node.arguments?.[at + 1];
+    if (second === undefined) return [];
+    const text = second.getText() + source.slice(first.end, second.getStart()) + first.getText();
+    return [{ kind: 'swap', start: first.getStart(), end: second.end, text }];
+  });
 }
 
 function constants(node: ts.Node): Change[] {

@@ -3,18 +3,28 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import type { Check } from './areas.ts';
 import { applyEdit, type Edit } from './edits.ts';
 import { runLimited, type Run } from './limited-process.ts';
+import { PROBE, withProbes } from './probes.ts';
+import type { Sources } from './sources.ts';
+import { planOf, processesOf, type Test } from './suites.ts';
 
 export interface Verdict {
-  readonly outcome: 'killed' | 'survived' | 'undecided';
+  readonly outcome: 'killed' | 'survived' | 'unreached' | 'undecided';
   readonly reason: string;
   readonly cpuMs: number;
 }
 
-/** An edit may use this many times the CPU time of the baseline. */
+/** What the tests do without an edit. */
+export interface Baseline {
+  readonly tests: readonly Test[];
+  /** The ids of the edits whose sites run outside any test, such as constants. They may affect every test. */
+  readonly loaded: readonly string[];
+}
+
+/** An edit may use this many times the CPU time of the baseline, and `START_MS` to load the tests. */
 const CPU_FACTOR = 3;
+const START_MS = 15_000;
 const IDLE_MS = 15_000;
 /** A failure that a busy machine can cause. It counts only if it happens twice. */
 const DEADLINE = /waitFor|waitUntil|expect\.poll|timed out in/i;
@@ -28,80 +38,103 @@ const VITEST = `import { startVitest } from 'vitest/node';
   await vitest.close();
   process.exit();`;
 
+const NAME_OF = `const nameOf = (task) => (task.suite?.name ? nameOf(task.suite) + ' > ' : '') + task.name;`;
+
 /**
- * Runs checks on edited code. Each check is bundled into a temporary folder, so the working tree never changes. Each
- * source is read once, so later changes of the working tree have no effect.
+ * Runs tests on edited code. The tests of each process are bundled into a temporary folder, so the working tree never
+ * changes. They share their modules, so they cannot use `vi.mock`.
  */
 export class Trials {
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), 'tabraft-mutate-')));
-  readonly #sources = new Map<string, string>();
-  readonly #baselineMs = new Map<Check, number>();
 
-  constructor(private readonly root: string) {
-    symlinkSync(join(root, 'node_modules'), join(this.#folder, 'node_modules'), 'junction');
+  constructor(private readonly sources: Sources) {
+    symlinkSync(join(sources.root, 'node_modules'), join(this.#folder, 'node_modules'), 'junction');
     writeFileSync(join(this.#folder, 'vitest.mjs'), VITEST);
     writeFileSync(join(this.#folder, 'bundle.test.mjs'), `import './bundle.mjs';`);
   }
 
-  source(file: string): string {
-    const path = resolve(this.root, file);
-    const source = this.#sources.get(path) ?? readFileSync(path, 'utf8');
-    this.#sources.set(path, source);
-    return source;
-  }
-
-  /** Returns the CPU time of the check without an edit. Throws if it fails, because it would kill every edit. */
-  async baseline(check: Check): Promise<number> {
-    const known = this.#baselineMs.get(check);
-    if (known !== undefined) return known;
-    const { outcome, cpuMs, output } = await this.#run(await this.#bundle(check, null), Infinity);
-    if (outcome !== 'passed') throw new Error(`${nameOf(check)}: ${outcome} without an edit.\n${output}`);
-    this.#baselineMs.set(check, cpuMs);
-    return cpuMs;
-  }
-
-  /** Stops at the first check that fails. */
-  async judge(edit: Edit, checks: readonly Check[]): Promise<Verdict> {
-    let cpuMs = 0;
-    for (const check of checks) {
-      const limitMs = CPU_FACTOR * (await this.baseline(check));
-      const args = await this.#bundle(check, edit).catch(() => null);
-      if (args === null) return { outcome: 'undecided', reason: 'the edit does not compile', cpuMs };
-      let run = await this.#run(args, limitMs);
-      if (run.outcome === 'failed' && DEADLINE.test(run.output)) {
-        cpuMs += run.cpuMs;
-        run = await this.#run(args, limitMs);
-      }
-      cpuMs += run.cpuMs;
-      if (run.outcome === 'passed') continue;
-      const reason = /FAIL .*? > (.*)/.exec(run.output)?.[1] ?? `${nameOf(check)}: ${run.outcome}`;
-      return { outcome: run.outcome === 'undecided' ? 'undecided' : 'killed', reason, cpuMs };
+  /** Runs all tests with a probe at each edit. Throws if one fails, because it would kill every edit. */
+  async baseline(files: readonly string[], edits: readonly Edit[]): Promise<Baseline> {
+    const report = join(this.#folder, 'baseline.json');
+    const probed = new Map(
+      edits.map(({ file }) => [
+        file,
+        withProbes(
+          this.sources.text(file),
+          edits.filter((edit) => edit.file === file),
+        ),
+      ]),
+    );
+    const parts: Baseline[] = [];
+    for (const group of processesOf(files.map((file) => ({ file })))) {
+      await this.#bundle(recorderOf(report), group, probed);
+      const { outcome, output } = await this.#run(Infinity);
+      if (outcome !== 'passed') throw new Error(`The tests have ${outcome} without an edit.\n${output}`);
+      parts.push(JSON.parse(readFileSync(report, 'utf8')) as Baseline);
     }
-    return { outcome: 'survived', reason: '', cpuMs };
+    return { tests: parts.flatMap(({ tests }) => tests), loaded: parts.flatMap(({ loaded }) => loaded) };
+  }
+
+  /** Runs the tests that reach the edit, and stops at the first that fails. */
+  async judge(edit: Edit, { tests, loaded }: Baseline, budgetMs: number): Promise<Verdict> {
+    const reaching = tests.filter(({ reaches }) => loaded.includes(edit.id) || reaches.includes(edit.id));
+    if (reaching.length === 0) return { outcome: 'unreached', reason: 'no test in Node runs it', cpuMs: 0 };
+    const edited = new Map([[edit.file, applyEdit(this.sources.text(edit.file), edit)]]);
+    const plan = planOf(edit, reaching, this.sources, budgetMs);
+    let cpuMs = 0;
+    const attempt = async (chosen: readonly Test[], replaced: ReadonlyMap<string, string>): Promise<Run> => {
+      await this.#bundle(filterOf(chosen), chosen, replaced);
+      const run = await this.#run(START_MS + CPU_FACTOR * chosen.reduce((sum, test) => sum + test.cpuMs, 0));
+      cpuMs += run.cpuMs;
+      return run;
+    };
+    for (const chosen of plan) {
+      let run = await attempt(chosen, edited);
+      if (run.outcome === 'failed' && DEADLINE.test(run.output)) run = await attempt(chosen, edited);
+      if (run.outcome === 'passed') continue;
+      const reason = /FAIL .*? > (.*)/.exec(run.output)?.[1] ?? `the tests have ${run.outcome}`;
+      if (run.outcome === 'undecided') return { outcome: 'undecided', reason, cpuMs };
+      // A test may fail only because an earlier test of its file was left out.
+      const suspects = chosen.filter(({ file }) => reason.startsWith(`${file} >`));
+      const isReal = suspects.length === 0 || (await attempt(suspects, new Map())).outcome === 'passed';
+      if (isReal) return { outcome: 'killed', reason, cpuMs };
+      return { outcome: 'undecided', reason: `fails without the edit too: ${reason}`, cpuMs };
+    }
+    const reason = `${plan.flat().length} of the ${reaching.length} tests that reach it have run`;
+    return { outcome: 'survived', reason, cpuMs };
   }
 
   close(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  async #run(args: readonly string[], cpuMs: number): Promise<Run> {
-    return runLimited(args, this.root, { cpuMs, idleMs: IDLE_MS });
+  async #run(cpuMs: number): Promise<Run> {
+    const args = [join(this.#folder, 'vitest.mjs'), this.#folder];
+    return runLimited(args, this.sources.root, { cpuMs, idleMs: IDLE_MS });
   }
 
-  /** Returns the arguments with which Node runs the check. */
-  async #bundle(check: Check, edit: Edit | null): Promise<string[]> {
-    const outfile = join(this.#folder, 'bundle.mjs');
-    const contentsOf = (path: string): string => {
-      const isEdited = edit !== null && path === resolve(this.root, edit.file);
-      const source = isEdited ? applyEdit(this.source(path), edit) : this.source(path);
-      // Tests find their fixtures relative to their own files.
-      return source.replaceAll(/import\.meta\.(url|dirname)/g, (_, what) =>
+  /** `prelude` runs before the test files load. `replaced` has other contents for some files. */
+  async #bundle(
+    prelude: string,
+    tests: readonly { readonly file: string }[],
+    replaced: ReadonlyMap<string, string>,
+  ): Promise<void> {
+    const { root } = this.sources;
+    const byPath = new Map(Array.from(replaced, ([file, text]) => [resolve(root, file), text]));
+    // Tests find their fixtures relative to their own files.
+    const contentsOf = (path: string): string =>
+      (byPath.get(path) ?? this.sources.text(path)).replaceAll(/import\.meta\.(url|dirname)/g, (_, what) =>
         JSON.stringify(what === 'url' ? pathToFileURL(path).href : resolve(path, '..')),
       );
-    };
+    const suites = [...new Set(tests.map(({ file }) => file))].map(
+      (file) => `describe('${file}', () => import('./${file}'));`,
+    );
     await build({
-      stdin: { contents: entryOf(check), resolveDir: this.root },
-      outfile,
+      stdin: {
+        contents: [`import { describe } from 'vitest';`, NAME_OF, prelude, ...suites].join('\n'),
+        resolveDir: root,
+      },
+      outfile: join(this.#folder, 'bundle.mjs'),
       bundle: true,
       format: 'esm',
       platform: 'node',
@@ -119,18 +152,35 @@ export class Trials {
         },
       ],
     });
-    return 'tests' in check
-      ? [join(this.#folder, 'vitest.mjs'), this.#folder]
-      : [outfile, ...check.command.slice(1)];
   }
 }
 
-export function nameOf(check: Check): string {
-  return 'tests' in check ? `${check.tests.length} test files` : check.command.join(' ');
+/** Code that writes a `Baseline` to the file `report`. */
+function recorderOf(report: string): string {
+  return `import { afterAll, beforeEach } from 'vitest';
+    import { writeFileSync } from 'node:fs';
+    const tests = [];
+    const loaded = new Set();
+    let reached = loaded;
+    globalThis.${PROBE} = (id) => reached.add(id);
+    beforeEach(({ task }) => {
+      const began = process.cpuUsage();
+      reached = new Set();
+      return () => {
+        const { user, system } = process.cpuUsage(began);
+        const name = nameOf(task);
+        tests.push({ file: name.split(' > ')[0], name, cpuMs: (user + system) / 1000, reaches: [...reached] });
+        reached = loaded;
+      };
+    });
+    afterAll(() => writeFileSync(${JSON.stringify(report)}, JSON.stringify({ tests, loaded: [...loaded] })));`;
 }
 
-function entryOf(check: Check): string {
-  if ('command' in check) return `import './${check.command[0]}';`;
-  const suites = check.tests.map((file) => `describe('${file}', () => import('./${file}'));`);
-  return [`import { describe } from 'vitest';`, ...suites].join('\n');
+/** Code that skips all other tests. */
+function filterOf(tests: readonly Test[]): string {
+  return `import { beforeEach } from 'vitest';
+    const chosen = new Set(${JSON.stringify(tests.map(({ name }) => name))});
+    beforeEach(({ task, skip }) => {
+      if (!chosen.has(nameOf(task))) skip();
+    });`;
 }

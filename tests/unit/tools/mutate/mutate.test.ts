@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
@@ -9,34 +10,47 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished } from 'vitest';
 import { AREAS } from '../../../../src/tools/mutate/areas.ts';
-import { editsOf, sampleOf } from '../../../../src/tools/mutate/edits.ts';
+import { typeCheckOf } from '../../../../src/tools/mutate/compiler.ts';
+import { applyEdit, editsOf, shuffled } from '../../../../src/tools/mutate/edits.ts';
 import { runLimited } from '../../../../src/tools/mutate/limited-process.ts';
+import { PROBE, withProbes } from '../../../../src/tools/mutate/probes.ts';
+import { Sources } from '../../../../src/tools/mutate/sources.ts';
+import { planOf } from '../../../../src/tools/mutate/suites.ts';
 import { Trials } from '../../../../src/tools/mutate/trial.ts';
 
 it.each([
   ['if (a < b) f();', ['if (true) f();', 'if (false) f();', 'if (a <= b) f();']],
-  ['f(a, { signal });', [';', 'f(a, );', 'f(a, { ...{} });']],
+  ['f(a, { signal });', [';', 'f(a, );', 'f({ signal }, a);', 'f(a, { ...{} });']],
+  ['x = a && b', [';', 'x = true && b', 'x = a && true', 'x = a || b']],
   ['const ms: 5 = given ?? 5;', ['const ms: 5 = undefined ?? 5;', 'const ms: 5 = given ?? 50;']],
   ['assert(a < b);', []],
 ])('the edits of `%s` change one thing each', (source, expected) => {
   expect(editsOf('a.ts', source).map(({ after }) => after)).toEqual(expected);
 });
 
+it('a statement of several lines is dropped whole', () => {
+  const source = 'let a;\nf(\n  a,\n);\nlet b;';
+  expect(editsOf('a.ts', source).map((edit) => applyEdit(source, edit))).toEqual(['let a;\n;\nlet b;']);
+});
+
 it('a seed chooses the same edits after their lines have moved, and another seed others', () => {
   const source = 'f();\n'.repeat(50);
-  const ids = (text: string, seed: number) => sampleOf(editsOf('a.ts', text), seed, 5).map(({ id }) => id);
+  const ids = (text: string, seed: number) =>
+    shuffled(editsOf('a.ts', text), seed)
+      .slice(0, 5)
+      .map(({ id }) => id);
   expect(new Set(ids(source, 1)).size).toBe(5);
   expect(ids(`// moved\n${source}`, 1)).toEqual(ids(source, 1));
   expect(ids(source, 2)).not.toEqual(ids(source, 1));
 });
 
 it('the areas name files that exist', () => {
-  const named = Object.values(AREAS).flatMap(({ files, checks }) => [
-    ...files.map((file) => (typeof file === 'string' ? file : file[0])),
-    ...checks.flatMap((check) => ('tests' in check ? check.tests : [check.command[0]])),
-  ]);
+  const named = Object.values(AREAS)
+    .flat()
+    .map((file) => (typeof file === 'string' ? file : file[0]));
   expect(named.filter((file) => !existsSync(file))).toEqual([]);
 });
 
@@ -48,26 +62,107 @@ it.each([
   expect(await runLimited(['-e', code], '.', limits)).toMatchObject({ outcome });
 });
 
-it('a test kills the edit that it notices, and the source stays as it is', async () => {
+/** A checkout with these files. */
+function projectWith(files: Readonly<Record<string, string>>): Sources {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'tabraft-project-')));
-  const source = 'export const [tested, untested] = [1, 1];';
-  const test = `import { expect, it } from 'vitest'; import { tested } from './a.ts'; it('is 1', () => expect(tested).toBe(1));`;
+  onTestFinished(() => rmSync(root, { recursive: true }));
   symlinkSync(resolve('node_modules'), join(root, 'node_modules'), 'junction');
-  writeFileSync(join(root, 'a.ts'), source);
-  writeFileSync(join(root, 'a.test.ts'), test);
-  writeFileSync(join(root, 'fails.ts'), 'process.exit(1);');
-  const trials = new Trials(root);
-  onTestFinished(() => {
-    trials.close();
-    rmSync(root, { recursive: true });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
+  return new Sources(root);
+}
+
+function trialsOf(sources: Sources): Trials {
+  const trials = new Trials(sources);
+  onTestFinished(() => trials.close());
+  return trials;
+}
+
+const testFile = (...tests: string[]): string =>
+  [`import { expect, it } from 'vitest';`, `import * as a from './a.ts';`, ...tests].join('\n');
+
+it('an edit is killed, survives or is not reached, and the source stays as it is', async () => {
+  const source = ['tested', 'called', 'unused'].map((name) => `export const ${name} = () => 1;`).join('\n');
+  const sources = projectWith({
+    'a.ts': source,
+    'a.test.ts': testFile(
+      `it('is 1', () => expect(a.tested()).toBe(1));`,
+      `it('runs', () => void a.called());`,
+    ),
+    'fails.test.ts': testFile(`it('is 2', () => expect(a.tested()).toBe(2));`),
   });
-  const checks = [{ tests: ['a.test.ts'] }];
+  const trials = trialsOf(sources);
+  const edits = editsOf('a.ts', source);
+  const baseline = await trials.baseline(['a.test.ts'], edits);
   const verdicts = [];
-  for (const edit of editsOf('a.ts', source)) verdicts.push(await trials.judge(edit, checks));
+  for (const edit of edits) verdicts.push(await trials.judge(edit, baseline, Infinity));
   expect(verdicts).toMatchObject([
     { outcome: 'killed', reason: 'a.test.ts > is 1' },
-    { outcome: 'survived' },
+    { outcome: 'survived', reason: '1 of the 1 tests that reach it have run' },
+    { outcome: 'unreached' },
   ]);
-  expect(readFileSync(join(root, 'a.ts'), 'utf8')).toBe(source);
-  await expect(trials.baseline({ command: ['fails.ts'] })).rejects.toThrow('failed without an edit');
+  expect(readFileSync(join(sources.root, 'a.ts'), 'utf8')).toBe(source);
+  await expect(trials.baseline(['fails.test.ts'], edits)).rejects.toThrow('failed without an edit');
+});
+
+it('a test that needs an earlier one kills no edit by running alone', async () => {
+  const source = 'export const one = () => 1;';
+  const tests = [
+    'let isReady = false;',
+    `it('prepares', () => void (isReady = true));`,
+    `it('needs it', () => expect([isReady, typeof a.one()]).toEqual([true, 'number']));`,
+  ];
+  const trials = trialsOf(projectWith({ 'a.ts': source, 'a.test.ts': testFile(...tests) }));
+  const edits = editsOf('a.ts', source);
+  const baseline = await trials.baseline(['a.test.ts'], edits);
+  expect(await Promise.all(edits.map((edit) => trials.judge(edit, baseline, Infinity)))).toMatchObject([
+    { outcome: 'undecided' },
+  ]);
+});
+
+it('probes leave the result of the code as it is, and report the branch that has run', () => {
+  const source = 'let n = 0;\nif (n > 5) n = 7; else n = n === 0 ? 2 : 3;\nn;';
+  const edits = editsOf('a.ts', source);
+  const reached = new Set<string>();
+  expect(runInNewContext(withProbes(source, edits), { [PROBE]: (id: string) => reached.add(id) })).toBe(2);
+  expect(edits.filter(({ id }) => !reached.has(id)).map(({ after }) => after)).toEqual([
+    'if (n > 5) n = 70; else n = n === 0 ? 2 : 3;',
+    'if (n > 5) n = 7; else n = n === 0 ? 2 : 30;',
+  ]);
+});
+
+it('only arguments of one type can be swapped', () => {
+  const source = `declare function f(a: string, b: string, c: number): void;\nexport const g = () => f('a', 'b', NaN);`;
+  const compiles = typeCheckOf(projectWith({ 'a.ts': source, 'tsconfig.json': '{}' }), ['a.ts']);
+  expect(
+    editsOf('a.ts', source)
+      .filter(compiles)
+      .map(({ after }) => after),
+  ).toEqual([`export const g = () => f('b', 'a', NaN);`]);
+});
+
+it('the tests of the edited file come first, and the budget leaves out the farthest', () => {
+  const sources = projectWith({ 'lease.test.ts': '', 'other.test.ts': '' });
+  const tests = [
+    { file: 'other.test.ts', name: 'far and slow', cpuMs: 9000, reaches: [] },
+    { file: 'other.test.ts', name: 'far', cpuMs: 500, reaches: [] },
+    { file: 'lease.test.ts', name: 'near', cpuMs: 2000, reaches: [] },
+  ];
+  const plans = editsOf('src/lease.ts', 'f();').map((edit) => planOf(edit, tests, sources, 10_000));
+  expect(plans).toMatchObject([[[{ name: 'near' }], [{ name: 'far' }]]]);
+});
+
+it('the lines since a commit are those that are changed, added or in a new file', () => {
+  const sources = projectWith({ 'a.ts': 'a\nb\nc\nd\n' });
+  const git = (line: string): unknown =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...line.split(' ')], {
+      cwd: sources.root,
+      stdio: 'ignore',
+    });
+  for (const line of ['init', 'add a.ts', 'commit --no-gpg-sign -m first']) git(line);
+  writeFileSync(join(sources.root, 'a.ts'), 'a\nB\nB\nc\n');
+  writeFileSync(join(sources.root, 'new.ts'), 'a\n');
+  const isChanged = sources.changedSince('HEAD');
+  expect([1, 2, 3, 4].filter((line) => isChanged('a.ts', line))).toEqual([2, 3]);
+  expect(isChanged('new.ts', 1)).toBe(true);
+  expect(() => sources.changedSince('no-such-commit')).toThrow();
 });
