@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { OFFER_LEVEL } from '../../../../src/core/level.ts';
+import type { Input } from '../../../../src/core/raft/interface.ts';
 import type { Configuration, Entry } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
@@ -131,5 +132,100 @@ describe('a leader makes no offer', () => {
     write(cluster);
     persist(cluster, 'A');
     expect(offersOf(cluster).map(({ to }) => nameOf(to))).toEqual(['B']);
+  });
+});
+
+describe('the offers of a leader', () => {
+  const placed = (cluster: CoreCluster): unknown[] =>
+    offersOf(cluster).map((offer) =>
+      offer.type === 'commitOffer' ? [offer.storedIndex, offer.placements.map(({ index }) => index)] : null,
+    );
+
+  it('name each command once, as soon as it is stored', () => {
+    const cluster = led();
+    write(cluster);
+    write(cluster);
+    expect(placed(cluster)).toEqual([]);
+    persist(cluster, 'A');
+    expect(placed(cluster)).toEqual([[WRITTEN, [WRITTEN]]]);
+    persist(cluster, 'A');
+    cluster.tick(1, 'A');
+    expect(placed(cluster)).toEqual([
+      [WRITTEN, [WRITTEN]],
+      [WRITTEN + 1, [WRITTEN + 1]],
+    ]);
+    expect(cluster.raft('A').leadership?.unoffered.size).toBe(0);
+  });
+
+  it('name all commands of a batch, and let the follower answer each', () => {
+    const cluster = led();
+    cluster.isLost = ({ type }) => type === 'appendResponse';
+    const requests = [7, 8].map((byte) => cluster.request('B', command(byte)));
+    cluster.input(
+      'A',
+      ...cluster.network.splice(0).map((message) => ({ type: 'message', message }) as const),
+    );
+    cluster.settle();
+    persist(cluster, 'A', 'B');
+    expect(placed(cluster)).toEqual([[WRITTEN + 1, [WRITTEN, WRITTEN + 1]]]);
+    expect(requests.map((request) => cluster.node('B').replies.get(request))).toMatchObject([
+      { outcome: 'ok', index: WRITTEN },
+      { outcome: 'ok', index: WRITTEN + 1 },
+    ]);
+  });
+
+  it('leave out a command that two followers have committed already', () => {
+    const cluster = led();
+    cluster.request('B', command(7));
+    cluster.settle();
+    persist(cluster, 'B', 'C', 'A');
+    expect([cluster.raft('A').commitIndex, placed(cluster)]).toEqual([WRITTEN, []]);
+  });
+
+  it('hold back a read up to the highest of them, also if a lower one is sent last', () => {
+    const cluster = led();
+    cluster.isLost = ({ type }) => type === 'appendResponse';
+    for (const name of 'BCB') cluster.request(name, command(7));
+    cluster.input(
+      'A',
+      ...cluster.network.splice(0).map((message) => ({ type: 'message', message }) as const),
+    );
+    persist(cluster, 'A');
+    expect(placed(cluster)).toEqual([
+      [WRITTEN + 2, [WRITTEN, WRITTEN + 2]],
+      [WRITTEN + 1, [WRITTEN + 1]],
+    ]);
+    expect(cluster.raft('A').leadership?.offeredIndex).toBe(WRITTEN + 2);
+  });
+});
+
+describe('a follower that stores two entries', () => {
+  /** Returns its commit index after these offers, which all arrive in one turn. */
+  function commitAfter(...offers: { from?: string; term?: number; storedIndex: number }[]): number {
+    const cluster = led();
+    write(cluster, 'A');
+    write(cluster, 'A');
+    persist(cluster, 'B', 'B');
+    const inputs = offers.map(({ from = 'A', term = 2, storedIndex }): Input => {
+      const envelope = { from: id(from), to: id('B'), term };
+      return { type: 'message', message: { type: 'commitOffer', ...envelope, storedIndex, placements: [] } };
+    });
+    cluster.input('B', ...inputs);
+    return cluster.raft('B').commitIndex;
+  }
+
+  it('commits as far as both it and the leader store', () => {
+    expect([WRITTEN, WRITTEN + 5].map((storedIndex) => commitAfter({ storedIndex }))).toEqual([
+      WRITTEN,
+      WRITTEN + 1,
+    ]);
+  });
+
+  it('keeps the higher offer if a lower one arrives late', () => {
+    expect(commitAfter({ storedIndex: WRITTEN + 1 }, { storedIndex: WRITTEN })).toBe(WRITTEN + 1);
+  });
+
+  it.each([{ from: 'C' }, { term: 1 }])('ignores an offer with %j', (sender) => {
+    expect(commitAfter({ ...sender, storedIndex: WRITTEN })).toBe(WRITTEN - 1);
   });
 });
