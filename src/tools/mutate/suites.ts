@@ -48,8 +48,7 @@ export function processesOf<T extends { readonly file: string }>(tests: readonly
  * are left out.
  */
 export function planOf(edit: Edit, tests: readonly Test[], sources: Sources, budgetMs: number): Test[][] {
-  const rankOf = ({ file, cpuMs, reaches }: Test): number =>
-    (cpuMs + 5) / closeness(file, edit.file, sources) / (reaches.includes(edit.id) ? 10 : 1);
+  const rankOf = ({ file, cpuMs }: Test): number => (cpuMs + 5) / closeness(file, edit.file, sources);
   const ranked = tests.map((test) => ({ test, rank: rankOf(test) })).sort((a, b) => a.rank - b.rank);
   const stages = STAGES_MS.map((): Test[] => []);
   let spentMs = 0;

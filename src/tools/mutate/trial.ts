@@ -18,7 +18,7 @@ export interface Verdict {
 /** What the tests do without an edit. */
 export interface Baseline {
   readonly tests: readonly Test[];
-  /** The ids of the edits whose sites run outside any test, such as constants. They may affect every test. */
+  /** The ids of the edits whose sites run outside any test, such as constants. If no test runs such a site, it may affect each. */
   readonly loaded: readonly string[];
 }
 
@@ -77,7 +77,8 @@ export class Trials {
 
   /** Runs the tests that reach the edit, and stops at the first that fails. */
   async judge(edit: Edit, { tests, loaded }: Baseline, budgetMs: number): Promise<Verdict> {
-    const reaching = tests.filter(({ reaches }) => loaded.includes(edit.id) || reaches.includes(edit.id));
+    const direct = tests.filter(({ reaches }) => reaches.includes(edit.id));
+    const reaching = direct.length === 0 && loaded.includes(edit.id) ? tests : direct;
     if (reaching.length === 0) return { outcome: 'unreached', reason: 'no test in Node runs it', cpuMs: 0 };
     const edited = new Map([[edit.file, applyEdit(this.sources.text(edit.file), edit)]]);
     const plan = planOf(edit, reaching, this.sources, budgetMs);

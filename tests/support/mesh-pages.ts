@@ -1,0 +1,112 @@
+import { onTestFinished } from 'vitest';
+import { Mesh, type MeshOptions } from '../../src/cluster/mesh/mesh.ts';
+import type { LinkHost } from '../../src/cluster/mesh/remote.ts';
+import { deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
+import type { SignalingState } from '../../src/cluster/mesh/signaling-client.ts';
+import { FakeWeb, type FakeConnection } from './fake-web.ts';
+
+/** The page with the later letter dials. */
+export const pageOf = (name: string): string => name.padEnd(16, '-');
+export const memberOf = (name: string): string => `member-${name}`.padEnd(16, '-');
+const nameOf = (page: string): string => page.replace(/-+$/, '');
+
+/** A page with a mesh, and without a node. */
+export class MeshPage {
+  readonly mesh: Mesh;
+  /** False: channels are lost on their way to the worker. */
+  takesChannels = true;
+  /** The links that the worker has, with what the other node reads. */
+  readonly links = new Map<string, unknown>();
+  readonly probed: string[] = [];
+  readonly greetings: string[] = [];
+  readonly messages: { from: string; message: object; link: string | null }[] = [];
+  readonly refused: string[] = [];
+  readonly signaling: SignalingState[] = [];
+  /** The peers at the last `onChange`. */
+  #shown = '[]';
+
+  constructor(
+    private readonly web: FakeWeb,
+    readonly name: string,
+    options: MeshOptions,
+  ) {
+    const host: LinkHost = {
+      addChannel: (link) => {
+        const newest = web.connections.at(-1);
+        if (newest !== undefined) newest.owner = name;
+        this.links.set(link, null);
+        if (this.takesChannels) queueMicrotask(() => this.mesh.onLink({ type: 'taken', link }));
+        return 'worker';
+      },
+      addLocal: (link) => this.links.set(link, null),
+      removeLink: (link) => this.links.delete(link),
+      setReads: (link, reads) => this.links.set(link, reads),
+      probeLink: (link) => this.probed.push(link),
+    };
+    this.mesh = new Mesh(options, host, {
+      onChange: () => queueMicrotask(() => (this.#shown = JSON.stringify(this.mesh.peers()))),
+      onSignaling: (state) => this.signaling.push(state),
+      onConnected: (page) => this.greetings.push(`${nameOf(page)} connects`),
+      onGreeted: (page, member) => this.greetings.push(`${nameOf(page)} runs ${nameOf(member)}`),
+      onMessage: (page, message, link) =>
+        !('isLater' in message) && this.messages.push({ from: nameOf(page), message, link }) > 0,
+      onRefused: (what, reason) => this.refused.push(`${what}: ${reason}`),
+    });
+  }
+
+  /** The path to each peer, or its state if there is none. Throws if the mesh has not reported a change. */
+  get peers(): Record<string, string> {
+    const peers = this.mesh.peers();
+    const statesOf = (list: typeof peers): Record<string, string> =>
+      Object.fromEntries(list.map(({ page, state, link }) => [nameOf(page), link?.channel ?? state]));
+    const shown = JSON.stringify(statesOf(JSON.parse(this.#shown) as typeof peers));
+    if (shown !== JSON.stringify(statesOf(peers))) throw new Error(`${this.name} still shows ${shown}`);
+    return statesOf(peers);
+  }
+
+  get connections(): FakeConnection[] {
+    return this.web.connections.filter(({ owner }) => owner === this.name);
+  }
+
+  linkTo(other: MeshPage): string {
+    const link = this.mesh.peers().find(({ page }) => page === other.mesh.self)?.link?.id;
+    if (link === undefined) throw new Error(`${this.name} has no link to ${other.name}`);
+    return link;
+  }
+
+  /** This page's end of the open connection. */
+  endTo(other: MeshPage): FakeConnection {
+    const end = this.connections.findLast((each) => each.other?.owner === other.name && !each.isClosed);
+    if (end === undefined) throw new Error(`${this.name} has no connection to ${other.name}`);
+    return end;
+  }
+}
+
+type Options = Partial<MeshOptions> & { readonly browser?: string };
+
+/** Pages of one cluster in a fake web. */
+export class MeshPages extends FakeWeb {
+  private constructor(readonly keys: ClusterKeys) {
+    super();
+  }
+
+  static async create(): Promise<MeshPages> {
+    return new MeshPages(await deriveKeys('A'.repeat(22)));
+  }
+
+  /** Each page has a browser of its own by default. */
+  open(name: string, { browser = name, ...options }: Options = {}): MeshPage {
+    this.browser = browser;
+    const page = new MeshPage(this, name, {
+      keys: this.keys,
+      page: pageOf(name),
+      memberId: memberOf(name),
+      iceServers: [],
+      signalingUrl: 'ws://signaling.test',
+      reconnectMs: [250, 4000],
+      ...options,
+    });
+    onTestFinished(() => page.mesh.close());
+    return page;
+  }
+}
