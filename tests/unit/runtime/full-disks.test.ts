@@ -23,3 +23,36 @@ it('a full disk is reported every second, but not to a release that cannot read 
   clock.advance(5000);
   expect(reports).toEqual(['B true', 'C false', 'B true', 'C false', 'B false', 'C false']);
 });
+
+function rig(): { clock: ManualClock; disks: FullDisks; changes: boolean[] } {
+  const clock = new ManualClock();
+  const changes: boolean[] = [];
+  const disks: FullDisks = new FullDisks({
+    clock,
+    readsReports: () => true,
+    pingAll: () => undefined,
+    onChange: () => changes.push(disks.isAnyFull),
+  });
+  return { clock, disks, changes };
+}
+
+it('the report of another node counts for three seconds after its last repeat', () => {
+  const { clock, disks, changes } = rig();
+  disks.receive({ from: id('C') });
+  disks.receive({ from: id('B'), isDiskFull: true });
+  clock.advance(2000);
+  disks.receive({ from: id('B'), isDiskFull: true });
+  clock.advance(2999);
+  expect([changes, disks.others]).toEqual([[true], [id('B')]]);
+  clock.advance(1);
+  expect([changes, disks.others]).toEqual([[true, false], []]);
+});
+
+it('only a change of the own disk is announced, and closing cancels all timers', () => {
+  const { clock, disks, changes } = rig();
+  for (const isFull of [false, true, true, false, true]) disks.setOwn(isFull);
+  expect(changes).toEqual([true, false, true]);
+  disks.receive({ from: id('B'), isDiskFull: true });
+  disks.close();
+  expect(clock.pendingTimers).toBe(0);
+});

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { placeInCrowd } from '../../../../src/core/raft/learner-order.ts';
+import {
+  crowdTicks,
+  handleRoundTrip,
+  headStartTicks,
+  idleHeartbeatTicks,
+  patienceTicks,
+  timeoutsFor,
+} from '../../../../src/core/raft/pace.ts';
+import { promotedTogether } from '../../../../src/core/raft/promotion.ts';
+import { transitTicks } from '../../../../src/core/raft/retry.ts';
+import type { Raft } from '../../../../src/core/raft/state.ts';
+import { configuration, CoreCluster, id, logOf, options } from '../../../support/core-cluster.ts';
+
+// A tick has 50 ms, a heartbeat comes every 2, and election timeouts are 10 to 20.
+
+const CROWD = configuration('ABC', 'DEFG');
+
+function raftOf(name: string, overrides = {}): Raft {
+  const hardState = { term: 1, votedFor: null, commitIndex: 1 };
+  return new CoreCluster().add(name, { hardState, entries: logOf(CROWD) }, overrides).raft;
+}
+
+it.each([
+  [0, [10, 20]],
+  [100, [16, 26]],
+  [210, [34, 51]],
+  [1500, [240, 360]],
+  [9000, [240, 360]],
+])('a round trip of %i ms gives the election timeouts %j', (roundTripMs, range) => {
+  expect(timeoutsFor(options('A'), roundTripMs)).toEqual(range);
+});
+
+it('a running timeout moves with its range', () => {
+  const raft = raftOf('A');
+  const before = raft.electionTimeoutTicks;
+  handleRoundTrip(raft, 100);
+  expect([raft.timeoutTicks, raft.electionTimeoutTicks]).toEqual([[16, 26], before + 6]);
+});
+
+it.each([
+  [5, 2],
+  [19, 3],
+  [100, 4],
+])('with a shortest timeout of %i ticks, an idle leader sends a heartbeat every %i', (shortest, ticks) => {
+  expect(idleHeartbeatTicks(options('A', { electionTimeoutTicks: [shortest, 200] }))).toBe(ticks);
+});
+
+describe('a learner among many', () => {
+  it('is one of at least three', () => {
+    expect(Array.from('ADGZ', (name) => placeInCrowd(CROWD, id(name)))).toEqual([null, 0, 3, null]);
+    expect(['DE', 'DEF'].map((learners) => placeInCrowd(configuration('A', learners), id('E')))).toEqual([
+      null,
+      1,
+    ]);
+  });
+
+  it.each([
+    [{}, [0, 6, 2], [0, 0, 2, 4, 0]],
+    [{ idleHeartbeatTicks: 5 }, [0, 10, 5], [0, 0, 5, 0, 5]],
+  ])(
+    'gets fewer heartbeats with %j, each at its own time, unless it runs release 0.0.1',
+    (overrides, pauses, starts) => {
+      const cluster = new CoreCluster();
+      const { raft } = cluster.add(
+        'A',
+        { entries: logOf(CROWD), hardState: { term: 1, votedFor: null, commitIndex: 1 } },
+        overrides,
+      );
+      cluster.input(
+        'A',
+        { type: 'level', member: id('D'), level: 2 },
+        { type: 'level', member: id('E'), level: 1 },
+      );
+      expect(Array.from('BDE', (name) => crowdTicks(raft, CROWD, id(name)))).toEqual(pauses);
+      expect(Array.from('BDEFG', (name) => headStartTicks(raft, CROWD, id(name)))).toEqual(starts);
+    },
+  );
+
+  it('waits twice as long for its leader', () => {
+    expect([raftOf('B'), raftOf('D')].map((raft) => patienceTicks(raft) / raft.electionTimeoutTicks)).toEqual(
+      [1, 2],
+    );
+  });
+});
+
+it('data in flight gets a tick for each 6400 bytes, and two seconds at most', () => {
+  expect([6399, 6400, 64_000, 1e9].map((bytes) => transitTicks(raftOf('A'), bytes))).toEqual([0, 1, 10, 40]);
+});
+
+it('learners get their votes so that the number of voters stays odd', () => {
+  expect([1, 2, 3, 4, 5].map((voters) => promotedTogether(voters, 5))).toEqual([2, 1, 2, 1, 0]);
+});

@@ -1,0 +1,64 @@
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import { CommandQueue, type QueuedCommand } from '../../../src/runtime/command-queue.ts';
+
+it('a command queue behaves like an array with a cursor', () => {
+  const steps = fc.array(fc.tuple(fc.constantFrom('add', 'send', 'remove', 'rewind'), fc.nat(9)), {
+    minLength: 20,
+  });
+  fc.assert(
+    fc.property(steps, (script) => {
+      const queue = new CommandQueue();
+      let model: { command: QueuedCommand; sends: number; isDue: boolean }[] = [];
+      let added = 0;
+      for (const [step, number] of script) {
+        const due = model.find(({ isDue }) => isDue);
+        const chosen = model[number % model.length];
+        if (step === 'add') {
+          const command = queue.add(new Uint8Array(number + 1), 0, vi.fn());
+          added += 1;
+          expect([command.sequence, command.isEnded]).toEqual([added, false]);
+          model.push({ command, sends: 0, isDue: true });
+        } else if (step === 'send' && due !== undefined) {
+          queue.onSent(due.command);
+          due.sends += 1;
+          due.isDue = false;
+        } else if (step === 'rewind') {
+          queue.cursor = queue.first;
+          for (const each of model) each.isDue = true;
+        } else if (step === 'remove' && chosen !== undefined) {
+          const cancelTimer = vi.fn();
+          chosen.command.cancelTimer = cancelTimer;
+          queue.remove(chosen.command);
+          expect(chosen.command).toMatchObject({ isEnded: true, previous: null, next: null });
+          expect(cancelTimer).toHaveBeenCalledOnce();
+          model = model.filter((each) => each !== chosen);
+        }
+        const rows = queue
+          .all()
+          .map((each) => [
+            each.sequence,
+            each.previous?.sequence,
+            each.attempts,
+            each.inFlight,
+            queue.isToBeSent(each),
+          ]);
+        expect(rows).toEqual(
+          model.map(({ command, sends, isDue }, at) => [
+            command.sequence,
+            model[at - 1]?.command.sequence,
+            sends,
+            sends,
+            isDue,
+          ]),
+        );
+        const sentBytes = model.reduce(
+          (sum, { command, sends }) => sum + (sends > 0 ? command.bytes.length : 0),
+          0,
+        );
+        expect([queue.size, queue.sentBytes]).toEqual([model.length, sentBytes]);
+      }
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+});
