@@ -1,0 +1,100 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { startWorker } from '../../../../src/cluster/browser/find-worker.ts';
+import { findMissingNeed } from '../../../../src/cluster/browser/needs.ts';
+
+afterEach(() => void vi.unstubAllGlobals());
+
+const stub = (globals: object): void =>
+  Object.entries(globals).forEach(([name, value]) => vi.stubGlobal(name, value));
+
+describe('what a page lacks', () => {
+  const locks = { request: () => Promise.resolve() };
+  const blocked = () => Promise.reject(new Error('Denied.'));
+  const BROWSER = {
+    document: {},
+    isSecureContext: true,
+    location: { origin: 'https://app.test' },
+    Worker: Object,
+    navigator: { userAgent: 'Browser', locks },
+    indexedDB: { databases: () => Promise.resolve([]) },
+  };
+  const JSDOM = { navigator: { userAgent: 'jsdom/26', locks } };
+
+  it.each<[string, object, string | undefined, string]>([
+    ['nothing', {}, undefined, ''],
+    ['nothing in a jsdom that has all features', JSDOM, undefined, ''],
+    ['a browser in a jsdom', { ...JSDOM, Worker: undefined }, 'page', 'tabraft/testing'],
+    ['a browser in an insecure jsdom', { ...JSDOM, isSecureContext: false }, 'page', 'tabraft/testing'],
+    ['a page in a worker', { document: undefined }, 'page', 'in the page of a browser'],
+    ['a secure address', { isSecureContext: false }, 'secure-address', 'https://app.test is not secure'],
+    ['features', { Worker: undefined, indexedDB: undefined }, 'feature', 'lacks Worker, indexedDB:'],
+    ['locks', { navigator: { userAgent: '' } }, 'feature', 'lacks navigator.locks:'],
+    ['its database', { indexedDB: { databases: blocked } }, 'storage', 'blocked (Denied).'],
+    [
+      'its locks',
+      { navigator: { userAgent: '', locks: { request: blocked } } },
+      'storage',
+      'blocked (Denied).',
+    ],
+  ])('is %s', async (_, changes, kind, reason) => {
+    stub({ ...BROWSER, ...changes });
+    const missing = await findMissingNeed();
+    expect([missing?.kind, missing?.reason ?? '']).toEqual([kind, expect.stringContaining(reason)]);
+  });
+});
+
+describe('a worker', () => {
+  /** Returns the arguments of each worker. The browser throws `errors` for the first ones. */
+  function stubWorkers(...errors: Error[]): [string, unknown][] {
+    const started: [string, unknown][] = [];
+    class FakeWorker extends EventTarget {
+      constructor(url: unknown, options: unknown) {
+        super();
+        const error = errors.shift();
+        if (error !== undefined) throw error;
+        started.push([String(url), options]);
+      }
+    }
+    stub({ Worker: FakeWorker });
+    return started;
+  }
+  const OPTIONS = { type: 'module', name: 'tabraft' };
+
+  it('starts from the file beside the library, from an address, or from a function', () => {
+    const started = stubWorkers();
+    for (const source of [null, '/own.js', () => new Worker('/made.js')]) startWorker(source);
+    expect(started).toEqual([
+      [expect.stringMatching(/node\/worker\.ts$/), OPTIONS],
+      ['/own.js', OPTIONS],
+      ['/made.js', undefined],
+    ]);
+  });
+
+  it('of another origin is imported by one script of the page', () => {
+    const refusal = new DOMException('', 'SecurityError');
+    const urls = [1, 2].flatMap(() => {
+      const started = stubWorkers(refusal);
+      startWorker(null);
+      return started;
+    });
+    expect(urls).toEqual([[expect.stringMatching(/^blob:/), OPTIONS], urls[0]]);
+  });
+
+  it('that cannot be created gives an error with the cause and an advice', () => {
+    stubWorkers(new DOMException('blocked', 'NetworkError'));
+    expect(() => startWorker(null)).toThrow(/has failed: blocked\. The file worker\.js/);
+  });
+
+  it.each([
+    ['a bug', { reason: 'a bug.', advice: 'Reload the page.' }],
+    [
+      undefined,
+      { reason: 'it could not be loaded.', advice: expect.stringContaining('worker.js') as unknown },
+    ],
+  ])('whose error has the message %s fails with a fitting advice', async (message, expected) => {
+    stubWorkers();
+    const { worker, failure } = startWorker(null);
+    (worker as Worker).dispatchEvent(Object.assign(new Event('error'), { message }));
+    expect(await failure).toEqual(expected);
+  });
+});
