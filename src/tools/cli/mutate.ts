@@ -6,7 +6,7 @@ import { AREAS, LAYERS, type Area } from '../mutate/areas.ts';
 import { typeCheckOf } from '../mutate/compiler.ts';
 import { diffOf, editsOf, shuffled, type Edit } from '../mutate/edits.ts';
 import { Sources } from '../mutate/sources.ts';
-import { testFilesIn } from '../mutate/suites.ts';
+import { defaultTestFiles, testFilesIn } from '../mutate/suites.ts';
 import { Trials, type Verdict } from '../mutate/trial.ts';
 import { plural } from './plural.ts';
 import { exitStatusOf, integerOf, UsageError } from './usage.ts';
@@ -56,7 +56,8 @@ async function main(): Promise<number> {
   const count = integerOf('--count', values.count, 1);
   const seed = integerOf('--seed', values.seed, 0);
   const budgetMs = 1000 * integerOf('--budget', values.budget, 1);
-  const testFiles = values.tests === undefined ? testFilesIn(sources) : values.tests.flatMap(testFilesAt);
+  const testFiles =
+    values.tests === undefined ? defaultTestFiles(sources) : values.tests.flatMap(testFilesAt);
   // Edits of earlier samples may be in any area.
   const names = positionals.length > 0 ? positionals : values.only === undefined ? LAYERS : NAMES;
   const found = editsIn(names.flatMap(areaNamed));
@@ -154,8 +155,8 @@ function areaNamed(name: string): Area {
 
 function testFilesAt(name: string): string[] {
   const path = inCheckout(name);
-  const files = testFilesIn(sources).filter((file) => file === path || file.startsWith(`${path}/`));
-  if (files.length === 0) throw new UsageError(`--tests: "${name}" has no tests that this command runs`);
+  const files = path === null ? [] : testFilesIn(sources, path);
+  if (files.length === 0) throw new UsageError(`--tests: "${name}" has no tests that run in Node`);
   return files;
 }
 

@@ -14,23 +14,26 @@ export interface Test {
   readonly reaches: readonly string[];
 }
 
+/** These run only on request. */
 const LEFT_OUT = [
-  /\.browser\.test\.ts$/,
   // These test other code than the library.
-  /^tests\/unit\/(docs\.|(lab|scripts|signaling|tools)\/)/,
+  /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
   // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
-  /^tests\/sim\/(command|mutants|simulator|steered|sweep-mutants|recordings)\./,
+  /^tests\/sim\/(?!seeds\.|tabs\.)/,
 ];
 /** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
 const ISOLATED =
-  /\/(mesh\/[\w-]+|outside-browser|supervisor|claim|link-table|clock|private-files)\.test\.ts$/;
+  /\/((browser|mesh)\/[\w-]+|outside-browser|supervisor|claim|link-table|clock|private-files)\.test\.ts$/;
 /** A process is started for the tests of each span of CPU time. Most edits fail in the first. */
 const STAGES_MS = [1000, 6000, Infinity];
 
-export function testFilesIn(sources: Sources): string[] {
-  return sources
-    .filesIn('tests')
-    .filter((file) => file.endsWith('.test.ts') && !LEFT_OUT.some((pattern) => pattern.test(file)));
+/** The test files of a file or folder that run in Node. */
+export function testFilesIn(sources: Sources, path: string): string[] {
+  return sources.filesIn(path).filter((file) => /(?<!\.browser)\.test\.ts$/.test(file));
+}
+
+export function defaultTestFiles(sources: Sources): string[] {
+  return testFilesIn(sources, 'tests').filter((file) => !LEFT_OUT.some((pattern) => pattern.test(file)));
 }
 
 /** Splits tests or files into groups, each of which can share one process. */

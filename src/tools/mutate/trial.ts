@@ -95,10 +95,10 @@ export class Trials {
       if (run.outcome === 'passed') continue;
       const reason = /FAIL .*? > (.*)/.exec(run.output)?.[1] ?? `the tests have ${run.outcome}`;
       if (run.outcome === 'undecided') return { outcome: 'undecided', reason, cpuMs };
-      // A test may fail only because an earlier test of its file was left out.
-      const suspects = chosen.filter(({ file }) => reason.startsWith(`${file} >`));
-      const isReal = suspects.length === 0 || (await attempt(suspects, new Map())).outcome === 'passed';
-      if (isReal) return { outcome: 'killed', reason, cpuMs };
+      // A test may fail only because an earlier test of its file was left out, and may hang on a machine that is too busy.
+      const named = chosen.filter(({ file }) => reason.startsWith(`${file} >`));
+      const control = await attempt(named.length > 0 ? named : chosen, new Map());
+      if (control.outcome === 'passed') return { outcome: 'killed', reason, cpuMs };
       return { outcome: 'undecided', reason: `fails without the edit too: ${reason}`, cpuMs };
     }
     const reason = `${plan.flat().length} of the ${reaching.length} tests that reach it have run`;
