@@ -697,7 +697,7 @@ describe('a snapshot in pieces', () => {
       const identity = newIdentity();
       const old = await v0_2_0.openIndexedDbStorage(identity, unexpected);
       await old.load();
-      const hardState = { term: 1, votedFor: identity.memberId, commitIndex: 4 };
+      const hardState = { term: 1, votedFor: null, commitIndex: 4 };
       const log = [...entries(1, 3), { index: 4, term: 1, payload: { kind: 'level', level } } as const];
       await old.write(batch({ hardState, entries: log }));
       const snapshot = await stage(old, 4, 'abc');

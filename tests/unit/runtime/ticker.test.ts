@@ -70,6 +70,15 @@ describe('if some ticks do not matter', () => {
     expect([told, ticker.untold]).toEqual([[3], 0]);
   });
 
+  it('an input uses them up, also before the turn that follows it has ended', () => {
+    const { clock, told, ticker } = new Scene(3);
+    clock.advance(2 * TICK_MS);
+    ticker.catchUp();
+    clock.skip(2 * TICK_MS);
+    ticker.catchUp();
+    expect(told).toEqual([2, 1]);
+  });
+
   it('each tick is delivered exactly once', () => {
     const { clock, told, ticker } = new Scene(10);
     for (let input = 0; input < 4; input += 1) {
