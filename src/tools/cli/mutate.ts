@@ -13,7 +13,7 @@ import { exitStatusOf, integerOf, UsageError } from './usage.ts';
 
 const NAMES = Object.keys(AREAS);
 const HELP = `Usage: npm run mutate -- [--count 20] [--seed 1] [--since COMMIT] [--only ID,ID] [--list]
-                         [--tests PATH] [--budget 30] [AREA | PATH]...
+                         [--tests PATH] [--budget 15] [AREA | PATH]...
 
 Makes small random edits, one at a time, and reports those that no test notices
 (docs/testing/mutants.md). The working tree does not change. A path names a file or a folder.
@@ -26,7 +26,7 @@ The areas are ${NAMES.join(', ')}
   --only IDS      run these edits instead of a sample
   --list          print the edits, and run nothing
   --tests PATH    run only the tests of this file or folder; may be repeated
-  --budget N      the seconds of CPU time for the tests of one edit (default: 30)
+  --budget N      the seconds of CPU time for the tests of one edit (default: 15)
   --help          print this text
 
 Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit; 2 bad usage.`;
@@ -45,7 +45,7 @@ async function main(): Promise<number> {
       only: { type: 'string' },
       list: { type: 'boolean', default: false },
       tests: { type: 'string', multiple: true },
-      budget: { type: 'string', default: '30' },
+      budget: { type: 'string', default: '15' },
       help: { type: 'boolean', default: false },
     },
   });

@@ -127,6 +127,21 @@ describe('a link between two workers', () => {
     expect(a.heard).toEqual(['linked to B']);
   });
 
+  it('keeps a thousand messages until it is used, and drops further ones', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [a, b] = createPair();
+    await until(() => b.heard.length === 1);
+    for (let nonce = 0; nonce <= 1000; nonce += 1) b.table.send(ping(nonce), null);
+    // Both links use one channel, so the second one opens after all these messages have arrived.
+    a.tell({ type: 'add-local', link: 'next', self: 'page-a', page: 'page-b' });
+    b.tell({ type: 'add-local', link: 'next', self: 'page-b', page: 'page-a' });
+    await until(() => a.table.views(() => 1).filter(({ roundTripMs }) => roundTripMs === 1).length === 2);
+    a.tell({ type: 'use', link: 'ab' });
+    await until(() => a.heard.length > 0);
+    expect(a.heard.filter((event) => event === 'ping of B')).toHaveLength(1000);
+  });
+
   it('is reported as silent if a probe brings no message, and only then', async () => {
     const [a, b] = createPair();
     a.tell({ type: 'use', link: 'ab' });
