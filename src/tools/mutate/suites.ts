@@ -1,0 +1,70 @@
+import { basename, dirname } from 'node:path';
+import type { Edit } from './edits.ts';
+import type { Sources } from './sources.ts';
+
+/** Chooses the tests that may notice an edit, and their order. */
+
+/** A test, as the baseline saw it. */
+export interface Test {
+  readonly file: string;
+  /** With the names of its suites. */
+  readonly name: string;
+  readonly cpuMs: number;
+  /** The ids of the edits whose sites it runs. */
+  readonly reaches: readonly string[];
+}
+
+/** These run only on request. */
+const LEFT_OUT = [
+  // These test other code than the library.
+  /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
+  // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
+  /^tests\/sim\/(?!seeds\.|tabs\.)/,
+];
+/** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
+const ISOLATED =
+  /\/((browser|mesh)\/[\w-]+|outside-browser|supervisor|claim|link-table|clock|private-files)\.test\.ts$/;
+/** A process is started for the tests of each span of CPU time. Most edits fail in the first. */
+const STAGES_MS = [1000, 6000, Infinity];
+
+/** The test files of a file or folder that run in Node. */
+export function testFilesIn(sources: Sources, path: string): string[] {
+  return sources.filesIn(path).filter((file) => /(?<!\.browser)\.test\.ts$/.test(file));
+}
+
+export function defaultTestFiles(sources: Sources): string[] {
+  return testFilesIn(sources, 'tests').filter((file) => !LEFT_OUT.some((pattern) => pattern.test(file)));
+}
+
+/** Splits tests or files into groups, each of which can share one process. */
+export function processesOf<T extends { readonly file: string }>(tests: readonly T[]): T[][] {
+  const groups = new Map<string, T[]>();
+  for (const test of tests) {
+    const key = ISOLATED.test(test.file) ? test.file : '';
+    groups.set(key, [...(groups.get(key) ?? []), test]);
+  }
+  return [...groups.values()];
+}
+
+/**
+ * The processes to run for an edit. Cheap tests that are close to the edited file come first. Tests that exceed the budget
+ * are left out.
+ */
+export function planOf(edit: Edit, tests: readonly Test[], sources: Sources, budgetMs: number): Test[][] {
+  const rankOf = ({ file, cpuMs }: Test): number => (cpuMs + 5) / closeness(file, edit.file, sources);
+  const ranked = tests.map((test) => ({ test, rank: rankOf(test) })).sort((a, b) => a.rank - b.rank);
+  const stages = STAGES_MS.map((): Test[] => []);
+  let spentMs = 0;
+  for (const { test } of ranked) {
+    if (spentMs > 0 && spentMs + test.cpuMs > budgetMs) continue;
+    stages[STAGES_MS.findIndex((limitMs) => spentMs < limitMs)]?.push(test);
+    spentMs += test.cpuMs;
+  }
+  return stages.flatMap(processesOf);
+}
+
+function closeness(testFile: string, file: string, sources: Sources): number {
+  if (basename(testFile, '.test.ts').includes(basename(file, '.ts'))) return 100;
+  if (sources.text(testFile).includes(`/${file}'`)) return 10;
+  return testFile.includes(dirname(file).replace(/^src/, '')) ? 5 : 1;
+}
