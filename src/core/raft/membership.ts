@@ -37,7 +37,13 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
   }
   const next = applyChanges(configuration, changes, raft.options.memberNames);
   if (!next.ok) return next;
-  return { ok: true, index: appendConfiguration(raft, next.configuration) };
+  const isDirect = raft.options.isPlacedByDriver === true && voters(configuration).length === 1;
+  if (!isDirect || next.configuration.outgoing === null)
+    return { ok: true, index: appendConfiguration(raft, next.configuration) };
+  // A sole voter is the whole old majority. Once its disk has the new configuration, the old one can elect no leader
+  // without it. So it needs no joint configuration, but must send nothing before that write (docs/decisions/0056).
+  raft.termSequence = raft.lastSequence + 1;
+  return { ok: true, index: appendConfiguration(raft, leaveJoint(next.configuration)) };
 }
 
 function appendConfiguration(raft: Raft, configuration: Configuration): number {
@@ -232,9 +238,17 @@ export function onConfigurationCommitted(raft: Raft, index: number): void {
   const stepsDown = leadership !== null && !isVoter(current, raft.id);
   // Until another leader is elected, no other server can tell the members that this entry is committed.
   if (stepsDown) tellCommitIndexToAll(raft, leadership);
+  if (stepsDown && raft.options.isPlacedByDriver) startElection(raft, leadership, current);
   if (findMember(current, raft.id) === null && findMember(previous, raft.id) !== null)
     leaveCluster(raft, index);
   else if (stepsDown) becomeFollower(raft, raft.term, null);
+}
+
+/** A leader that steps down tells the voter with the longest log to campaign, which saves an election timeout. */
+function startElection(raft: Raft, { progress }: Leadership, configuration: Configuration): void {
+  const matchIndexOf = (id: MemberId): number => progress.get(id)?.matchIndex ?? 0;
+  const [to] = [...voters(configuration)].sort((a, b) => matchIndexOf(b) - matchIndexOf(a));
+  if (to !== undefined) send(raft, { type: 'timeoutNow', from: raft.id, to, term: raft.term });
 }
 
 /** Dissertation §4.2.2: a server leaves once a configuration without it is committed. A leader steps down then. */

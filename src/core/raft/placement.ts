@@ -14,6 +14,7 @@ export type Wish = (typeof WISHES)[number];
 export interface Placed {
   readonly id: MemberId;
   readonly isVoter: boolean;
+  readonly isLeader: boolean;
   /** The same for all members of one browser. */
   readonly browser: string;
   /**
@@ -23,7 +24,7 @@ export interface Placed {
   readonly presence: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: Wish;
   readonly isCaughtUp: boolean;
-  /** False: it runs an earlier release, which would not finish a hand-over as leader. */
+  /** False: it runs an earlier release, which would not place the votes as leader. */
   readonly placesVotes: boolean;
   /** False: it has come and gone several times lately. It gets a vote only in place of another voter. */
   readonly isSteady: boolean;
@@ -68,14 +69,21 @@ function inOneBrowser(
 ): readonly Placed[] {
   const holder = voters.find(({ browser }) => 2 * inBrowser(voters, browser).length > voters.length)?.browser;
   const isHolderHere = candidates.some(({ browser }) => browser === holder);
-  const staysWithHolder =
-    holder !== undefined && policy.quorum === 'fixed' && voters.every(({ wish }) => wish !== 'leave');
+  const isLeft = voters.some(({ wish }) => wish === 'leave');
+  const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
   const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, keeper);
-  if (own.length === 0) return voters;
+  if (own.length === 0) return isLeft ? lastVoter(voters) : voters;
   const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
   const count = voterCount(own.length + guest.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
+}
+
+/** No tab stays, and some leave for good. One voter keeps the cluster, so that the others can go. */
+function lastVoter(voters: readonly Placed[]): readonly Placed[] {
+  const present = voters.filter(answers);
+  const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
+  return last === undefined ? voters : [last];
 }
 
 /** An even number of voters outlasts no more losses than the odd number below it (docs/decisions/0029). */
@@ -106,28 +114,18 @@ function canDecide(voters: readonly Placed[]): boolean {
 }
 
 /**
- * The leader's next step towards the wanted voters. Null: there is none now. A hand-over promotes, transfers the
- * leadership and demotes, in this order. Where the leader stays or only earlier releases are left, one joint change
- * promotes and demotes.
+ * The leader's next step towards the wanted voters. Null: there is none now. One change promotes and demotes together, so
+ * an interrupted hand-over leaves no other voters behind than the old and the wanted ones. A leader that loses its vote
+ * steps down by that change. A leader that closes and keeps its vote transfers its leadership.
  */
-export function nextStep(
-  members: readonly Placed[],
-  wanted: readonly Placed[],
-  leaderId: MemberId,
-): LeaderOperation | null {
-  const voters = members.filter(({ isVoter }) => isVoter);
+export function nextStep(members: readonly Placed[], wanted: readonly Placed[]): LeaderOperation | null {
   // A change that cannot be committed would make the next election need both sets of voters.
-  if (!canDecide(voters) || !canDecide(wanted)) return null;
-  const leader = wanted.find(({ id }) => id === leaderId);
-  if (leader?.wish !== 'stay') {
-    const heirs = wanted.filter((member) => isFit(member) && member.placesVotes);
-    const heir = heirs.find(({ isVoter }) => isVoter) ?? heirs[0];
-    if (heir?.isVoter === true) return { kind: 'transfer', to: heir.id };
-    if (heir !== undefined) return { kind: 'change', changes: [{ kind: 'promote', id: heir.id }] };
-    if (leader === undefined && !wanted.some(isFit)) return null;
-  }
+  if (!canDecide(members.filter(({ isVoter }) => isVoter)) || !canDecide(wanted)) return null;
   const changes = members
     .filter((member) => member.isVoter !== wanted.includes(member))
     .map(({ id, isVoter }): ConfigurationChange => ({ kind: isVoter ? 'demote' : 'promote', id }));
-  return changes.length === 0 ? null : { kind: 'change', changes };
+  if (changes.length > 0) return { kind: 'change', changes };
+  const isClosing = wanted.some(({ isLeader, wish }) => isLeader && wish !== 'stay');
+  const heir = isClosing ? wanted.find((member) => isFit(member) && member.placesVotes) : undefined;
+  return heir === undefined ? null : { kind: 'transfer', to: heir.id };
 }

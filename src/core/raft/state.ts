@@ -277,7 +277,7 @@ export interface Raft {
   lastSequence: number;
   /** The newest batch that is durable. */
   durableSequence: number;
-  /** The newest batch that changed the term or the vote. */
+  /** The newest batch that every message waits for. It changed the term or the vote, or gave away a sole vote. */
   termSequence: number;
   writes: WriteUnderWay[];
   /** No batch has carried the entries from this one on yet. */

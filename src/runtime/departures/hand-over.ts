@@ -1,3 +1,5 @@
+import type { MemberId } from '../../core/ids.ts';
+import type { Member } from '../../core/raft/log-entry.ts';
 import { allMembers, electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
 import { nextStep, wantedVoters } from '../../core/raft/placement.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
@@ -5,13 +7,12 @@ import { sleep } from '../clock.ts';
 import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;
-const ROUND_TRIP_MS = 500;
 /** A leader rejects a removal while another change is in progress. */
 const RETRY_MS = 100;
 
 /**
- * `removed`: the cluster has removed this member. `alone`: there is no other member. `failed`: it is still a member.
- * `unknown`: its removal was requested, and may still be committed.
+ * `removed`: the cluster has removed this member. `alone`: it is the last one, and keeps the cluster. `failed`: it is
+ * still a member. `unknown`: its removal was requested, and may still be committed.
  */
 export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
@@ -28,7 +29,7 @@ export class HandOver {
     const deadline = clock.now() + timeoutMs;
     // The leader may be promoting this member while its wish is in flight. A round trip later, the log shows that.
     if (raft.leader !== null && raft.leadership === null)
-      await new Promise((resolve) => request({ kind: 'read' }, ROUND_TRIP_MS, resolve));
+      await new Promise((resolve) => request({ kind: 'read' }, timeoutMs / 4, resolve));
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
   }
 
@@ -38,7 +39,7 @@ export class HandOver {
     let result: LeaveResult = 'failed';
     while (!raft.removed && clock.now() < deadline) {
       const { configuration } = configurationInForce(raft);
-      if (allMembers(configuration).every(({ id }) => id === raft.id)) return 'alone';
+      if (this.#isLast()) return 'alone';
       if (raft.parent !== null) return 'removed'; // An observer is no member.
       const hasVote = isVoter(configuration, raft.id);
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
@@ -47,7 +48,8 @@ export class HandOver {
         const { outcome } = await new Promise<{ outcome: string }>((resolve) =>
           request(
             { kind: 'change', changes: [{ kind: 'remove', id: raft.id }] },
-            deadline - clock.now(),
+            // The leader may be gone, and a lost change is not repeated.
+            Math.min(deadline - clock.now(), raft.timeoutTicks[0] * raft.options.tickMs),
             resolve,
           ),
         );
@@ -60,10 +62,26 @@ export class HandOver {
     return raft.removed ? 'removed' : result;
   }
 
+  /**
+   * Whether no other browser waits for this member. After the others have left together with it, absent members do not
+   * count. A tab that leaves stays linked until it has heard of its removal.
+   */
+  #isLast(): boolean {
+    const { raft, roster, pinger } = this.deps;
+    const { configuration } = configurationInForce(raft);
+    const others = allMembers(configuration).filter(({ id }) => id !== raft.id);
+    const isExcused = ({ id, kind }: Member): boolean =>
+      kind === 'learner' &&
+      !pinger.isReachable(id) &&
+      (roster.hasSeenLeave || roster.browserOf(id) === roster.browserOf(raft.id));
+    const isLeaving = (id: MemberId): boolean => roster.wishOf(id) === 'leave' && pinger.isReachable(id);
+    return configuration.outgoing === null && others.every(isExcused) && !raft.linked.some(isLeaving);
+  }
+
   #hasSomethingToHandOver(): boolean {
     const { raft, pinger } = this.deps;
     const { index, configuration } = configurationInForce(raft);
-    const reaches = (id: typeof raft.id): boolean => id === raft.id || pinger.isReachable(id);
+    const reaches = (id: MemberId): boolean => id === raft.id || pinger.isReachable(id);
     if (!isQuorum(electorates(configuration), reaches)) return false;
     if (raft.leader !== null && !placesVotes(raft, raft.leader)) return false;
     if (raft.transfer !== null || configuration.outgoing !== null || index > raft.commitIndex) return true;
@@ -72,6 +90,6 @@ export class HandOver {
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
-    return raft.leadership !== null && nextStep(members, wanted, raft.id) !== null;
+    return raft.leadership !== null && nextStep(members, wanted) !== null;
   }
 }

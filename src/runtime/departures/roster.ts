@@ -38,12 +38,15 @@ const PROBATION_MS = [0, 0, 10_000, 30_000];
 const FORGIVEN_MS = 120_000;
 /** What a tab has told is kept for this long, even if it has no link and is no member. */
 const KEPT_MS = 60_000;
+/** Tabs that call `leave` within this time leave together. */
+const TOGETHER_MS = 30_000;
 
 /** What this node has heard of the tabs that run the members. All of it is a hint, and none of it is stored. */
 export class Roster {
   readonly #known = new Map<string, Known>();
   #linked: ReadonlySet<string>;
   #browsers: Map<string, string> | null = null;
+  #leaveSeenAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly self: MemberId,
@@ -64,6 +67,7 @@ export class Roster {
       openedAt: toldAt - presence.ageMs,
     });
     this.#browsers = null;
+    if (presence.wish === 'leave' && member !== this.self) this.#leaveSeenAt = toldAt;
     for (const closed of presence.closed) this.onGoodbye(closed, null);
     return isFirst;
   }
@@ -109,6 +113,11 @@ export class Roster {
   /** Null: the member's tab has not told any, or runs an earlier release. */
   wishOf(member: string): Wish | null {
     return this.#known.get(member)?.presence?.wish ?? null;
+  }
+
+  /** Another tab has just begun to leave for good. */
+  get hasSeenLeave(): boolean {
+    return this.clock.now() - this.#leaveSeenAt < TOGETHER_MS;
   }
 
   openedAt(member: string): number {

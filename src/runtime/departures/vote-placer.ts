@@ -76,7 +76,7 @@ export class VotePlacer {
     const wanted = wantedVoters(members, this.deps.policy());
     const isFewer = wanted.length < members.filter(({ isVoter }) => isVoter).length;
     if (isFewer && members.some((member) => this.#isArriving(leadership, member))) return null;
-    const step = nextStep(members, wanted, raft.id);
+    const step = nextStep(members, wanted);
     if (step !== null) return step;
     const spare = members.filter(
       ({ id, isVoter }) => !isVoter && (roster.closedForMs(id) ?? 0) >= RELOAD_MS && roster.isSpareCopy(id),
@@ -109,8 +109,15 @@ export class VotePlacer {
     const isKnown = wish !== null || !isCurrent;
     const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
     return {
-      ...{ id, isVoter: kind === 'voter', browser: roster.browserOf(id), presence, placesVotes: isCurrent },
-      ...{ wish: wish ?? 'stay', isCaughtUp: isKnown && hasLog, isSteady: roster.isSteady(id) },
+      id,
+      isVoter: kind === 'voter',
+      isLeader: id === raft.leader,
+      browser: roster.browserOf(id),
+      presence,
+      wish: wish ?? 'stay',
+      isCaughtUp: isKnown && hasLog,
+      placesVotes: isCurrent,
+      isSteady: roster.isSteady(id),
     };
   }
 
