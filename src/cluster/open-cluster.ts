@@ -3,7 +3,7 @@ import type { NodeNotice } from '../node/contract.ts';
 import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppSetup } from './app-cluster.ts';
-import { startWorker } from './browser/find-worker.ts';
+import { workerStarter } from './browser/find-worker.ts';
 import { checkIceServers, IceServers } from './mesh/ice-servers.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
 import type { Platform } from './platform.ts';
@@ -39,7 +39,7 @@ export async function prepare<V>(
   const missing = await findMissingNeed();
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
   const parsed = parseOptions<V>(options, document.baseURI, call);
-  return [parsed, browserPlatform(() => startWorker(parsed.worker))];
+  return [parsed, browserPlatform(workerStarter(parsed.worker))];
 }
 
 /** What a developer should know goes to the console. What users should know is in the cluster's status. */

@@ -6,3 +6,9 @@ import { WorkerMain } from './worker-main.ts';
 // An app's worker.
 
 expose(new WorkerMain(BROWSER_WORKER, APP_NODE, false).api);
+
+// A deploy may remove this file while the page is open. So the page gets a copy from the browser's cache.
+if (location.protocol.startsWith('http'))
+  fetch(location.href, { cache: 'force-cache' })
+    .then(async (response) => response.ok && postMessage({ script: await response.blob() }))
+    .catch(() => undefined); // Without a copy, the page asks for a reload when it needs another worker.

@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/error-text.ts';
 import { watchWorker } from './node-worker.ts';
-import type { NodeWorker } from '../platform.ts';
+import { RELOAD, type NodeWorker } from '../platform.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
 export type WorkerSource = string | URL | (() => Worker);
@@ -14,12 +14,40 @@ const ADVICE = import.meta.url.includes('/.vite/deps/')
     'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/frameworks.md of the ' +
     'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
 
-export function startWorker(source: WorkerSource | null): NodeWorker {
-  try {
-    return watchWorker(source === null ? ownWorker() : workerFrom(source), ADVICE);
-  } catch (error) {
-    throw new Error(`The node’s worker has failed: ${messageOf(error)}. ${ADVICE}`, { cause: error });
-  }
+/**
+ * Returns the function that starts the workers of one opening. A deploy may remove the worker's file. After a worker has
+ * failed to load, the next one starts from the copy of the script that an earlier worker has sent, and so on in turn.
+ */
+export function workerStarter(source: WorkerSource | null): () => NodeWorker {
+  let script: Blob | null = null;
+  let usesCopy = false;
+  let advice = ADVICE;
+  return () => {
+    const copy = usesCopy ? script : null;
+    try {
+      const worker = copy !== null ? workerOf(copy) : source === null ? ownWorker() : workerFrom(source);
+      const onMessage = ({ data }: MessageEvent<{ readonly script?: Blob }>): void => {
+        script ??= data.script ?? null;
+        advice = RELOAD;
+      };
+      worker.addEventListener('message', onMessage);
+      worker.addEventListener('error', ({ message }) => {
+        if (!message || copy !== null) usesCopy = copy === null;
+      });
+      return watchWorker(worker, advice);
+    } catch (error) {
+      usesCopy = false;
+      throw new Error(`The node’s worker has failed: ${messageOf(error)}. ${advice}`, { cause: error });
+    }
+  };
+}
+
+function workerOf(script: Blob): Worker {
+  const url = URL.createObjectURL(script);
+  const worker = new Worker(url, OPTIONS);
+  for (const type of ['message', 'error'])
+    worker.addEventListener(type, () => URL.revokeObjectURL(url), { once: true });
+  return worker;
 }
 
 function workerFrom(source: WorkerSource): Worker {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { startWorker } from '../../../../src/cluster/browser/find-worker.ts';
+import { workerStarter } from '../../../../src/cluster/browser/find-worker.ts';
 import { findMissingNeed } from '../../../../src/cluster/browser/needs.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
@@ -62,7 +62,7 @@ describe('a worker', () => {
 
   it('starts from the file beside the library, from an address, or from a function', () => {
     const started = stubWorkers();
-    for (const source of [null, '/own.js', () => new Worker('/made.js')]) startWorker(source);
+    for (const source of [null, '/own.js', () => new Worker('/made.js')]) workerStarter(source)();
     expect(started).toEqual([
       [expect.stringMatching(/node\/worker\.ts$/), OPTIONS],
       ['/own.js', OPTIONS],
@@ -74,7 +74,7 @@ describe('a worker', () => {
     const refusal = new DOMException('', 'SecurityError');
     const urls = [1, 2].flatMap(() => {
       const started = stubWorkers(refusal);
-      startWorker(null);
+      workerStarter(null)();
       return started;
     });
     expect(urls).toEqual([[expect.stringMatching(/^blob:/), OPTIONS], urls[0]]);
@@ -82,7 +82,7 @@ describe('a worker', () => {
 
   it('that cannot be created gives an error with the cause and an advice', () => {
     stubWorkers(new DOMException('blocked', 'NetworkError'));
-    expect(() => startWorker(null)).toThrow(/has failed: blocked\. The file worker\.js/);
+    expect(() => workerStarter(null)()).toThrow(/has failed: blocked\. The file worker\.js/);
   });
 
   it.each([
@@ -93,7 +93,7 @@ describe('a worker', () => {
     ],
   ])('whose error has the message %s fails with a fitting advice', async (message, expected) => {
     stubWorkers();
-    const { worker, failure } = startWorker(null);
+    const { worker, failure } = workerStarter(null)();
     (worker as Worker).dispatchEvent(Object.assign(new Event('error'), { message }));
     expect(await failure).toEqual(expected);
   });
