@@ -5,18 +5,21 @@ import type { LeaveResult } from '../runtime/departures/hand-over.ts';
 import { ClusterError } from './cluster-error.ts';
 import type { PageEvent } from './platform.ts';
 import { AppHandle } from './supervisor/app-handle.ts';
-import type { NetworkOptions } from './supervisor/node-handle.ts';
-import { Signpost } from './supervisor/signpost.ts';
+import type { NetworkOptions, RunOptions } from './supervisor/node-handle.ts';
+import { Redirects } from './successors/redirects.ts';
+import { Signposts } from './successors/signpost.ts';
+import { choiceOf, FreshStart, type Choice } from './successors/start-anew.ts';
 import { StandIns } from './supervisor/stand-ins.ts';
-import type { Cluster } from './types.ts';
+import { compareLogs, electionTimeoutOf } from './supervisor/votes.ts';
+import type { Cluster, StartAnewOptions } from './types.ts';
 import { ChangeLog } from './change-log.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import { diagnose, type Diagnosis } from './diagnosis.ts';
+import { ElectionTimer } from './election-timer.ts';
 import { logNotice } from './logger.ts';
 import { FailedConnections } from './failed-connections.ts';
 import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
-import { startAnew } from './start-anew.ts';
 import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from './status.ts';
 import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
@@ -47,7 +50,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #tab: ClusterTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
-  readonly #signpost: Signpost;
+  /** The run that fetches a successor's data for `startAnew`. */
+  #fetching: AppHandle | null = null;
+  readonly #signposts: Signposts;
+  readonly #redirects: Redirects<V>;
+  readonly #electionTimer: ElectionTimer;
   /** The node restarts after the page was frozen or cached. One return brings several events. */
   #isComingBack = false;
   readonly #failedConnections: FailedConnections;
@@ -78,14 +85,19 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#signpost = new Signpost(setup);
+    this.#signposts = new Signposts(setup, () => {
+      tab.supervisor.run?.survivors?.setForked(true);
+      this.#onChange();
+    });
+    this.#redirects = new Redirects(tab);
+    this.#electionTimer = new ElectionTimer(setup.platform.clock, () => this.#onChange());
     this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
       if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
       this.#onChange();
     });
     this.#stopListening = setup.platform.onDeletion((clusterId) => {
       if (clusterId !== tab.supervisor.keys.clusterId) return;
-      this.#onDeleted().catch((error: unknown) => setup.onNotice({ level: 'error', text: messageOf(error) }));
+      this.#onDeleted().catch(this.#report);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -147,23 +159,29 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /** A second call waits for the first one. */
-  async startAnew(): Promise<void> {
-    this.#startingAnew ??= this.#startAnew().finally(() => (this.#startingAnew = null));
+  async startAnew(options?: StartAnewOptions): Promise<void> {
+    const choice = choiceOf(options);
+    this.#startingAnew ??= this.#startAnew(choice).finally(() => (this.#startingAnew = null));
     await this.#startingAnew;
   }
 
-  async #startAnew(): Promise<void> {
+  async #startAnew(choice: Choice): Promise<void> {
     const { supervisor } = this.#tab;
-    const [run, former] = [this.#run(), supervisor.keys];
+    const createRun = (options: RunOptions): AppHandle => {
+      this.#fetching = this.#createRun(options, () => undefined);
+      this.#onChange();
+      return this.#fetching;
+    };
+    const start = new FreshStart({ tab: this.#tab, run: this.#run(), standIns: this.#standIns, createRun });
     try {
-      await startAnew(this.#tab, run, this.#standIns);
+      await start.start(choice);
       this.#run(); // throws if the cluster was closed meanwhile
-      this.#signpost.remember(former, supervisor.keys);
     } catch (error) {
       if (supervisor.isClosed) throw closed();
       if (error instanceof ClusterError) throw error;
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
+      this.#fetching = null;
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
       this.#onChange();
     }
@@ -198,9 +216,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** The stand-ins end last, because the hand-over may need their votes. */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
-    this.#signpost.pointTo(null);
+    this.#signposts.update(null);
     await this.#tab.close(end);
-    await this.#standIns.close();
+    await Promise.all([this.#standIns.close(), this.#startingAnew?.catch(() => undefined)]);
+    this.#electionTimer.update(null);
     this.#settling?.();
     this.#stopListening();
     this.#failedConnections.update([]);
@@ -208,27 +227,25 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   #createStandIns(): StandIns {
-    const { platform, config, network } = this.#setup;
     const { supervisor } = this.#tab;
     return new StandIns({
-      clock: platform.clock,
-      createRun: (options, onChange) =>
-        new AppHandle({
-          ...options,
-          platform,
-          config,
-          network,
-          keys: supervisor.keys,
-          onChange,
-          onNotice: () => undefined,
-        }),
+      clock: this.#setup.platform.clock,
+      createRun: (options, onChange) => this.#createRun({ ...options, keys: supervisor.keys }, onChange),
+      onFailure: () => this.#onChange(),
     });
+  }
+
+  /** Creates a run beside the tab's own. */
+  #createRun(options: RunOptions, onChange: () => void): AppHandle {
+    const { platform, config, network } = this.#setup;
+    return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
   }
 
   #onPageEvent(event: PageEvent): void {
     const { supervisor } = this.#tab;
     if (event === 'departing') {
       supervisor.run?.depart();
+      this.#fetching?.depart();
       this.#standIns.depart();
       // A page whose timers still run has not gone after all.
       this.#setup.platform.clock.after(DEPARTURE_MS, () => this.#onPageEvent('resumed'));
@@ -236,7 +253,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       this.#isComingBack = true;
       supervisor
         .restart(false)
-        .catch((error: unknown) => this.#setup.onNotice({ level: 'error', text: messageOf(error) }))
+        .catch(this.#report)
         .finally(() => (this.#isComingBack = false));
     }
   }
@@ -246,12 +263,25 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (this.#status.phase === 'closed') return;
     const { run, keys, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
-    this.#standIns.setHost(status);
+    this.#standIns.setHost(status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
-    this.#signpost.pointTo(status?.role === 'leader' ? keys : null);
+    const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
+    this.#signposts.update(speaks && this.#fetching === null ? keys : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
-    this.#setStatus(isClosed ? this.#status : this.#buildStatus(this.#isSettled()));
+    const next = isClosed ? this.#status : this.#buildStatus(this.#isSettled());
+    this.#electionTimer.update(status && next.outage?.needed === 0 ? electionTimeoutOf(status) : null);
+    if (run && status) this.#redirects.update(run, this.#findsNoCopy(run)).catch(this.#report);
+    this.#setStatus(next);
   }
+
+  #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
+    const isLooking =
+      signaling.state === 'connecting' || mesh?.peers().some(({ state }) => state === 'connecting') === true;
+    return newestLog?.lastIndex === 0 && this.#isSettled() && !isLooking && !this.#standIns.isSearching;
+  }
+
+  readonly #report = (error: unknown): void =>
+    this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
   /** False for some seconds after a start. The status is looked at again then. */
   #isSettled(): boolean {
@@ -267,6 +297,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   #buildStatus(isSettled: boolean): ClusterStatus {
     const { run } = this.#tab.supervisor;
+    const successor = run?.lineage.successor ?? null;
+    const newestLog = run?.newestLog ?? null;
     return clusterStatus({
       isSettled,
       status: run?.status ?? null,
@@ -276,7 +308,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       listed: run?.mesh?.listedMembers() ?? [],
       standIns: this.#standIns.members,
       failedConnections: this.#failedConnections.count,
-      knowsSuccessor: typeof run?.survivors?.successor === 'string',
+      broken: this.#standIns.broken,
+      newestLog,
+      isElectionOverdue: this.#electionTimer.isOverdue,
+      knowsSuccessor: successor !== null,
+      isSuccessorOlder: newestLog !== null && compareLogs(newestLog, successor?.base ?? newestLog) > 0,
+      isForked: run?.lineage.isForked ?? false,
       isLinked: run?.peers().some(({ state }) => state === 'connected') ?? false,
     });
   }

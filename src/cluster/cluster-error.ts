@@ -13,6 +13,7 @@ export type ErrorCode =
   | 'older-tabs'
   | 'not-a-member'
   | 'not-handed-over'
+  | 'newer-copy'
   | 'not-running'
   | 'undecodable'
   | 'closed';

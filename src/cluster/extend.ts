@@ -14,6 +14,7 @@ export { TEST_HOOK, type TestHook } from './test-hook.ts';
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './browser/needs.ts';
 export { watchWorker } from './browser/node-worker.ts';
 export { browserPlatform } from './browser/platform.ts';
+export { RELOAD } from './platform.ts';
 export type {
   Catalog,
   CatalogEntry,

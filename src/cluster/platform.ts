@@ -86,6 +86,8 @@ export interface CatalogEntry {
   readonly openedAt: number;
   /** The secret of the cluster that was started anew from this one. */
   readonly successor?: string;
+  /** This browser had the successor's data before it redirected. Release 0.2.0 did not wait for that. */
+  readonly isWhole?: boolean;
 }
 
 /** The secret of the cluster's last successor, or else its own. */
@@ -109,6 +111,8 @@ export interface Catalog {
   rememberKnown(secret: string): Promise<void>;
   /** Makes `successor` the most recent cluster, and the one to which `secret` leads. Both are durable when this resolves. */
   redirect(secret: string, successor: string): Promise<void>;
+  /** Makes `secret` lead to its own cluster again. */
+  undoRedirect(secret: string): Promise<void>;
   forget(secret: string): Promise<void>;
   /**
    * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so tabs

@@ -1,5 +1,6 @@
 import { fragmentOf } from './mesh/fragment.ts';
 import { lastSuccessor, type Platform } from './platform.ts';
+import { Lineage } from './successors/lineage.ts';
 import type { KnownCluster } from './types.ts';
 
 export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
@@ -18,6 +19,13 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   const all = await Promise.all(
     [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
   );
+  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks.
+  const hinted = all.flatMap(({ clusterId }) => {
+    const { successor, fork } = new Lineage(platform, clusterId);
+    return [successor, fork].flatMap((each) => each?.secret ?? []);
+  });
+  for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
+    all.push(await platform.deriveKeys(each, app));
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
   for (const { clusterId } of all) await platform.erase(clusterId);
   // The entries go last, so that a page which is closed before can list the cluster and delete it again.

@@ -24,6 +24,8 @@ export interface ClusterStatus {
   readonly isEssential: boolean;
   /** There is no quorum, and another tab has started anew. `startAnew` joins it. */
   readonly hasSuccessor: boolean;
+  /** A tab has started anew, and both the old and the new cluster have had a quorum since. Their data may differ. */
+  readonly isForked: boolean;
   /** What the cluster's founder chose. Null: this tab has not joined yet. */
   readonly quorum: Quorum | null;
   readonly role: Role;
@@ -47,6 +49,9 @@ export interface StatusSources extends Surroundings {
   readonly isRestarting: boolean;
   /** A tab has said that it has started anew from this cluster. */
   readonly knowsSuccessor: boolean;
+  /** The successor began with a log that is shorter than the newest one here. */
+  readonly isSuccessorOlder?: boolean;
+  readonly isForked?: boolean;
   readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
@@ -59,6 +64,7 @@ export const CLOSED: ClusterStatus = {
   outage: null,
   isEssential: false,
   hasSuccessor: false,
+  isForked: false,
   quorum: null,
   role: 'stopped',
   name: null,
@@ -76,13 +82,16 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const outage = phase === 'no-quorum' && status !== null ? outageOf(status, sources) : null;
   const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
   const hasSuccessor = sources.knowsSuccessor && isStuck;
+  const { isForked = false, isSuccessorOlder = false } = sources;
+  const successor = isSuccessorOlder ? OLDER_SUCCESSOR : SUCCESSOR;
   return {
     phase: phase === 'alone' ? 'ready' : phase,
-    message: hasSuccessor ? SUCCESSOR : messageFor(phase, outage, sources),
+    message: hasSuccessor ? successor : messageFor(phase, outage, sources),
     hasQuorum: phase === 'alone' || phase === 'ready',
     outage,
     isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
     hasSuccessor,
+    isForked,
     quorum: status?.role === 'joining' ? null : (status?.voting?.policy.quorum ?? null),
     role: stoppedReason === null ? (status?.role ?? 'joining') : 'stopped',
     name: status?.name ?? null,
@@ -95,11 +104,15 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
 
 const NO_CONNECTION = 'Another tab is there, but no connection to it comes about. Try the same network.';
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
+const OLDER_SUCCESSOR =
+  'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';
+const FORKED =
+  'A tab has started anew while this cluster was still in use, so there are now two. Changes in one do not reach the other.';
 
 function messageFor(
   phase: MemberPhase,
   outage: Outage | null,
-  { isSettled, status, stoppedReason, signaling, isLinked, failedConnections }: StatusSources,
+  { isSettled, status, stoppedReason, signaling, isLinked, failedConnections, isForked }: StatusSources,
 ): string | null {
   if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
   const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
@@ -124,6 +137,7 @@ function messageFor(
     case 'ready':
       return (
         (status && spaceMessage(status)) ??
+        (isForked === true ? FORKED : null) ??
         (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );
   }

@@ -251,6 +251,14 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   readonly locks: LockManager;
 }
 
+export interface StartAnewOptions {
+  /**
+   * What to do if another tab has started anew. `join`, the default, joins it, and throws `newer-copy` if that would drop
+   * writes which this browser has. `force` joins it even then. `ignore` founds another cluster.
+   */
+  readonly successor?: 'join' | 'force' | 'ignore';
+}
+
 /** The events of a cluster. */
 export interface ClusterEventMap {
   /** `status` has changed. */
@@ -301,18 +309,18 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   /**
    * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
    * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
-   * `invitation` names the new cluster from then on. Throws while a majority can be reached, and waits some seconds to be
-   * sure.
+   * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab keeps its
+   * copy. It founds no cluster while a majority can be reached, and waits some seconds to be sure.
    */
-  startAnew(): Promise<void>;
+  startAnew(options?: StartAnewOptions): Promise<void>;
   /**
    * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
    * the next time that the cluster is opened. Calls in flight end as `unknown`.
    */
   close(): Promise<void>;
   /**
-   * Gives up this tab's vote and membership, deletes its copy, and closes. If the others cannot take over within five
-   * seconds, it closes all the same, keeps the copy, and throws `not-handed-over`.
+   * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the others
+   * cannot take over in time, it closes all the same, keeps the copy, and throws `not-handed-over`.
    */
   leave(): Promise<void>;
   /** As `close`: for `await using`. Browsers that lack the symbol have no such method. */

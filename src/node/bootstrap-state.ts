@@ -48,6 +48,19 @@ export function takeBootstrapState({
   };
 }
 
+/** Two states with the same checksum have the same keys and values. Ephemeral keys do not count. */
+export function checksumOf({ data }: BootstrapState): number {
+  const values = new KeyValueMachine();
+  new SessionMachine(values).restore(data);
+  const encoder = new TextEncoder();
+  let checksum = 0;
+  for (const [key, read] of values.view().items()) {
+    const { value, owner } = read();
+    if (owner === 0) checksum = (checksum + crc32(encoder.encode(JSON.stringify([key, value])))) % 2 ** 48;
+  }
+  return checksum;
+}
+
 /** The first write of a cluster that starts with `initialState`: one batch, so that a crash leaves all of it or nothing. */
 export function firstWrite(
   initialState: BootstrapState,

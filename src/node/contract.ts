@@ -46,6 +46,8 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
   readonly bootstrap: boolean;
   /** What the new cluster starts with. Null: nothing. */
   readonly initialState: BootstrapState | Backup | null;
+  /** The tab has shown the log up to here, perhaps from another copy. Local reads wait until this copy is as far. */
+  readonly shownIndex?: number;
   readonly config: C;
 }
 
@@ -125,6 +127,8 @@ export interface NodeStatus {
   readonly counters: Readonly<Record<string, number>>;
 }
 
+export type Voter = Pick<MemberView, 'id' | 'name'>;
+
 /** What a page needs to know of the votes, in order to stand in for closed tabs and to explain an outage. */
 export interface VotingStatus {
   readonly policy: VotingPolicy;
@@ -134,6 +138,14 @@ export interface VotingStatus {
   readonly isSettled: boolean;
   /** The term of the last log entry. */
   readonly lastTerm: number;
+  /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
+  readonly idleIndex: number;
+  /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
+  readonly ballot: readonly (readonly Voter[])[];
+  /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
+  readonly electionTimeoutMs: number;
+  /** The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot hides that. */
+  readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
   /** The members that this browser stores. Null: not known yet. */
   readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
   /** The members whose tabs are known to be closed. */
@@ -327,6 +339,8 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   status(): S | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
+  /** The checksum of the keys in a state, without the ephemeral ones. */
+  checksumOf(state: BootstrapState): number;
   /** The keys that the operation `capture` has kept, without the ephemeral ones. Called once for each capture. */
   backup(app: string, capture: string): Promise<Blob>;
   /** Stays for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a result. */

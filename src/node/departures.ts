@@ -1,7 +1,7 @@
 import type { MemberId } from '../core/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../core/raft/configuration.ts';
 import type { Wish } from '../core/raft/placement.ts';
-import { configurationInForce } from '../core/raft/state.ts';
+import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../core/raft/state.ts';
 import type { VotingPolicy } from '../core/session/voting.ts';
 import { EndedLeases } from '../runtime/departures/ended-leases.ts';
 import { HandOver, type LeaveResult } from '../runtime/departures/hand-over.ts';
@@ -99,13 +99,17 @@ export class Departures {
   }
 
   status(): VotingStatus {
-    const { raft } = this.deps.core;
+    const { raft, driver } = this.deps.core;
     const { index, configuration } = configurationInForce(raft);
     return {
       policy: this.#policy,
       electorates: electorates(configuration),
       isSettled: index <= raft.commitIndex && configuration.outgoing === null,
       lastTerm: raft.log.lastTerm,
+      idleIndex: driver.idleIndex,
+      ballot: ballotOf(raft),
+      electionTimeoutMs: raft.timeoutTicks[0] * raft.options.tickMs,
+      origin: originOf(raft),
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),
       ending: allMembers(configuration).flatMap(({ id }) =>
@@ -122,4 +126,23 @@ export class Departures {
     this.version += 1;
     this.deps.onChange();
   }
+}
+
+/** Only the first snapshot of a successor ends with its founder's configuration. */
+function originOf({ snapshot }: Raft): VotingStatus['origin'] {
+  const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
+  const isFirst = index !== undefined && index === configurationIndex && configuration?.namesAssigned === 1;
+  return isFirst ? { lastTerm: term, lastIndex: index } : null;
+}
+
+/** A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one. */
+function ballotOf(raft: Raft): VotingStatus['ballot'] {
+  const known = new Set([configurationInForce(raft)]);
+  const committed = configurationUpTo(raft, raft.commitIndex);
+  if (ownKind(raft) !== 'voter' && committed.index > 0) known.add(committed);
+  return [...known].flatMap(({ configuration }) =>
+    electorates(configuration).map((ids) =>
+      ids.map((id) => ({ id, name: findMember(configuration, id)?.name ?? '' })),
+    ),
+  );
 }

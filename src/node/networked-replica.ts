@@ -44,6 +44,8 @@ export interface RunningParts {
   readonly config: NodeConfig;
   readonly storage: Storage;
   readonly links: MessagePort;
+  /** As in `StartOptions`. */
+  readonly shownIndex?: number;
   /** Lower limits, for tests. */
   readonly limits?: Pick<RaftOptions, 'maxMembers' | 'maxChildren'>;
   /** Something in `status` may have changed. */
@@ -160,8 +162,14 @@ export class NetworkedReplica<S = never> {
       config.voting === undefined
         ? null
         : new Departures({ ...parts, core, pinger, storageKind: config.storage.kind });
-    this.operations = new NodeOperations({ ...this.core, clock, follow: extension?.follow ?? null });
-    this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining');
+    const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
+    this.operations = new NodeOperations({
+      ...this.core,
+      clock,
+      follow: extension?.follow ?? null,
+      isBehind,
+    });
+    this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining' || isBehind());
   }
 
   /**

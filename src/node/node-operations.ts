@@ -3,7 +3,7 @@ import { assert } from '../core/assert.ts';
 import type { TableView } from '../core/kv/item-table.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import { decodeResult, type Refusal } from '../core/kv/transaction.ts';
-import type { Failure, WriteResult } from '../runtime/results.ts';
+import type { Consistency, Failure, WriteResult } from '../runtime/results.ts';
 import type { CommandResult } from '../runtime/session.ts';
 import type { CallOf, ItemsResult, OperationHandlers, ResultOf, LocksResult } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
@@ -15,6 +15,8 @@ export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
   /** Traces each operation from its start to its answer. Null: this node keeps no trace. */
   readonly follow: Follow | null;
+  /** The tab has shown more than this copy has. A local read would go back, so it asks the leader like any other. */
+  readonly isBehind?: () => boolean;
 }
 
 /** `about` is a key, or the transaction that contains it. The returned function takes the result and calls `done`. */
@@ -65,7 +67,7 @@ export class NodeOperations implements OperationHandlers {
   }
 
   items(done: Done<ItemsResult>, { of, consistency }: CallOf<'items'>, timeoutMs: number): void {
-    if (consistency === 'local') {
+    if (this.#isLocal(consistency)) {
       done(this.#items(of));
       return;
     }
@@ -76,7 +78,7 @@ export class NodeOperations implements OperationHandlers {
 
   /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
   capture(done: Done<ResultOf<'capture'>>, { consistency }: CallOf<'capture'>, timeoutMs: number): void {
-    if (consistency === 'local') done(this.#capture());
+    if (this.#isLocal(consistency)) done(this.#capture());
     else this.deps.calls.read(timeoutMs, (failure) => done(failure ?? this.#capture()));
   }
 
@@ -124,6 +126,10 @@ export class NodeOperations implements OperationHandlers {
     const onResult = this.#traced('register write', key, registerWriteOf, done);
     if (this.deps.registers === null) done(NO_REGISTERS);
     else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
+  }
+
+  #isLocal(consistency: Consistency): boolean {
+    return consistency === 'local' && this.deps.isBehind?.() !== true;
   }
 
   #capture(): ResultOf<'capture'> {

@@ -18,7 +18,8 @@ export class Subscriptions {
   constructor(
     private readonly replica: Replica,
     private readonly clock: Clock,
-    private readonly isJoining: () => boolean,
+    /** The node is joining, or its tab has shown more than this copy has. */
+    private readonly isBehind: () => boolean,
   ) {
     this.#watches = new Watches(replica.values, (callback) => clock.soon(callback));
     replica.values.listener = this.#watches;
@@ -66,7 +67,7 @@ export class Subscriptions {
       return;
     }
     calls.read(WATCH_READ_MS, (failure) => {
-      const takesCopy = !isResumed && scope.from === undefined && !this.isJoining();
+      const takesCopy = !isResumed && scope.from === undefined && !this.isBehind();
       if (driver.stoppedReason !== null) return;
       if (failure === null || takesCopy) this.#watches.add(scope, port);
       else this.clock.after(WATCH_RETRY_MS, () => this.#watch(request));

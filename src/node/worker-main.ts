@@ -18,7 +18,7 @@ import type {
 } from './contract.ts';
 import { serveOperations } from './operation-port.ts';
 import { foundCluster } from './options.ts';
-import type { BootstrapState } from './bootstrap-state.ts';
+import { checksumOf, type BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import type { Identity } from './stores.ts';
 import type { WatchedSpace, WorkerPlatform } from './platform.ts';
@@ -53,6 +53,7 @@ export interface HostedParts<C extends NodeConfig> extends Identity {
   readonly storage: Storage;
   /** This start has created the cluster. */
   readonly isFounder?: boolean;
+  readonly shownIndex?: number;
   readonly links: MessagePort;
   readonly onChange: () => void;
   readonly onNotice: (notice: NodeNotice) => void;
@@ -108,6 +109,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       status: () => this.status(),
       bootstrapState: () => this.node.bootstrapState(),
+      checksumOf,
       backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
@@ -174,7 +176,12 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }
 
   /** Returns the kind of storage that the member uses. */
-  async #start({ bootstrap, initialState: given, config }: StartOptions<C>): Promise<StorageKind> {
+  async #start({
+    bootstrap,
+    initialState: given,
+    config,
+    shownIndex = 0,
+  }: StartOptions<C>): Promise<StorageKind> {
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
     const initialState = given !== null && 'file' in given ? await this.#backups.read(given, config) : given;
@@ -203,6 +210,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       config,
       storage,
       isFounder: bootstrap,
+      shownIndex,
       links: ports.links,
       onChange: () => {
         space?.onState();

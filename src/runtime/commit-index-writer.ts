@@ -12,12 +12,15 @@ const IDLE_MS = 250;
 export class CommitIndexWriter {
   /** The newest index that this class has written. The core knows only its own writes. */
   #writtenIndex = 0;
+  /** The newest index that this class has made durable. */
+  storedIndex = 0;
   #cancelTimer: (() => void) | null = null;
 
   constructor(
     private readonly clock: Pick<Clock, 'after'>,
     private readonly raft: Pick<Raft, 'commitIndex' | 'writtenHardState' | 'lastSequence'>,
     private readonly disk: Pick<Disk, 'write'>,
+    private readonly onStored: () => void,
   ) {}
 
   onTurn(): void {
@@ -36,10 +39,10 @@ export class CommitIndexWriter {
     const { commitIndex, writtenHardState } = this.raft;
     this.#writtenIndex = commitIndex;
     const hardState = { ...writtenHardState, commitIndex };
-    this.disk.write(
-      { hardState, snapshot: null, compactTo: null, truncateFrom: null, entries: [] },
-      () => undefined,
-    );
+    this.disk.write({ hardState, snapshot: null, compactTo: null, truncateFrom: null, entries: [] }, () => {
+      this.storedIndex = commitIndex;
+      this.onStored();
+    });
   }
 
   /** Writes nothing until the next turn. */

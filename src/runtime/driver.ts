@@ -80,7 +80,7 @@ export class Driver {
   ) {
     this.#requests = new PendingRequests(options.firstRequest);
     this.disk = new Disk(deps.storage, (error) => this.fail(error));
-    this.#commitIndexWriter = new CommitIndexWriter(deps.clock, raft, this.disk);
+    this.#commitIndexWriter = new CommitIndexWriter(deps.clock, raft, this.disk, () => deps.onTurn());
     this.#outbox = new Outbox((message) => deps.send(message));
     const snapshotDeps = {
       machine: deps.machine,
@@ -211,6 +211,11 @@ export class Driver {
   /** Ticks that have passed without the core being told. They change nothing but tick counters. */
   get untoldTicks(): number {
     return this.#ticker.untold;
+  }
+
+  /** The commit index that this node stored when it was last idle. */
+  get idleIndex(): number {
+    return this.#commitIndexWriter.storedIndex;
   }
 
   get isPaused(): boolean {

@@ -36,8 +36,17 @@ export class ClusterCatalog implements Catalog {
 
   async redirect(secret: string, successor: string): Promise<void> {
     await this.#with(async (db) => {
-      await put(db, secret, { successor });
+      await put(db, secret, { successor, isWhole: true });
       await put(db, successor);
+    });
+  }
+
+  async undoRedirect(secret: string): Promise<void> {
+    await this.#with(async (db) => {
+      const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
+      const known = await transaction.store.get(secret);
+      if (known?.successor !== undefined) await transaction.store.put({ secret, openedAt: known.openedAt });
+      await transaction.done;
     });
   }
 

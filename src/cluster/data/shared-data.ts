@@ -197,9 +197,12 @@ export class SharedData<V> implements Shared<V> {
     this.calls.setNode(node, stop);
   }
 
-  /** The next node is of another cluster, whose log may differ from what the watches have seen. */
+  /** No node runs, and the next one is of another cluster. Its log may differ from what the watches have seen. */
   forgetRevisions(): void {
-    for (const watch of this.#watches) watch.forgetRevision();
+    for (const watch of this.#watches) {
+      watch.forgetRevision();
+      this.#feed(watch);
+    }
   }
 
   /** Ends all watches and lock requests. Null: the tab leaves the cluster, so watches end without an error. */

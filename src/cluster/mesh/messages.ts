@@ -67,10 +67,18 @@ const ControlSchema = v.variant('type', [
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** A type of message, or `departures` for all those of `supervisor/departure-messages.ts`. */
-export type Readable = ControlMessage['type'] | 'departures';
+/** A type of message, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
+export type Readable = ControlMessage['type'] | 'departures' | 'fork';
 /** What release 0.0.1 does not understand. */
-export const READS: readonly Readable[] = ['part', 'pages', 'unknown', 'forward', 'spare', 'departures'];
+export const READS: readonly Readable[] = [
+  'part',
+  'pages',
+  'unknown',
+  'forward',
+  'spare',
+  'departures',
+  'fork',
+];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
 export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };

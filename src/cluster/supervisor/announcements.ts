@@ -1,8 +1,9 @@
 import type { Wish } from '../../core/raft/placement.ts';
-import type { DepartureHint, VotingStatus } from '../../node/contract.ts';
+import type { DepartureHint, NodeStatus, VotingStatus } from '../../node/contract.ts';
 import { MAX_PAGES } from '../mesh/messages.ts';
 import type { PageMesh, Platform } from '../platform.ts';
 import { tell, tellAll, type MessageOf } from './departure-messages.ts';
+import { compareLogs, logViewOf, type LogView } from './votes.ts';
 
 interface AnnouncementsDeps {
   readonly platform: Pick<Platform, 'clock' | 'browserStorage'>;
@@ -23,6 +24,10 @@ interface StoredLease {
 export class Announcements {
   readonly #openedAt: number;
   #siblings: VotingStatus['siblings'] = null;
+  /** Null: this tab has a quorum, so its log keeps changing and no other tab needs it. */
+  #log: LogView | null = null;
+  /** The logs of the connected pages that have no quorum. */
+  readonly #logs = new Map<string, LogView>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for. */
   readonly #watched = new Set<string>();
@@ -40,10 +45,23 @@ export class Announcements {
     this.#announce();
   }
 
-  setSiblings(siblings: VotingStatus['siblings']): void {
+  /** The newest log of this tab and the connected ones. Null: this tab has a quorum, or has not started. */
+  get newestLog(): LogView | null {
+    if (this.#log === null) return null;
+    return [...this.#logs.values()].reduce(
+      (one, other) => (compareLogs(other, one) > 0 ? other : one),
+      this.#log,
+    );
+  }
+
+  setStatus(status: NodeStatus): void {
     const before = this.#siblings?.stored ?? [];
-    if (siblings === null || JSON.stringify(siblings) === JSON.stringify(this.#siblings)) return;
+    const siblings = status.voting?.siblings ?? null;
+    const log = status.hasQuorum ? null : logViewOf(status);
+    if (JSON.stringify([siblings, log]) === JSON.stringify([this.#siblings, this.#log])) return;
     this.#siblings = siblings;
+    this.#log = log;
+    if (siblings === null) return;
     for (const member of siblings.stored) if (!before.includes(member)) this.#watchStoredLease(member);
     for (const member of before) if (!siblings.stored.includes(member)) this.forgetLease(member);
     this.#announce();
@@ -66,11 +84,15 @@ export class Announcements {
   }
 
   onPeers(): void {
+    const connected = this.#logs.size === 0 ? [] : this.deps.mesh.connectedPages();
+    for (const page of this.#logs.keys()) if (!connected.includes(page)) this.#logs.delete(page);
     for (const { page, memberId, isLocal } of this.deps.mesh.acquaintances())
       if (isLocal && memberId !== null) this.#watch(page, memberId);
   }
 
-  onPresence(page: string, { member, presence }: MessageOf<'presence'>): void {
+  onPresence(page: string, { member, presence, log }: MessageOf<'presence'>): void {
+    if (log === null) this.#logs.delete(page);
+    else this.#logs.set(page, { ...log, member });
     if (member !== this.deps.member) this.deps.hint({ type: 'presence', member, page, presence });
   }
 
@@ -97,7 +119,7 @@ export class Announcements {
       this.#siblings.stored.slice(0, MAX_PAGES),
       this.#siblings.closed.slice(0, MAX_PAGES),
     ];
-    return { type: 'presence', member, presence: { wish: this.wish, ageMs, stored, closed } };
+    return { type: 'presence', member, presence: { wish: this.wish, ageMs, stored, closed }, log: this.#log };
   }
 
   #announce(): void {

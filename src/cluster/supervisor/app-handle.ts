@@ -1,18 +1,24 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeStatus } from '../../node/contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMesh } from '../platform.ts';
+import { Lineage, type Base } from '../successors/lineage.ts';
+import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { parseDeparture, type DepartureMessage } from './departure-messages.ts';
 import { nullIfGone } from './node-calls.ts';
-import { NodeHandle, type HandleOptions, type PageMessages } from './node-handle.ts';
-import { Survivors } from './survivors.ts';
+import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from './node-handle.ts';
+import { electionTimeoutOf, logEndOf, type LogEnd, type LogView } from './votes.ts';
 
-/** How long a node stays for its hand-over. `leave` may also wait for an election. */
-const HAND_OVER_MS = { yield: 2000, leave: 5000 };
+/** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
+const HAND_OVER_TIMEOUTS = 2;
+/** `leave` also waits this long for a quorum. */
+const QUORUM_MS = 3000;
 /** The page gives up on a silent worker this much later. */
 const GRACE_MS = 500;
+const STOP_MS = 5000;
 /** A page that gets a goodbye hangs up. Closing the connection before that could lose the goodbye. */
-const HANG_UP_MS = 250;
+const HANG_UP_TIMEOUTS = 0.25;
 
 /** One run of an app's member. It hands its vote over when it ends, and says goodbye (docs/decisions/0049). */
 export class AppHandle extends NodeHandle {
@@ -20,14 +26,28 @@ export class AppHandle extends NodeHandle {
   hasDeparted = false;
   /** Null: there are no connections yet. */
   survivors: Survivors | null = null;
+  readonly lineage: Lineage;
+  /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
+  readonly #shownKey: string | null;
   #announcements: Announcements | null = null;
   /** Each function checks the condition of one `until`. */
   readonly #waiting = new Set<() => void>();
 
   constructor(options: HandleOptions<NodeConfig>) {
     super(options);
+    this.lineage = new Lineage(options.platform, options.keys.clusterId);
+    this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
+    if (this.#shownKey !== null)
+      this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
+    // The tab may have shown the predecessor's data, which an empty copy of this cluster lacks.
+    if (this.lineage.predecessor !== null) this.shownIndex ||= 1;
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
+  }
+
+  /** The newest log that this tab knows of. Null: it has a quorum, or has not started. */
+  get newestLog(): LogView | null {
+    return this.#announcements?.newestLog ?? null;
   }
 
   /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */
@@ -38,6 +58,21 @@ export class AppHandle extends NodeHandle {
     this.mesh?.leaveRoom(); // A frozen page would stay there.
     void this.#sayGoodbye();
     this.terminate();
+  }
+
+  /** Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. */
+  async stopNode(): Promise<LogEnd> {
+    await this.#handOver('yield');
+    await this.#sayGoodbye();
+    await this.within(STOP_MS, this.node.stop().catch(nullIfGone));
+    return logEndOf((await this.within(STOP_MS, this.node.status().catch(nullIfGone))) ?? this.status);
+  }
+
+  /** Stands for the base of a successor whose founder has not told it. This run is a member of that successor. */
+  async guessBase(): Promise<Base> {
+    const state = await this.bootstrapState();
+    const checksum = state === null ? -1 : await this.node.checksumOf(state);
+    return { lastTerm: 0, lastIndex: 0, ...this.status?.voting?.origin, checksum };
   }
 
   override async end(wipe: boolean): Promise<string | null> {
@@ -51,6 +86,8 @@ export class AppHandle extends NodeHandle {
   async leave(): Promise<LeaveResult> {
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
     await this.end(result === 'removed');
+    if (result === 'removed' && this.#shownKey !== null)
+      this.options.platform.tabStorage.removeItem(this.#shownKey);
     return result;
   }
 
@@ -72,10 +109,23 @@ export class AppHandle extends NodeHandle {
   }
 
   protected override onChange(): void {
-    this.#announcements?.setSiblings(this.status?.voting?.siblings ?? null);
+    if (this.status !== null) this.#announcements?.setStatus(this.status);
+    if (this.status !== null) this.#noteCopy(this.status);
     this.survivors?.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
+  }
+
+  /** Remembers how far this copy is, for the next run of this tab and for the next tab of this browser. */
+  #noteCopy({ memberId, voting }: NodeStatus): void {
+    const { platform, keys } = this.options;
+    if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;
+    this.shownIndex = voting.idleIndex;
+    platform.tabStorage.setItem(this.#shownKey, String(this.shownIndex));
+    const preferred = platform.browserStorage.getItem(leaderKey(keys)) ?? '';
+    const { stored = [], closed = [] } = voting.siblings ?? {};
+    if (!stored.includes(preferred) || closed.includes(preferred))
+      platform.browserStorage.setItem(leaderKey(keys), memberId);
   }
 
   /** Null: there is no result, or no node that could hand anything over. */
@@ -84,7 +134,8 @@ export class AppHandle extends NodeHandle {
     await this.giveUpLease();
     if (!isRunning || this.#announcements === null) return null;
     this.#announcements.setWish(wish);
-    const timeoutMs = HAND_OVER_MS[wish];
+    const timeoutMs =
+      HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status) + (wish === 'leave' ? QUORUM_MS : 0);
     const result = await this.within(
       timeoutMs + GRACE_MS,
       this.node.handOver(wish, timeoutMs).catch(nullIfGone),
@@ -96,7 +147,7 @@ export class AppHandle extends NodeHandle {
     const told = this.mesh === null ? [] : (this.#announcements?.sayGoodbye() ?? []);
     await this.until(
       () => this.mesh?.connectedPages().some((page) => told.includes(page)) !== true,
-      HANG_UP_MS,
+      HANG_UP_TIMEOUTS * electionTimeoutOf(this.status),
     );
     this.closeMesh();
   }
@@ -125,12 +176,17 @@ export class AppHandle extends NodeHandle {
 
   #onOpen(mesh: PageMesh): void {
     const { platform, keys, isStandIn } = this.options;
-    const common = { platform, mesh, clusterId: keys.clusterId };
     this.#announcements = new Announcements(
-      { ...common, member: this.memberId ?? '', hint: (hint) => this.command(hint) },
+      {
+        platform,
+        mesh,
+        clusterId: keys.clusterId,
+        member: this.memberId ?? '',
+        hint: (hint) => this.command(hint),
+      },
       isStandIn ? 'yield' : 'stay',
     );
-    this.survivors = new Survivors({ ...common, run: this });
+    this.survivors = new Survivors({ clock: platform.clock, mesh, run: this });
   }
 
   #onMessage(page: string, message: DepartureMessage): void {

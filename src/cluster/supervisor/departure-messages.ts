@@ -8,14 +8,25 @@ export const COPY_PART_BYTES = 192 * 1024;
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Members = v.pipe(v.array(Id), v.maxLength(MAX_PAGES));
+const Voter = v.object({ id: Id, name: v.pipe(v.string(), v.maxLength(64)) });
+const Ballot = v.pipe(
+  v.array(v.pipe(v.array(Voter), v.maxLength(MAX_PAGES), v.readonly())),
+  v.maxLength(4),
+  v.readonly(),
+);
+const LOG_END = { lastTerm: Count, lastIndex: Count };
 
 /** The messages with which the pages of an app tell each other of tabs that come and go. */
 const DepartureSchema = v.variant('type', [
-  /** The sender runs `member`. It sends this to each new connection, and again after each change. */
+  /**
+   * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log` while it
+   * has no quorum.
+   */
   v.object({
     type: v.literal('presence'),
     member: Id,
     presence: v.object({ wish: v.picklist(WISHES), ageMs: Count, stored: Members, closed: Members }),
+    log: v.nullish(v.object({ ...LOG_END, ballot: Ballot }), null),
   }),
   /**
    * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another page
@@ -27,8 +38,7 @@ const DepartureSchema = v.variant('type', [
   /** The answer to a survey. `isAhead`: the sender starts anew itself, and the asker must wait for it. */
   v.object({
     type: v.literal('survivor'),
-    lastTerm: Count,
-    lastIndex: Count,
+    ...LOG_END,
     hasQuorum: v.boolean(),
     isAhead: v.boolean(),
   }),
@@ -40,8 +50,18 @@ const DepartureSchema = v.variant('type', [
     ...{ index: Count, term: Count, timeMs: Count, bytes: Count, offset: Count },
     text: v.pipe(v.string(), v.maxLength(2 * COPY_PART_BYTES)),
   }),
-  /** A tab has started anew, and this is the secret of the new cluster. */
-  v.object({ type: v.literal('successor'), secret: v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/)) }),
+  /**
+   * A tab has started anew from the copy `base`, and this is the secret of the new cluster. `isLive`: the sender is a
+   * member of that cluster, and has a quorum.
+   */
+  v.object({
+    type: v.literal('successor'),
+    secret: v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/)),
+    base: v.nullish(v.object({ ...LOG_END, checksum: Count }), null),
+    isLive: v.optional(v.boolean(), false),
+  }),
+  /** Another cluster with the same past has a quorum. `isOver`: its last tab has joined this one. */
+  v.object({ type: v.literal('fork'), isOver: v.boolean() }),
 ]);
 export type DepartureMessage = v.InferOutput<typeof DepartureSchema>;
 export type MessageOf<T extends DepartureMessage['type']> = Extract<DepartureMessage, { type: T }>;
@@ -57,7 +77,7 @@ export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'd
 
 /** False: the page is not connected, or runs a release that does not know these messages. */
 export function tell(mesh: PageMesh, page: string, message: DepartureMessage): boolean {
-  return mesh.reads(page, 'departures') && mesh.send(page, message);
+  return mesh.reads(page, message.type === 'fork' ? 'fork' : 'departures') && mesh.send(page, message);
 }
 
 /** Returns the pages that were told. */

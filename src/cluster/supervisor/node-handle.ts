@@ -37,6 +37,8 @@ export interface RunOptions {
   readonly keys: ClusterKeys;
   /** The member that this tab ran before. */
   readonly preferredMember: string | null;
+  /** The key of `tabStorage` that names that member. Absent: the run is not the tab's own. */
+  readonly memoryKey?: string;
   /** Run no other member than the preferred one. */
   readonly isSameMember: boolean;
   /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
@@ -103,8 +105,11 @@ const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to give up its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
-/** Names the member of this browser that led last. A new tab prefers it, because it may be the only voter. */
-const leaderKey = ({ clusterId }: ClusterKeys): string => `tabraft/${clusterId}/leader`;
+/**
+ * Names the member of this browser that led last, or in an app the one that outlived it. A new tab prefers it, because it
+ * may be the only voter, and has the newest copy.
+ */
+export const leaderKey = ({ clusterId }: ClusterKeys): string => `tabraft/${clusterId}/leader`;
 
 /**
  * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
@@ -138,6 +143,8 @@ export class NodeHandle<
   readonly #worker: NodeWorker['worker'];
   /** An extension sets this before the start. Null: pages exchange only what their connections need. */
   protected messages: PageMessages | null = null;
+  /** As in `StartOptions`. An extension sets this before the start. */
+  protected shownIndex = 0;
   #reported: S | null = null;
   /** The pages that were known when `status` was made. */
   #acquaintances: readonly Acquaintance[] = [];
@@ -220,7 +227,7 @@ export class NodeHandle<
       });
     const [memberId, started] = await Promise.all([
       claiming,
-      this.#calls.node.start({ bootstrap, initialState, config }),
+      this.#calls.node.start({ bootstrap, initialState, config, shownIndex: this.shownIndex }),
     ]);
     if (started.outcome === 'started') {
       this.storageKind = started.storage;
@@ -359,6 +366,8 @@ export class NodeHandle<
   }
 
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
+    // The page has stopped the node itself, which is no news for the user.
+    if (this.#isEnding && status.stoppedReason !== null && !status.removed) return;
     const hadNoRoom = this.status?.room === 'short';
     this.#reported = status;
     const { members, isFull, parent, joinRefusal } = status;

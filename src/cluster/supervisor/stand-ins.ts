@@ -3,28 +3,40 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { AppHandle } from './app-handle.ts';
 import { nullIfGone } from './node-calls.ts';
 import type { RunOptions } from './node-handle.ts';
-import { compareLogs, logEndOf, missingVotes, reachableOf, votersOf } from './votes.ts';
+import { electionTimeoutOf, missingVotes, reachableOf, votersOf, type LogView } from './votes.ts';
 
-/** Without a leader for this long, the tab's own configuration may be outdated. It then looks into the other copies. */
-const SEARCH_AFTER_MS = 2500;
-/** Each stand-in holds the whole state in memory. A joint configuration of five voters needs no more. */
-const MAX_RUNNING = 6;
+/** Each stand-in holds the whole state in memory. So only this many run that no known log names as voters. */
+const MAX_OTHERS = 4;
+/** Further copies take turns. A turn lasts this many election timeouts. */
+const TURN_TIMEOUTS = 3;
 /** A stand-in whose vote does not move ends after this time, if the others can do without it. */
 const LINGER_MS = 10_000;
 /** The pause before a stand-in that has failed starts again. It doubles with each failure. */
 const RETRY_MS = { first: 250, most: 30_000 };
 const REVIEW_MS = 250;
+/** A stand-in that has failed this often counts as absent. */
+const BROKEN_FAILURES = 2;
 
 interface StandInsDeps {
   readonly clock: Clock;
   /** `onChange` is called whenever something of the run has changed. */
   createRun(options: Omit<RunOptions, 'keys'>, onChange: () => void): AppHandle;
+  /** A stand-in has failed. */
+  onFailure(): void;
 }
 
 interface StandIn {
   readonly run: AppHandle;
-  readonly startedAt: number;
+  /** When its node began to run. Until then, the time of the last review. */
+  runsSince: number;
   isEnding: boolean;
+}
+
+interface Failures {
+  readonly count: number;
+  readonly retryAt: number;
+  /** The last failure may pass, as when a worker did not load. */
+  readonly canRestart: boolean;
 }
 
 /**
@@ -33,10 +45,11 @@ interface StandIn {
  */
 export class StandIns {
   readonly #running = new Map<string, StandIn>();
-  readonly #failures = new Map<string, { readonly retryAt: number; readonly pauseMs: number }>();
-  /** The copies that were opened during this outage, and were of no use. */
-  readonly #searched = new Set<string>();
+  readonly #failures = new Map<string, Failures>();
+  /** When each copy last began a turn during this outage. */
+  readonly #turns = new Map<string, number>();
   #host: NodeStatus | null = null;
+  #newestLog: LogView | null = null;
   #leaderlessSince: number | null = null;
   #cancel: (() => void) | null = null;
   isClosed = false;
@@ -47,15 +60,33 @@ export class StandIns {
     return [...this.#running.keys()];
   }
 
-  /** This browser has copies that may still bring the quorum back. */
+  /** The closed members whose stand-ins keep failing. */
+  get broken(): Map<string, 'reload' | 'corrupt'> {
+    const failing = [...this.#failures].filter(
+      ([member, { count }]) => count >= BROKEN_FAILURES && this.#running.get(member)?.run.isRunning !== true,
+    );
+    return new Map(failing.map(([member, { canRestart }]) => [member, canRestart ? 'reload' : 'corrupt']));
+  }
+
+  /** This browser has a copy of which the tab's own node has not heard during this outage. */
   get isSearching(): boolean {
-    const isStarting = [...this.#running.values()].some(({ run }) => run.status === null);
-    return isStarting || this.#available().some((member) => !this.#searched.has(member));
+    const host = this.#host;
+    if (host === null || host.hasQuorum) return false;
+    const { broken } = this;
+    const isUnheard = (member: string): boolean =>
+      this.#running.has(member)
+        ? !host.links.some(({ memberId }) => memberId === member)
+        : !this.#turns.has(member) || this.#failures.has(member);
+    const copies = [...this.members, ...(host.voting?.siblings?.closed ?? [])];
+    return (
+      host.voting?.siblings === null || copies.some((member) => !broken.has(member) && isUnheard(member))
+    );
   }
 
   /** `host` is the status of this tab's own node. Null: it does not run now. */
-  setHost(host: NodeStatus | null): void {
+  setHost(host: NodeStatus | null, newestLog: LogView | null): void {
     this.#host = host;
+    this.#newestLog = newestLog;
     this.#plan(0);
   }
 
@@ -86,95 +117,82 @@ export class StandIns {
     // While the tab's own node does not run, a stand-in's view must do for ending them.
     const host = this.#host ?? [...this.#running.values()][0]?.run.status ?? null;
     if (host === null || this.isClosed) return;
+    for (const standIn of this.#running.values())
+      if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
     const hasMajority = missingVotes(host, reachableOf(host)) === 0;
-    if (!hasMajority) this.#startVoters(host);
-    if (host.hasQuorum && hasMajority) this.#endUnneeded(host);
-    else if (host === this.#host) this.#search(host);
-    const isWaiting = !(host.hasQuorum && hasMajority) && this.#available().length + this.#failures.size > 0;
-    if (this.#running.size > 0 || isWaiting) this.#plan(REVIEW_MS);
+    const isWorking = host.hasQuorum && hasMajority;
+    if (isWorking) this.#endUnneeded(host);
+    else if (host === this.#host) this.#runCopies(host, hasMajority);
+    const hasCopies = (host.voting?.siblings?.closed.length ?? 0) > 0;
+    if (this.#running.size > 0 || (hasCopies && !isWorking)) this.#plan(REVIEW_MS);
   }
 
-  /** The closed members of this browser that may be started now. */
-  #available(): string[] {
+  /**
+   * Any closed copy may have the newest log, or a vote of which no open tab knows. So all of them run once a leader has been
+   * missing for an election timeout. Voters start at once if the majority needs them.
+   */
+  #runCopies(host: NodeStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
-    if (this.#running.size >= MAX_RUNNING) return [];
-    return (this.#host?.voting?.siblings?.closed ?? []).filter(
+    const timeoutMs = electionTimeoutOf(host);
+    this.#leaderlessSince ??= now;
+    const isLasting = now - this.#leaderlessSince >= timeoutMs;
+    if (hasMajority && !isLasting) return;
+    const { member: newest, ballot = [] } = this.#newestLog ?? {};
+    const needed = [newest, ...votersOf(host), ...ballot.flat().map(({ id }) => id)];
+    const closed = (host.voting?.siblings?.closed ?? []).filter(
       (member) => !this.#running.has(member) && (this.#failures.get(member)?.retryAt ?? 0) <= now,
     );
-  }
-
-  #startVoters(host: NodeStatus): void {
-    for (const member of votersOf(host)) {
-      const isNeeded = missingVotes(host, [...reachableOf(host), ...this.members]) > 0;
-      if (isNeeded && this.#available().includes(member)) this.#start(member);
-    }
+    for (const member of closed) if (needed.includes(member)) this.#start(member);
+    if (!isLasting) return;
+    const others = [...this.#running].filter(([member]) => !needed.includes(member));
+    const waiting = closed
+      .filter((member) => !needed.includes(member))
+      .sort((a, b) => (this.#turns.get(a) ?? 0) - (this.#turns.get(b) ?? 0));
+    for (const member of waiting.splice(0, MAX_OTHERS - others.length)) this.#start(member);
+    for (const [member, { runsSince }] of others.slice(0, waiting.length))
+      if (now - runsSince >= TURN_TIMEOUTS * timeoutMs) void this.#end(member);
   }
 
   #endUnneeded(host: NodeStatus): void {
     this.#leaderlessSince = null;
-    this.#searched.clear();
+    this.#turns.clear();
     this.#failures.clear();
     if (host.voting?.isSettled !== true) return;
     const others = reachableOf(host).filter((member) => !this.#running.has(member));
-    for (const [member, { startedAt }] of this.#running) {
-      const hasLingered = this.deps.clock.now() - startedAt >= LINGER_MS && missingVotes(host, others) === 0;
+    const statuses = [host, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
+    for (const [member, { runsSince }] of this.#running) {
+      const hasLingered = this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(host, others) === 0;
       // A host that is behind does not know yet that the stand-in votes.
       const hasNoVote = (status: NodeStatus): boolean => !votersOf(status).includes(member);
-      if (hasLingered || this.#statuses(host).every(hasNoVote)) void this.#end(member);
+      if (hasLingered || statuses.every(hasNoVote)) void this.#end(member);
     }
-  }
-
-  /** Opens one further copy at a time. It keeps the newest log, and the voters that this log names. */
-  #search(host: NodeStatus): void {
-    const now = this.deps.clock.now();
-    this.#leaderlessSince ??= now;
-    if (now - this.#leaderlessSince < SEARCH_AFTER_MS) return;
-    const statuses = this.#statuses(host);
-    const newest = statuses.reduce((one, other) =>
-      compareLogs(logEndOf(other), logEndOf(one)) > 0 ? other : one,
-    );
-    const trusted = statuses.filter(({ memberId }) => votersOf(newest).includes(memberId));
-    const useful = [newest.memberId, ...[host, newest, ...trusted].flatMap(votersOf)];
-    for (const member of useful) if (this.#available().includes(member)) this.#start(member);
-    if (statuses.length <= this.#running.size) return; // One is still starting.
-    for (const member of this.members.filter((each) => !useful.includes(each))) {
-      this.#searched.add(member);
-      void this.#end(member);
-    }
-    const next = this.#available().find((member) => !this.#searched.has(member));
-    if (next !== undefined) this.#start(next);
-  }
-
-  #statuses(host: NodeStatus): NodeStatus[] {
-    return [host, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
   }
 
   #start(member: string): void {
     const { clock } = this.deps;
     const options: Omit<RunOptions, 'keys'> = {
-      ...{
-        preferredMember: member,
-        isSameMember: true,
-        isStandIn: true,
-        bootstrap: false,
-        initialState: null,
-      },
+      preferredMember: member,
+      isSameMember: true,
+      isStandIn: true,
+      bootstrap: false,
+      initialState: null,
       onJoined: () => undefined,
       onObsolete: () => clock.soon(() => void this.#end(member, run, true)),
-      onStopped: ({ reason }) => {
-        this.#noteFailure(member);
+      onStopped: ({ reason, canRestart }) => {
+        this.#noteFailure(member, canRestart);
         clock.soon(() => void this.#end(member, run));
         return { reason, isRestarting: false };
       },
     };
     let run: AppHandle;
+    this.#turns.set(member, clock.now());
     try {
       run = this.deps.createRun(options, () => this.#plan(0));
     } catch {
-      this.#noteFailure(member); // The browser refuses another worker. The status says that voters are missing.
+      this.#noteFailure(member, true); // The browser refuses another worker.
       return;
     }
-    this.#running.set(member, { run, startedAt: clock.now(), isEnding: false });
+    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false });
     void run.start();
     void run.node.untilWanted().then(() => this.#giveBack(member, run), nullIfGone);
   }
@@ -182,13 +200,20 @@ export class StandIns {
   /** The member's own tab has come back, and waits for the lock. */
   #giveBack(member: string, run: AppHandle): void {
     run.depart();
-    this.#noteFailure(member);
+    this.#failures.set(member, {
+      count: 0,
+      retryAt: this.deps.clock.now() + RETRY_MS.first,
+      canRestart: true,
+    });
     if (this.#running.get(member)?.run === run) this.#running.delete(member);
   }
 
-  #noteFailure(member: string): void {
-    const pauseMs = Math.min(2 * (this.#failures.get(member)?.pauseMs ?? RETRY_MS.first / 2), RETRY_MS.most);
-    this.#failures.set(member, { pauseMs, retryAt: this.deps.clock.now() + pauseMs });
+  #noteFailure(member: string, canRestart: boolean): void {
+    const { clock } = this.deps;
+    const count = (this.#failures.get(member)?.count ?? 0) + 1;
+    const pauseMs = Math.min(RETRY_MS.first * 2 ** (count - 1), RETRY_MS.most);
+    this.#failures.set(member, { count, retryAt: clock.now() + pauseMs, canRestart });
+    clock.soon(() => this.deps.onFailure());
   }
 
   async #end(member: string, run = this.#running.get(member)?.run, wipe = false): Promise<void> {

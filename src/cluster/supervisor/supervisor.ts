@@ -68,7 +68,7 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** False: the node cannot run. */
-  async #start(isSameMember: boolean): Promise<boolean> {
+  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => void): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
     const { initialState } = this;
@@ -80,6 +80,7 @@ export class Supervisor<R extends Supervised> {
       bootstrap,
       initialState,
       isSameMember,
+      memoryKey: deps.memoryKey,
       preferredMember: deps.platform.tabStorage.getItem(deps.memoryKey),
       onJoined: () => {
         if (run === this.run) this.#onJoined();
@@ -97,6 +98,7 @@ export class Supervisor<R extends Supervised> {
     if (!bootstrap) return true;
     this.bootstrap = false;
     this.initialState = null;
+    onFounded?.(keys);
     deps.onNamed(keys.secret);
     await this.#remember().finally(() => (this.isFounding = false));
     return true;
@@ -107,10 +109,15 @@ export class Supervisor<R extends Supervised> {
     return this.#changes > 0;
   }
 
-  /** Ends the run and begins another one: as the same member, or with `wipe` as a new one. */
+  /**
+   * Ends the run and begins another one: as the same member, or with `wipe` as a new one. A wipe is meant for the member
+   * that runs at the call. If an earlier change has replaced that member, it does nothing.
+   */
   async restart(wipe: boolean): Promise<void> {
     this.#recovery.cancel();
+    const meant = this.run;
     await this.#change(async () => {
+      if (wipe && this.run !== meant && this.run?.memberId !== meant?.memberId) return;
       if (wipe) await this.#bringBackToWipe();
       const problem = (await this.run?.end(wipe)) ?? null;
       if (wipe && problem === null) this.#forgetMember();
@@ -131,8 +138,12 @@ export class Supervisor<R extends Supervised> {
   /**
    * Leaves this cluster, and founds another one with `state`, or else with what this tab's member holds. The member stays
    * stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
+   * `onFounded` is called as soon as the new member is stored.
    */
-  async startAnew(state: BootstrapState | null = null): Promise<void> {
+  async startAnew(
+    state: BootstrapState | null = null,
+    onFounded?: (keys: ClusterKeys) => void,
+  ): Promise<void> {
     this.#recovery.cancel();
     const { keys } = this;
     await this.#change(async () => {
@@ -142,7 +153,7 @@ export class Supervisor<R extends Supervised> {
       if (former === null || initialState === null)
         throw new Error('This tab holds no data to start from, or its node does not answer.');
       await former.end(false);
-      if (await this.#found(initialState)) return;
+      if (await this.#found(initialState, onFounded)) return;
       const reason = this.run?.stoppedReason ?? 'its node did not start.';
       await this.run?.end(true);
       this.keys = keys;
@@ -155,27 +166,39 @@ export class Supervisor<R extends Supervised> {
     });
   }
 
-  /** Leaves this cluster, and joins another one. The member stays stored. */
-  async moveTo(keys: ClusterKeys): Promise<void> {
+  /**
+   * Leaves this cluster, and runs `member` of another one. The former member stays stored. `leave` ends its run. If that
+   * throws, the tab stays in this cluster.
+   */
+  async moveTo(keys: ClusterKeys, member: string | null, leave: (run: R) => Promise<void>): Promise<void> {
     this.#recovery.cancel();
     await this.#change(async () => {
-      await this.run?.end(false);
-      this.keys = keys;
-      this.#remembering = null;
-      this.#forgetMember();
-      await this.#start(false);
+      const { run, deps } = this;
+      try {
+        if (run !== null) await leave(run);
+        this.keys = keys;
+        this.#remembering = null;
+        this.#forgetMember();
+        if (member !== null) deps.platform.tabStorage.setItem(deps.memoryKey, member);
+      } finally {
+        await run?.end(false);
+        await this.#start(false);
+      }
     });
   }
 
   /** False: the new cluster's first member cannot run. */
-  async #found(initialState: BootstrapState | null): Promise<boolean> {
+  async #found(
+    initialState: BootstrapState | null,
+    onFounded?: (keys: ClusterKeys) => void,
+  ): Promise<boolean> {
     const { platform, app } = this.deps;
     this.keys = await platform.deriveKeys(platform.createSecret(), app);
     this.bootstrap = true;
     this.initialState = initialState;
     this.#remembering = null;
     this.#forgetMember();
-    return this.#start(false);
+    return this.#start(false, onFounded);
   }
 
   /** Ends for good. Unless `end` does otherwise, the member stays stored for the next tab that opens the cluster. */

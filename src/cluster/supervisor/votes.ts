@@ -1,4 +1,5 @@
-import type { NodeStatus } from '../../node/contract.ts';
+import { APP_DEFAULTS } from '../../config/node-config.ts';
+import type { NodeStatus, VotingStatus } from '../../node/contract.ts';
 
 /** Counts votes in what a node reports. */
 
@@ -33,6 +34,22 @@ export interface LogEnd {
 
 export function logEndOf(status: NodeStatus | null): LogEnd {
   return { lastTerm: status?.voting?.lastTerm ?? 0, lastIndex: status?.lastIndex ?? 0 };
+}
+
+/** What a member's log says about the next election. */
+export interface LogView extends LogEnd {
+  readonly member: string;
+  readonly ballot: VotingStatus['ballot'];
+}
+
+export function logViewOf(status: NodeStatus): LogView {
+  const ballot = status.voting?.ballot ?? [status.members.filter(({ kind }) => kind === 'voter')];
+  return { ...logEndOf(status), member: status.memberId, ballot };
+}
+
+/** The shortest election timeout. It is at least eight round trips. */
+export function electionTimeoutOf(status: NodeStatus | null): number {
+  return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
 }
 
 /** Positive if `one` is the newer log, as elections compare them. */

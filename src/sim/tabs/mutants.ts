@@ -14,33 +14,7 @@ import { Watches } from '../../node/watches.ts';
 import { OrderedCalls } from '../../runtime/ordered-calls.ts';
 import { OrderedReads } from '../../runtime/ordered-reads.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-
-type Method = (...given: never[]) => unknown;
-type Patch = () => () => void;
-
-/** Replaces a method of a class for one run. `change` gets the real method, bound to the instance. */
-function patch<K extends string, T extends Record<K, Method>>(
-  prototype: T,
-  name: K,
-  change: (real: T[K], self: T) => (...given: Parameters<T[K]>) => unknown,
-): Patch {
-  return () => {
-    const real = prototype[name];
-    prototype[name] = function (this: T, ...given: Parameters<T[K]>) {
-      return change(real.bind(this) as T[K], this)(...given);
-    } as Method as T[K];
-    return () => {
-      prototype[name] = real;
-    };
-  };
-}
-
-function both(...patches: Patch[]): Patch {
-  return () => {
-    const undoes = patches.map((apply) => apply());
-    return () => undoes.forEach((undo) => undo());
-  };
-}
+import { both, patch, type Patch } from './patch.ts';
 
 const NOTHING = (): void => undefined;
 
@@ -167,10 +141,13 @@ export const TAB_MUTANTS: readonly {
     name: 'stand-in-beside-original',
     bug: 'a tab stands in for a member that is only silent, without taking its lock',
     patchTabs: both(
-      patch(StandIns.prototype, 'setHost', (setHost) => (host) => {
+      patch(StandIns.prototype, 'setHost', (setHost) => (host, newestLog) => {
         const stored = host?.voting?.siblings?.stored ?? [];
         const closed = stored.filter((id) => id !== host?.memberId);
-        setHost(host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed } } } : host);
+        setHost(
+          host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed } } } : host,
+          newestLog,
+        );
       }),
       patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
         const platform = Reflect.get(worker, 'platform') as WorkerPlatform;

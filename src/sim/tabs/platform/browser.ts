@@ -19,6 +19,8 @@ export class SimBrowser implements Device {
   readonly localStorage = new Map<string, string>();
   /** The browser reaches no other one. */
   isOffline = false;
+  /** The browsers to which this one gets no connection, although the signaling server lists them. */
+  readonly blocked = new Set<SimBrowser>();
   /** The device's date at virtual time zero. Changing it sets the clock. */
   epochMs: number;
   /** Each page's listener for deletions of clusters. */
@@ -86,8 +88,15 @@ export class SimBrowser implements Device {
       list: () => Promise.resolve(known()),
       remember,
       redirect: async (secret, successor) => {
-        await remember(secret, { successor });
+        await remember(secret, { successor, isWhole: true });
         await remember(successor);
+      },
+      undoRedirect: async (secret) => {
+        await page.sleep(1);
+        const undone = known().map((each) =>
+          each.secret === secret ? { secret, openedAt: each.openedAt } : each,
+        );
+        this.#catalogs.set(app, undone);
       },
       forget: async (secret) => {
         await page.sleep(1);

@@ -84,6 +84,7 @@ it.each([
     // The second restart waits a second, in which the other tab opens.
     tab.worker?.crash();
     await tabs.until(() => tab.notices.some((text) => text.includes('runs again')));
+    await cluster.ready();
     tab.worker?.crash();
     await tabs.until(() => cluster.status.phase === 'starting');
     const waiting = cluster.put('seat', 'Ada', { timeoutMs: 30_000 });

@@ -1,18 +1,20 @@
 import { MAX_SNAPSHOT_BYTES } from '../../core/raft/log-entry.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
-import type { PageMesh, Platform } from '../platform.ts';
+import type { PageMesh } from '../platform.ts';
 import {
   COPY_PART_BYTES,
   tell,
   tellAll,
   type DepartureMessage,
   type MessageOf,
-} from './departure-messages.ts';
-import type { NodeHandle } from './node-handle.ts';
-import { whyNotStartAnew } from './phase.ts';
-import { compareLogs, logEndOf } from './votes.ts';
+} from '../supervisor/departure-messages.ts';
+import type { AppHandle } from '../supervisor/app-handle.ts';
+import { whyNotStartAnew } from '../supervisor/phase.ts';
+import { compareLogs, logEndOf, type LogEnd } from '../supervisor/votes.ts';
+import type { Successor } from './lineage.ts';
 
 /** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
 const MISSING_MS = 5000;
@@ -26,29 +28,28 @@ const FOUNDER_MS = 20_000;
 /** The first part of a large state takes a while to copy. */
 const PART_MS = 30_000;
 
+const NO_ANSWER = 'The tab with the newest data does not answer. Try again.';
+
 interface SurvivorsDeps {
-  readonly platform: Pick<Platform, 'clock' | 'browserStorage'>;
+  readonly clock: Clock;
   readonly mesh: PageMesh;
-  readonly clusterId: string;
-  readonly run: Pick<NodeHandle, 'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState'> & {
-    until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
-  };
+  readonly run: Pick<
+    AppHandle,
+    'status' | 'signaling' | 'isRunning' | 'lineage' | 'refresh' | 'bootstrapState' | 'until'
+  >;
 }
 
-/** What this tab does to start anew: it joins a successor, or founds one. A null state is that of its own member. */
-export type FreshStart = { readonly successor: string } | { readonly state: BootstrapState | null };
+type Answer = readonly [page: string, answer: MessageOf<'survivor'>];
 
 /** Lets the tabs that are left of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030). */
 export class Survivors {
-  /** The secret of the cluster that a tab has started anew from this one. Null: none is known. */
-  successor: string | null;
-  /** A successor after which this cluster went on, so it lacks writes. Its founder was only cut off. */
-  #outdated: string | null;
   /** When this tab last reached a majority, or else when it started. */
   #majorityAt: number;
   #stage: 'idle' | 'asking' | 'founding' = 'idle';
   /** Until then, another tab may be founding the successor. */
   #foundingElsewhereUntil = 0;
+  /** What this tab has last told the others about a fork. */
+  #toldFork: boolean | null = null;
   readonly #answers = new Map<string, MessageOf<'survivor'>>();
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
   /** The copy that another tab is fetching. */
@@ -56,25 +57,15 @@ export class Survivors {
 
   constructor(private readonly deps: SurvivorsDeps) {
     this.#majorityAt = this.#now;
-    this.successor = deps.platform.browserStorage.getItem(this.#keyOf('successor'));
-    this.#outdated = deps.platform.browserStorage.getItem(this.#keyOf('outdated'));
   }
 
   get #now(): number {
-    return this.deps.platform.clock.now();
-  }
-
-  #keyOf(hint: 'successor' | 'outdated'): string {
-    return `tabraft/${this.deps.clusterId}/${hint}`;
+    return this.deps.clock.now();
   }
 
   onChange(): void {
-    const { run, mesh, platform } = this.deps;
-    if (this.successor !== null && run.status?.hasQuorum === true) {
-      [this.#outdated, this.successor] = [this.successor, null];
-      platform.browserStorage.setItem(this.#keyOf('outdated'), this.#outdated);
-      platform.browserStorage.removeItem(this.#keyOf('successor'));
-    }
+    const { run, mesh } = this.deps;
+    if (run.status?.hasQuorum === true) run.lineage.onQuorum();
     if (this.#offered !== null && !mesh.connectedPages().includes(this.#offered.page)) this.#offered = null;
     if (run.status !== null && whyNotStartAnew(run.status) !== null)
       this.#majorityAt = Number.POSITIVE_INFINITY;
@@ -82,7 +73,8 @@ export class Survivors {
   }
 
   onGreeted(page: string): void {
-    if (this.successor !== null) tell(this.deps.mesh, page, { type: 'successor', secret: this.successor });
+    const { successor } = this.deps.run.lineage;
+    if (successor !== null) tell(this.deps.mesh, page, { type: 'successor', ...successor, isLive: false });
   }
 
   onMessage(page: string, message: Exclude<DepartureMessage, { type: 'presence' | 'goodbye' }>): void {
@@ -91,77 +83,136 @@ export class Survivors {
         void this.#answer(page);
         return;
       case 'survivor':
-        if (this.#stage === 'asking') this.#answers.set(page, message);
+        this.#answers.set(page, message);
         return;
       case 'copy-request':
         void this.#offer(page, message.offset);
         return;
       case 'copy-part':
-        if (this.#stage === 'founding') this.#part = { page, message };
+        this.#part = { page, message };
         return;
       case 'successor':
-        if (this.successor !== null || message.secret === this.#outdated) return;
-        this.successor = message.secret;
-        this.deps.platform.browserStorage.setItem(this.#keyOf('successor'), message.secret);
-        tellAll(this.deps.mesh, message);
+        this.#onSuccessor(message);
+        return;
+      case 'fork':
+        this.setForked(!message.isOver);
     }
   }
 
-  /** Throws if the cluster turns out to go on. `isSearching`: a stand-in may still bring the quorum back. */
-  async agree(isSearching: () => boolean): Promise<FreshStart> {
-    await this.#search(isSearching);
-    for (;;) {
-      await this.#wait(this.#foundingElsewhereUntil - this.#now);
-      if (this.successor !== null) return { successor: this.successor };
-      const start = this.#now < this.#foundingElsewhereUntil ? null : await this.#tryToFound();
-      if (start !== null) return start;
-    }
-  }
-
-  /** This tab has not founded the successor after all. */
-  giveUp(): void {
-    this.#stage = 'idle';
-  }
-
-  async #search(isSearching: () => boolean): Promise<void> {
+  /** Notes that another cluster with the same past has a quorum, or no longer has. Other tabs hear of a change. */
+  setForked(isForked: boolean): void {
     const { run, mesh } = this.deps;
-    const deadline = this.#now + SEARCH_MS;
+    const isNews = isForked !== this.#toldFork;
+    this.#toldFork = isForked;
+    run.lineage.setForked(isForked);
+    if (isNews) tellAll(mesh, { type: 'fork', isOver: !isForked });
+  }
+
+  /** A successor that has a quorum now replaces one of which other tabs have only told. */
+  #onSuccessor({ secret, base, isLive }: MessageOf<'successor'>): void {
+    const { run, mesh } = this.deps;
+    const { successor, fork } = run.lineage;
+    if (secret === fork?.secret) {
+      if (isLive) run.lineage.setForked(true);
+    } else if (successor === null || (isLive && secret !== successor.secret)) {
+      run.lineage.setSuccessor({ secret, base });
+      tellAll(mesh, { type: 'successor', secret, base, isLive: false });
+    }
+  }
+
+  /**
+   * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one. Null:
+   * there is no copy. Throws if the cluster turns out to go on. `isSearching`: a closed copy has not been heard yet.
+   */
+  async agree(isSearching: () => boolean): Promise<Successor | BootstrapState | null> {
+    const { run, mesh } = this.deps;
+    const ignored = run.lineage.successor?.secret;
+    const found = (): Successor | null => {
+      const { successor } = run.lineage;
+      return successor?.secret === ignored ? null : successor;
+    };
+    const wait = (timeoutMs: number): Promise<void> =>
+      this.#waitAsSurvivor(timeoutMs, () => found() !== null);
     const isOpen = (): boolean =>
       this.#now - this.#majorityAt < MISSING_MS ||
       run.signaling.state === 'connecting' ||
       mesh.peers().some(({ state }) => state === 'connecting') ||
       isSearching();
-    while (this.successor === null && this.#now < deadline && isOpen()) await this.#wait(SEARCH_POLL_MS);
+    for (const end = this.#now + SEARCH_MS; found() === null && this.#now < end && isOpen();)
+      await wait(SEARCH_POLL_MS);
+    for (;;) {
+      await wait(this.#foundingElsewhereUntil - this.#now);
+      if (found() !== null) return found();
+      if (this.#now < this.#foundingElsewhereUntil) continue;
+      const state = await this.#tryToFound();
+      await wait(0);
+      if (state !== 'later' && found() === null) return state;
+    }
   }
 
-  /** Waits for a successor or for the condition. Throws as soon as this tab must not start anew. */
+  /** This tab does not found the successor, or no longer does. */
+  giveUp(): void {
+    this.#stage = 'idle';
+  }
+
+  /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
+  async ownCopyAfter(end: LogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
+    const { run, mesh } = this.deps;
+    while (isSearching()) await this.#wait(SEARCH_POLL_MS);
+    const stored = run.status?.voting?.siblings?.stored ?? [];
+    const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
+    const answers = await this.#survey(siblings.map(({ page }) => page));
+    const ends = [logEndOf(run.status), ...answers.map(([, answer]) => answer)];
+    if (ends.every((each) => compareLogs(each, end) <= 0)) return null;
+    const state = await this.#newestCopy(answers);
+    if (state === null || state === 'later') throw new Error(NO_ANSWER);
+    return state;
+  }
+
+  /** Waits for the condition. Throws as soon as the node ends. */
   async #wait(timeoutMs: number, holds = (): boolean => false): Promise<void> {
     const { run } = this.deps;
-    const isOver = (): boolean => !run.isRunning || whyNotStartAnew(run.status) !== null;
-    if (timeoutMs > 0) await run.until(() => isOver() || this.successor !== null || holds(), timeoutMs);
+    if (timeoutMs > 0) await run.until(() => !run.isRunning || holds(), timeoutMs);
     if (!run.isRunning) throw new ClusterError('not-running', 'failed', 'This tab’s node has ended.');
+  }
+
+  /** Also throws as soon as this tab must not start anew. */
+  async #waitAsSurvivor(timeoutMs: number, holds: () => boolean): Promise<void> {
+    const { run } = this.deps;
+    await this.#wait(timeoutMs, () => whyNotStartAnew(run.status) !== null || holds());
     const refusal = whyNotStartAnew(run.status);
     if (refusal !== null) throw invalid(refusal);
   }
 
-  /** Null: another tab goes first, or the tab with the newest copy has left. */
-  async #tryToFound(): Promise<FreshStart | null> {
-    const { run, mesh } = this.deps;
+  /** `later`: another tab goes first, or the tab with the newest copy has left. */
+  async #tryToFound(): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
-    this.#answers.clear();
-    const asked = tellAll(mesh, { type: 'survey' });
-    await run.refresh();
-    await this.#wait(SURVEY_MS, () => asked.every((page) => this.#answers.has(page)));
-    const answers = [...this.#answers];
+    const answers = await this.#survey(this.deps.mesh.connectedPages());
     if (answers.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
     if (answers.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
-    this.#stage = this.successor === null && this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
-    if (this.#stage === 'idle') return null;
-    const [newest] = answers.sort(([, one], [, other]) => compareLogs(other, one));
-    if (newest === undefined || compareLogs(newest[1], logEndOf(run.status)) <= 0) return { state: null };
-    const state = await this.#fetch(newest[0]);
-    return state === null ? null : { state };
+    this.#stage = this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
+    return this.#stage === 'idle' ? 'later' : this.#newestCopy(answers);
+  }
+
+  async #survey(pages: readonly string[]): Promise<Answer[]> {
+    const { run, mesh } = this.deps;
+    this.#answers.clear();
+    const asked = pages.filter((page) => tell(mesh, page, { type: 'survey' }));
+    await run.refresh();
+    const isDone = (page: string): boolean =>
+      this.#answers.has(page) || !mesh.connectedPages().includes(page);
+    await this.#wait(SURVEY_MS, () => asked.every(isDone));
+    return [...this.#answers];
+  }
+
+  /** `later`: the tab with the newest copy has left. */
+  async #newestCopy(answers: readonly Answer[]): Promise<BootstrapState | null | 'later'> {
+    const { run } = this.deps;
+    const [newest] = answers.toSorted(([, one], [, other]) => compareLogs(other, one));
+    if (newest === undefined || compareLogs(newest[1], logEndOf(run.status)) <= 0)
+      return run.bootstrapState();
+    return (await this.#fetch(newest[0])) ?? 'later';
   }
 
   /** Of two tabs that ask at the same time, the one with the lower page id goes first. */
@@ -176,7 +227,7 @@ export class Survivors {
 
   // ── The newest copy ───────────────────────────────────────────────────────────────────────────
 
-  /** Null: the page has left, or a successor has appeared. */
+  /** Null: the page has left. */
   async #fetch(page: string): Promise<BootstrapState | null> {
     let part = await this.#request(page, 0);
     if (part === null) return null;
@@ -201,8 +252,8 @@ export class Survivors {
     this.#part = null;
     tell(mesh, page, { type: 'copy-request', offset });
     await this.#wait(PART_MS, () => take() !== null || hasLeft());
-    if (this.successor !== null || hasLeft()) return null;
-    return take() ?? Promise.reject(new Error('The tab with the newest data does not answer. Try again.'));
+    if (hasLeft()) return null;
+    return take() ?? Promise.reject(new Error(NO_ANSWER));
   }
 
   async #offer(page: string, offset: number): Promise<void> {

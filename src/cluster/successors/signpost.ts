@@ -1,0 +1,118 @@
+import type { LinkHost } from '../mesh/remote.ts';
+import type { ClusterKeys } from '../mesh/secret.ts';
+import type { PageMesh, Platform } from '../platform.ts';
+import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
+import type { NetworkOptions } from '../supervisor/node-handle.ts';
+import { Lineage } from './lineage.ts';
+
+/** A page that was told hangs up by itself. One of an earlier release does not. */
+const HANG_UP_MS = 2000;
+
+const NOTHING = (): void => undefined;
+const WITHOUT_NODE: LinkHost = {
+  addChannel: (_link, channel) => {
+    channel.onclose = NOTHING; // Browsers may collect a channel without listeners, which closes its connection.
+    return null;
+  },
+  addLocal: NOTHING,
+  removeLink: NOTHING,
+  setReads: NOTHING,
+  probeLink: NOTHING,
+};
+
+interface SignpostDeps {
+  readonly platform: Platform;
+  readonly network: NetworkOptions;
+  readonly app: string | null;
+}
+
+interface Sign {
+  /** The secret of the cluster whose pages are told. */
+  readonly room: string;
+  messageFor(room: ClusterKeys): DepartureMessage;
+  onMessage?(message: DepartureMessage): void;
+}
+
+/** Tells the tabs of a cluster's predecessor and of its fork that this cluster has a quorum (docs/decisions/0030). */
+export class Signposts {
+  readonly #inPredecessor: Signpost;
+  readonly #inFork: Signpost;
+
+  /** `onFork`: the predecessor turns out to have a second successor. */
+  constructor(
+    private readonly deps: SignpostDeps,
+    private readonly onFork: () => void,
+  ) {
+    this.#inPredecessor = new Signpost(deps);
+    this.#inFork = new Signpost(deps);
+  }
+
+  /** `keys` are those of this tab's cluster. Null: this tab tells nothing. */
+  update(keys: ClusterKeys | null): void {
+    const lineage = keys && new Lineage(this.deps.platform, keys.clusterId);
+    const predecessor = lineage?.predecessor;
+    const fork = lineage?.isForked === true ? lineage.fork : null;
+    this.#inPredecessor.show(keys && predecessor ? this.#signTo(keys, predecessor) : null);
+    this.#inFork.show(fork && { room: fork.secret, messageFor: () => ({ type: 'fork', isOver: false }) });
+  }
+
+  #signTo({ secret }: ClusterKeys, predecessor: string): Sign {
+    return {
+      room: predecessor,
+      messageFor: ({ clusterId }) => {
+        const base = new Lineage(this.deps.platform, clusterId).baseOf(secret);
+        return { type: 'successor', secret, base, isLive: true };
+      },
+      onMessage: (message) => {
+        if (message.type === 'successor' && message.isLive && message.secret !== secret) this.onFork();
+      },
+    };
+  }
+}
+
+/** Stays in the signaling room of another cluster, without a node, and sends one message to each page there. */
+class Signpost {
+  #sign: Sign | null = null;
+  #mesh: PageMesh | null = null;
+
+  constructor(private readonly deps: SignpostDeps) {}
+
+  show(sign: Sign | null): void {
+    if (sign?.room === this.#sign?.room) return;
+    this.#sign = sign;
+    this.#mesh?.close();
+    this.#mesh = null;
+    if (sign !== null) void this.#open(sign);
+  }
+
+  async #open(sign: Sign): Promise<void> {
+    const { platform, network, app } = this.deps;
+    const keys = await platform.deriveKeys(sign.room, app);
+    if (sign !== this.#sign) return;
+    const { signalingUrl, reconnectMs, iceServers } = network;
+    const memberId = platform.createSecret();
+    // The page's greeting may come before or after this side of the connection is open.
+    const greet = (page: string): void => {
+      tell(mesh, page, sign.messageFor(keys));
+      tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
+      platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
+    };
+    const mesh: PageMesh = platform.openMesh(
+      { keys, memberId, signalingUrl, reconnectMs, iceServers: iceServers.list, renewer: iceServers },
+      WITHOUT_NODE,
+      {
+        onChange: NOTHING,
+        onSignaling: NOTHING,
+        onRefused: NOTHING,
+        onConnected: greet,
+        onGreeted: greet,
+        onMessage: (_page, value) => {
+          const message = parseDeparture(value);
+          if (typeof message === 'object') sign.onMessage?.(message);
+          return true;
+        },
+      },
+    );
+    this.#mesh = mesh;
+  }
+}

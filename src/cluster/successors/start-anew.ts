@@ -1,0 +1,151 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { checkNames } from '../../config/option-names.ts';
+import type { BootstrapState } from '../../node/bootstrap-state.ts';
+import type { NodeStatus } from '../../node/contract.ts';
+import { ClusterError, invalid } from '../cluster-error.ts';
+import type { ClusterTab } from '../cluster-tab.ts';
+import type { ClusterKeys } from '../mesh/secret.ts';
+import { othersOf, siblingsOf } from '../outage.ts';
+import type { AppHandle } from '../supervisor/app-handle.ts';
+import type { RunOptions } from '../supervisor/node-handle.ts';
+import { whyNotStartAnew } from '../supervisor/phase.ts';
+import type { StandIns } from '../supervisor/stand-ins.ts';
+import { compareLogs } from '../supervisor/votes.ts';
+import type { StartAnewOptions } from '../types.ts';
+import { fetchSuccessor, type FetchedCopy } from './fetch-successor.ts';
+import { Lineage, type Base, type Successor } from './lineage.ts';
+
+/**
+ * A successor's log starts this far behind its base. The old cluster may have gone on after that copy, and no revision or
+ * lock token of the successor may be lower than one of those.
+ */
+const REVISION_GAP = 2 ** 24;
+
+const CHOICES = ['join', 'force', 'ignore'] as const;
+export type Choice = (typeof CHOICES)[number];
+
+const NEWER_COPY =
+  'This browser has writes that the new cluster lacks, and joining it would drop them. This tab keeps its copy.';
+const UNREACHABLE =
+  'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
+
+export interface FreshStartDeps<V> {
+  readonly tab: ClusterTab<AppHandle, NodeConfig, V>;
+  /** The run that is left. */
+  readonly run: AppHandle;
+  /** They are closed before the tab moves. */
+  readonly standIns: StandIns;
+  /** Creates a run beside the tab's own. */
+  createRun(options: RunOptions): AppHandle;
+}
+
+export function choiceOf(options: StartAnewOptions | undefined): Choice {
+  // An app may use the bound method as an event listener.
+  if (options === undefined || 'preventDefault' in Object(options)) return 'join';
+  const problem = checkNames(options, ['successor']);
+  if (problem !== null) throw invalid(problem);
+  const { successor = 'join' } = options;
+  if (CHOICES.includes(successor)) return successor;
+  throw invalid(`successor: expected "join", "force" or "ignore", received ${JSON.stringify(successor)}`);
+}
+
+/** One call of `startAnew`. The tab gives up its copy only for a whole one that has its writes (docs/decisions/0030). */
+export class FreshStart<V> {
+  readonly #former: ClusterKeys;
+
+  constructor(private readonly deps: FreshStartDeps<V>) {
+    this.#former = deps.tab.supervisor.keys;
+  }
+
+  async start(choice: Choice): Promise<void> {
+    const { run, standIns } = this.deps;
+    const { successor, fork, isForked } = run.lineage;
+    const joinsFork = choice === 'force' || (isForked && run.status?.hasQuorum === true);
+    const known = choice === 'ignore' ? null : (successor ?? (joinsFork ? fork : null));
+    if (known !== null) return this.#join(known, choice === 'force');
+    const refusal = whyNotStartAnew(run.status);
+    if (refusal !== null) throw invalid(refusal);
+    try {
+      const agreed = await (run.survivors?.agree(() => standIns.isSearching) ?? run.bootstrapState());
+      if (agreed !== null && 'secret' in agreed) await this.#join(agreed, choice === 'force');
+      else await this.#found(agreed);
+    } finally {
+      run.survivors?.giveUp();
+    }
+  }
+
+  async #found(state: BootstrapState | null): Promise<void> {
+    const { tab, run, standIns } = this.deps;
+    if (state === null) throw new Error('This tab holds no data to start from, or its node does not answer.');
+    const base = { lastTerm: state.term, lastIndex: state.index, checksum: await run.node.checksumOf(state) };
+    await standIns.close();
+    await tab.supervisor.startAnew({ ...state, index: state.index + REVISION_GAP }, (keys) =>
+      this.#noteMove(keys, base),
+    );
+    const { secret } = tab.supervisor.keys;
+    if (secret !== this.#former.secret) await tab.catalog.redirect(this.#former.secret, secret);
+  }
+
+  async #join({ secret, base }: Successor, isForced: boolean): Promise<void> {
+    const { tab, run } = this.deps;
+    if (!isForced && base !== null) await this.#checkCopies(base);
+    const copy = await fetchSuccessor(this.deps, secret);
+    if (copy === null) {
+      // The next call founds a cluster, unless the successor is heard of again.
+      if (run.lineage.successor?.secret === secret) run.lineage.setSuccessor(null);
+      throw new ClusterError('no-leader', 'failed', UNREACHABLE);
+    }
+    try {
+      const checked = isForced ? null : (base ?? (await copy.run.guessBase()));
+      if (checked !== null && base === null) await this.#checkCopies(checked);
+      await tab.supervisor.moveTo(copy.keys, copy.run.memberId, async (last) => {
+        const { status } = last;
+        await this.#stop(last, checked);
+        this.#noteMove(copy.keys, base);
+        await this.#leave(status, copy);
+      });
+    } finally {
+      await copy.run.end(false);
+    }
+  }
+
+  /** The tab may have written since its copies were checked. So its own is checked again, once it takes no more writes. */
+  async #stop(last: AppHandle, base: Base | null): Promise<void> {
+    const end = await last.stopNode();
+    if (base !== null && compareLogs(end, base) > 0)
+      await this.checkCopy(await last.bootstrapState(), base, last);
+    await last.end(false);
+  }
+
+  /** `status` is the last one of the old cluster. */
+  async #leave(status: NodeStatus | null, copy: FetchedCopy): Promise<void> {
+    const { tab, standIns } = this.deps;
+    // Another tab of this browser may go on writing to the old cluster. Its invitation must then still lead there.
+    const hasQuorum = status?.hasQuorum === true;
+    const isInUse = hasQuorum && siblingsOf(status, standIns.members).length > 0;
+    if (hasQuorum && !isInUse && othersOf(status).length === 0) copy.run.survivors?.setForked(false);
+    await Promise.all([standIns.close(), copy.run.end(false)]);
+    if (isInUse) await tab.catalog.remember(copy.keys.secret);
+    else await tab.catalog.redirect(this.#former.secret, copy.keys.secret);
+    tab.data.forgetRevisions();
+  }
+
+  /** The invitation will lead to the successor in the whole browser, so the newest copy of any of its tabs counts. */
+  async #checkCopies(base: Base): Promise<void> {
+    const { run, standIns } = this.deps;
+    const state = await run.survivors?.ownCopyAfter(base, () => standIns.isSearching);
+    if (state) await this.checkCopy(state, base, run);
+  }
+
+  /** A log that is longer than the base may differ only in elections, members, locks and ephemeral keys. */
+  async checkCopy(state: BootstrapState | null, base: Base, { node }: AppHandle): Promise<void> {
+    if (state === null || (await node.checksumOf(state)) !== base.checksum)
+      throw new ClusterError('newer-copy', 'failed', NEWER_COPY);
+  }
+
+  /** The other tabs of this browser learn of the successor, and any of them can tell further tabs. */
+  #noteMove({ secret, clusterId }: ClusterKeys, base: Base | null): void {
+    this.deps.run.lineage.setSuccessor({ secret, base });
+    new Lineage(this.deps.tab.setup.platform, clusterId).setPredecessor(this.#former.secret);
+  }
+}

@@ -1,0 +1,26 @@
+type Method = (...given: never[]) => unknown;
+export type Patch = () => () => void;
+
+/** Replaces a method of a class for one run. `change` gets the real method, bound to the instance. */
+export function patch<K extends string, T extends Record<K, Method>>(
+  prototype: T,
+  name: K,
+  change: (real: T[K], self: T) => (...given: Parameters<T[K]>) => unknown,
+): Patch {
+  return () => {
+    const real = prototype[name];
+    prototype[name] = function (this: T, ...given: Parameters<T[K]>) {
+      return change(real.bind(this) as T[K], this)(...given);
+    } as Method as T[K];
+    return () => {
+      prototype[name] = real;
+    };
+  };
+}
+
+export function both(...patches: Patch[]): Patch {
+  return () => {
+    const undoes = patches.map((apply) => apply());
+    return () => undoes.forEach((undo) => undo());
+  };
+}
