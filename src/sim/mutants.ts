@@ -17,6 +17,7 @@ import type { LogFile } from '../storage/wal/file.ts';
 import type { LogFiles } from '../storage/wal/log.ts';
 import { COORDINATION_MUTANTS, type CoordinationMutant } from './coordination/mutants.ts';
 import type { Algorithm } from './schedule.ts';
+import { DAY_MUTANTS } from './days/mutants.ts';
 import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
@@ -26,6 +27,8 @@ import { TAB_MUTANTS } from './tabs/mutants.ts';
 export interface Mutant extends CoordinationMutant {
   /** Changes the code of whole tabs. Returns the function that changes it back. */
   readonly patchTabs?: () => () => void;
+  /** The simulator looks for this bug of whole tabs in runs of several days. */
+  readonly takesDays?: true;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   readonly storage?: (storage: Storage) => Storage;
@@ -627,12 +630,13 @@ export const MUTANTS: readonly Mutant[] = [
   },
   ...COORDINATION_MUTANTS,
   ...TAB_MUTANTS,
+  ...DAY_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */
 export function algorithmOfMutant(mutant: Mutant): Algorithm {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
-  if (mutant.patchTabs !== undefined) return 'tabs';
+  if (mutant.patchTabs !== undefined) return mutant.takesDays ? 'days' : 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }

@@ -1,3 +1,4 @@
+import { runDays } from './days/run.ts';
 import type { RunOptions, RunResult } from './result.ts';
 import { runTabs } from './tabs/run.ts';
 import { createWorld, playWorld } from './world-run.ts';
@@ -6,5 +7,6 @@ import { createWorld, playWorld } from './world-run.ts';
 export async function run(options: RunOptions): Promise<RunResult> {
   const { algorithm, seed } = options;
   if (algorithm === 'tabs') return runTabs(options);
+  if (algorithm === 'days') return runDays(options);
   return playWorld(createWorld({ ...options, algorithm }), seed);
 }

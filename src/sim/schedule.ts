@@ -76,13 +76,18 @@ export interface Fault {
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks, keys
  * that go with a tab, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs.
+ * `days`: whole tabs, whose users come and go for several days.
  */
-export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs'] as const;
+export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days'] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
+
+export function isOfTabs(algorithm: Algorithm | null): algorithm is 'tabs' | 'days' {
+  return algorithm === 'tabs' || algorithm === 'days';
+}
 
 /** The random parameters of one run, except its faults. */
 export interface Mix {
-  readonly algorithm: Exclude<Algorithm, 'tabs'>;
+  readonly algorithm: Exclude<Algorithm, 'tabs' | 'days'>;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has some, and links only its voters to everybody. */
   readonly learners: number;
@@ -142,6 +147,8 @@ const ELECTION_STORM: readonly FaultKind[] = [
  */
 export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   const random = createRandom(seed ^ 0x5eed);
+  // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
+  if (algorithm === 'days') return [];
   if (algorithm === 'tabs') return drawTabFaults(seed, random);
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {

@@ -1,3 +1,4 @@
+import { MUST_HAPPEN_IN_DAYS } from './days/run.ts';
 import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants.ts';
 import { run } from './run.ts';
 import {
@@ -48,6 +49,8 @@ const MIN_SEEDS_FOR_COVERAGE = 30;
 /** A shorter sweep may miss a rare event by chance, so its shortcomings are only warnings. */
 export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
 const MIN_OPERATIONS_PER_SEED = 50;
+/** In a run of days, each tab writes only once after each event. */
+const MIN_OPERATIONS_IN_DAYS = 20;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [
   'late-delivery',
@@ -66,7 +69,7 @@ const MUST_HAPPEN = [
   'stopped by its disk',
   'level raised',
 ];
-const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs'>, readonly string[]> = {
+const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs' | 'days'>, readonly string[]> = {
   raft: ['client retry', 'session expired'],
   abd: [...REGISTER_FAULT_KINDS, 'epoch opened'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
@@ -86,6 +89,7 @@ const MUST_HAPPEN_IN_TABS = [
 
 function mustHappen(algorithm: Algorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
+  if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
 }
@@ -144,7 +148,7 @@ function shortcomings(
 ): string[] {
   const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
-  if (acknowledged < MIN_OPERATIONS_PER_SEED * seeds)
+  if (acknowledged < (algorithm === 'days' ? MIN_OPERATIONS_IN_DAYS : MIN_OPERATIONS_PER_SEED) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);
   return found;

@@ -1,9 +1,10 @@
 import { TraceHash } from '../../trace/hash.ts';
 import type { Violation } from '../invariants.ts';
+import type { Mutant } from '../mutants.ts';
 import { Ledger } from './ledger.ts';
 import type { VirtualTime } from './platform/virtual-time.ts';
 
-/** The guarantees of docs/library-reference.md. */
+/** The guarantees of docs/library.md and docs/library-reference.md. */
 const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',
@@ -23,6 +24,13 @@ const INVARIANTS = {
   oneLeader: 'a term has one leader',
   votes: 'a fixed quorum keeps its voters',
   copies: 'a browser keeps no copy of a removed member',
+  table: 'the browsers that the manual names can write',
+  placement: 'the votes are where the manual says',
+  status: 'the status is true',
+  shown: 'what a tab has shown never goes back',
+  lastCopy: 'no call gives up the last copy of a write',
+  handOver: 'an awaited departure hands over',
+  fork: 'both sides of a fork are told',
   settles: 'every call settles',
   errors: 'errors are documented',
   uncaught: 'no error is unhandled',
@@ -61,6 +69,16 @@ export class Referee {
 
   check(holds: boolean, invariant: Invariant, detail: string): void {
     if (!holds) this.violation ??= { invariant: INVARIANTS[invariant], detail };
+  }
+
+  /** Plays a run with the mutant's bug. An error that no code handles is a violation. */
+  async watch(play: () => Promise<void>, mutant: Mutant | null): Promise<void> {
+    const onUncaught = (error: unknown): void => this.check(false, 'uncaught', String(error));
+    const undo = mutant?.patchTabs?.();
+    process.on('unhandledRejection', onUncaught);
+    await play().catch(onUncaught);
+    process.off('unhandledRejection', onUncaught);
+    undo?.();
   }
 
   onFault(forMs: number): void {

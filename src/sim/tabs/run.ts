@@ -17,12 +17,7 @@ const RECOVERY_MS = 45_000;
 export async function runTabs(options: RunOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;
-  const onUncaught = (error: unknown): void => referee.check(false, 'uncaught', String(error));
-  const undo = options.mutant?.patchTabs?.();
-  process.on('unhandledRejection', onUncaught);
-  await run.play().catch(onUncaught);
-  process.off('unhandledRejection', onUncaught);
-  undo?.();
+  await referee.watch(() => run.play(), options.mutant);
   const { violation, coverage, time, hash, ledger } = referee;
   return {
     seed: options.seed,

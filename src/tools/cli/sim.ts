@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants.ts';
 import { run } from '../../sim/run.ts';
-import { ALGORITHMS, type Algorithm, type Fault } from '../../sim/schedule.ts';
+import { ALGORITHMS, isOfTabs, type Algorithm, type Fault } from '../../sim/schedule.ts';
 import {
   algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,
@@ -39,7 +39,8 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --nodes 3|5     the number of voters at the start (default: the seed chooses)
   --algorithm A   what clients use: raft, abd (the registers), coordination (locks, sessions and watches) or
                   both (default: raft); with both, one seed in eight uses the registers, and one coordination;
-                  tabs runs whole tabs, whose clients make the library's public calls
+                  tabs runs whole tabs, whose clients make the library's public calls; days lets their
+                  users come and go for several days
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -117,8 +118,8 @@ async function main(): Promise<number> {
     throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
   const nodes = values.nodes === undefined ? null : Number(values.nodes);
   const algorithm = readAlgorithm(values.algorithm, mutant);
-  if (algorithm === 'tabs' && values.record !== undefined)
-    throw new UsageError('--record cannot be used with tabs: the nodes of apps keep no traces');
+  if (isOfTabs(algorithm) && values.record !== undefined)
+    throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
   const settings = {
     from,
     seeds: integerOf('--seeds', values.seeds ?? (isWatched ? '1' : '100'), 1),
@@ -213,10 +214,9 @@ async function explain(
     ...(mutant === null ? [] : [`--mutant ${mutant.name}`]),
   ];
   const setup = { kind: 'seed', seed, nodes: nodes as 3 | 5 | null, mutant: mutant?.name ?? null } as const;
-  const link =
-    algorithm === 'tabs'
-      ? null
-      : LAB_URL + linkOf({ setup: { ...setup, algorithm }, steps: [], at: [steps, virtualMs], hash });
+  const link = isOfTabs(algorithm)
+    ? null
+    : LAB_URL + linkOf({ setup: { ...setup, algorithm }, steps: [], at: [steps, virtualMs], hash });
   return { command: HOME.command('sim', options.join(' ')), link, lastEvents: lines, faults };
 }
 
@@ -241,7 +241,7 @@ function printSweep(result: SweepResult, realMs: number, failure: Explanation | 
     `\nThe last events of seed ${result.failure.seed}, whose trace hash is ${result.failure.hash}:`,
   );
   for (const line of failure.lastEvents) console.log(`  ${line}`);
-  console.log(`\nThese faults are enough to cause it:`);
+  if (failure.faults.length > 0) console.log(`\nThese faults are enough to cause it:`);
   for (const fault of failure.faults) console.log(`  ${JSON.stringify(fault)}`);
   console.log(`\nTo repeat it: ${failure.command}\nTo see every event: ${failure.command} --trace`);
   if (failure.link !== null) console.log(`To see that moment, start the lab and open ${failure.link}`);

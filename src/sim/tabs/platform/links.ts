@@ -8,6 +8,8 @@ import type { Span, VirtualTime } from './virtual-time.ts';
 const REVIEW_MS = 200;
 /** A connection is given up when it has carried nothing for this long. */
 const SILENCE_MS = 6000;
+/** A slow network does not delay the connections within one browser. */
+const LOCAL_MS: Span = [2, 20];
 
 /** One direction of a connection. It keeps the order, and holds data while the receiver cannot be reached. */
 class Pipe {
@@ -82,10 +84,11 @@ function isInRoom(one: SimMesh, other: SimMesh): boolean {
 function canReach(one: SimMesh, other: SimMesh): boolean {
   const isRunning = ({ page, browser, isClosed }: SimMesh): boolean =>
     page.isAlive && !isClosed && !browser.isAsleep;
+  const isBlocked = one.browser.blocked.has(other.browser) || other.browser.blocked.has(one.browser);
   return (
     isRunning(one) &&
     isRunning(other) &&
-    (one.browser === other.browser || (isOnline(one) && isOnline(other)))
+    (one.browser === other.browser || (isOnline(one) && isOnline(other) && !isBlocked))
   );
 }
 
@@ -159,8 +162,13 @@ export class SimLinks {
     const { time } = this;
     const link: Link = { id: time.createId(), ends: [one, other], pipes: [], upAt: time.now };
     this.#links.add(link);
+    const isLocal = one.browser === other.browser && this.delayMs[0] > LOCAL_MS[1];
     const createPipe = (): Pipe => {
-      const pipe = new Pipe(time, this.delayMs, () => this.#links.has(link) && canReach(one, other));
+      const pipe = new Pipe(
+        time,
+        isLocal ? LOCAL_MS : this.delayMs,
+        () => this.#links.has(link) && canReach(one, other),
+      );
       link.pipes.push(pipe);
       return pipe;
     };

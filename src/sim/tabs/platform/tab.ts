@@ -1,5 +1,6 @@
 import { expose } from 'comlink';
 import {
+  RELOAD,
   TEST_HOOK,
   type AppSetup,
   type NodeWorker,
@@ -40,7 +41,7 @@ export interface TabOptions {
   readonly portMs: Span;
   readonly limits?: RunningParts['limits'];
   /** Called for each node that starts. */
-  readonly onReplica?: (replica: Replica, worker: Thread) => void;
+  readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
   /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
   readonly ignoresDepartures?: boolean;
 }
@@ -66,6 +67,8 @@ export class SimTab {
   portMs: Span;
   /** What the library has written to the console. */
   readonly notices: string[] = [];
+  /** A deploy has removed the worker's file, and the browser starts no copy of it. Lasts until the page ends. */
+  isWorkerGone = false;
   #worker: SimWorker | null = null;
   readonly #sessionStorage = new Map<string, string>();
   readonly #listeners = new Set<(event: PageEvent) => void>();
@@ -151,6 +154,7 @@ export class SimTab {
   /** Ends the page and its workers without notice. */
   close(): void {
     this.page.kill();
+    this.isWorkerGone = false;
     this.#listeners.clear();
     this.#usedKeys.clear();
   }
@@ -250,11 +254,15 @@ export class SimTab {
     const start: AppKind['start'] = async (parts) => {
       const node = await kind.start({ ...parts, ...(limits && { limits }) });
       worker.replica = node.core;
-      onReplica?.(node.core, thread);
+      onReplica?.(node.core, thread, parts.clusterId);
       return node;
     };
     const { port1, port2 } = createChannel(page, thread, this.#portDelay);
     thread.after(this.time.draw(WORKER_LOAD_MS), () => {
+      if (this.isWorkerGone) {
+        page.after(0, () => onFailure({ reason: 'it could not be loaded.', advice: RELOAD }));
+        return;
+      }
       const { api } = new WorkerMain(platform, { ...kind, start }, false);
       const claim: typeof api.claim = (options) => {
         if (options.isStandIn !== true) this.#worker = worker;

@@ -12,6 +12,7 @@ export class VirtualTime {
   readonly scheduler = new Scheduler();
   readonly random: Random;
   readonly #uncaught: unknown[] = [];
+  readonly #realWork: Promise<unknown>[] = [];
 
   /** `nextTask` calls back in a new task of the real event loop. */
   constructor(
@@ -43,6 +44,12 @@ export class VirtualTime {
     return new Promise((resolve) => this.after(delayMs, resolve));
   }
 
+  /** Virtual time stands still during work that takes real time, such as reading a `Blob`. So the run still repeats. */
+  holdFor<T>(work: Promise<T>): Promise<T> {
+    this.#realWork.push(work);
+    return work;
+  }
+
   /** A page or a worker has not caught this error. The running `advance` rejects with it. */
   fail(error: unknown): void {
     this.#uncaught.push(error);
@@ -52,7 +59,10 @@ export class VirtualTime {
   async advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
     const end = this.now + forMs;
     do {
-      await new Promise<void>((resolve) => this.nextTask(resolve));
+      do {
+        if (this.#realWork.length > 0) await Promise.allSettled(this.#realWork.splice(0));
+        await new Promise<void>((resolve) => this.nextTask(resolve));
+      } while (this.#realWork.length > 0);
       if (this.#uncaught.length > 0) throw this.#uncaught.shift();
       if (isDone()) return true;
     } while (this.scheduler.step(end));

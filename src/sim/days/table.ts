@@ -1,0 +1,68 @@
+import type { Person, Room } from './room.ts';
+
+/** The table "Which tabs must be open" of docs/library.md. It knows only what the tabs' statuses show. */
+export class Table {
+  /** Any `needed` of these browsers can write. */
+  #promise: { readonly among: readonly Person[]; readonly needed: number } = { among: [], needed: 1 };
+  /** The browsers that had the votes when they last stood still. Of two browsers, only the one with the majority counts. */
+  #voting: readonly Person[] = [];
+  /** A browser has called `leave` since then. */
+  #hasLeaver = false;
+
+  constructor(private readonly room: Room) {}
+
+  canWrite(people: readonly Person[]): boolean {
+    const { among, needed } = this.#promise;
+    return among.filter((person) => people.includes(person)).length >= needed;
+  }
+
+  /** Why the votes are not where the manual puts them. Null: they are. */
+  misplacement(): string | null {
+    const { present, policy } = this.room;
+    const owners = this.#ownersOfVotes();
+    const voting = votingOf(owners);
+    const shown = owners.map((owner) => owner?.name ?? 'nobody').join(', ');
+    const fit = Math.min(policy.voters, present.length - 1 + (present.length % 2));
+    const isKept = policy.quorum === 'fixed' && !this.#hasLeaver;
+    const least = Math.max(fit, isKept ? this.#voting.length : 0);
+    // A fixed quorum may grow while a browser's absence is not noticed yet.
+    const most = policy.quorum === 'fixed' ? policy.voters : fit;
+    if (voting.length < least || voting.length > most || owners.length % 2 === 0)
+      return `${least} browsers should vote, but the votes are with ${shown}`;
+    if (voting.length > 1 && new Set(owners).size < owners.length) return `a browser votes twice: ${shown}`;
+    if (voting.filter((person) => present.includes(person)).length < Math.min(present.length, voting.length))
+      return `a present browser should have the vote of an absent one: ${shown}`;
+    const hasMoved =
+      isKept && this.#voting.length === 1 && voting.length === 1 && voting[0] !== this.#voting[0];
+    return hasMoved ? `the first browser has lost its majority: ${shown}` : null;
+  }
+
+  /** The votes stand still. */
+  onSettled(): void {
+    this.#voting = votingOf(this.#ownersOfVotes());
+    this.#hasLeaver = false;
+    this.#promise = { among: this.#voting, needed: Math.floor(this.#voting.length / 2) + 1 };
+  }
+
+  /** Browsers are about to go. If votes can move meanwhile, only those that are present now can write for certain. */
+  onDeparture(isLeave: boolean): void {
+    const { present, policy } = this.room;
+    const hasSpare = this.#voting.length > 1 && present.some((person) => !this.#voting.includes(person));
+    this.#hasLeaver ||= isLeave;
+    if (isLeave || hasSpare || policy.quorum === 'dynamic')
+      this.#promise = { among: present, needed: present.length };
+  }
+
+  #ownersOfVotes(): (Person | undefined)[] {
+    const members = this.room.visits[0]?.cluster.status.members ?? [];
+    return members.filter(({ kind }) => kind === 'voter').map(({ id }) => this.room.ownerOf(id));
+  }
+}
+
+function votingOf(owners: readonly (Person | undefined)[]): Person[] {
+  const people = [...new Set(owners)].filter((owner) => owner !== undefined);
+  const holder = people.find(
+    (person) => 2 * owners.filter((owner) => owner === person).length > owners.length,
+  );
+  return holder === undefined ? people : [holder];
+}
