@@ -3,9 +3,8 @@ import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/ran
 import { TabNetwork } from './platform/network.ts';
 import type { SimTab } from './platform/tab.ts';
 
-/** `released`: members are treated as servers, as by release 0.1.0. */
 export interface MeetingPolicy {
-  readonly quorum: Quorum | 'released';
+  readonly quorum: Quorum;
   readonly voters: 3 | 5;
 }
 
@@ -25,10 +24,12 @@ const WRITE_MS = 100;
 const OUTAGE_MS = 250;
 const WRITE_TIMEOUT_MS = 1000;
 /**
- * Quiet stretches are skipped, and count as they began. One begins once all voters are present and writes work, or else
- * after the policy's longest wait for a silent voter.
+ * Quiet stretches are skipped, and count as they began. One begins after all voters have been present for a while. The
+ * status shows new voters before their change is complete, and skipping must not carry that change to the next departure.
  */
-const QUIET_MS = { healthy: 2000, fixed: 12_000, dynamic: 12_000, released: 70_000 };
+const HEALTHY_MS = 2000;
+/** Otherwise one begins after the longest wait for a silent voter. */
+const QUIET_MS = 12_000;
 
 interface Guest {
   readonly tab: SimTab;
@@ -63,7 +64,7 @@ class Meeting {
     seed: number,
     private readonly policy: MeetingPolicy,
   ) {
-    this.network = new TabNetwork({ seed, ignoresDepartures: policy.quorum === 'released' });
+    this.network = new TabNetwork({ seed });
     this.#random = createRandom(seed ^ 0x3ee7);
     this.#absent = Array.from({ length: PEOPLE.most }, () => this.network.openTab());
   }
@@ -113,13 +114,11 @@ class Meeting {
     this.#absent.splice(this.#absent.indexOf(tab), 1);
     const guest: Guest = { tab, cluster: null };
     this.#present.push(guest);
-    const quorum = this.policy.quorum === 'dynamic' ? 'dynamic' : 'fixed';
     guest.cluster = await tab.openCluster({
       app: 'meeting',
       signaling: '/signaling',
       invitation: this.#invitation,
-      quorum,
-      voters: this.policy.voters,
+      ...this.policy,
     });
     this.#invitation = guest.cluster.invitation;
   }
@@ -127,10 +126,11 @@ class Meeting {
   async #passUntil(at: number): Promise<void> {
     const start = this.#now;
     const isWritten = (): boolean => this.#now - this.#writtenAt <= OUTAGE_MS;
+    let healthySince = start;
     const isQuiet = (): boolean => {
-      const isLost = this.#now - this.#writtenAt >= QUIET_MS.fixed;
-      const kind = isLost ? 'fixed' : isWritten() && this.#isHealthy() ? 'healthy' : this.policy.quorum;
-      return (isLost || isWritten()) && this.#now - start >= QUIET_MS[kind];
+      if (!isWritten() || !this.#isHealthy()) healthySince = this.#now;
+      const isSteady = isWritten() || this.#now - this.#writtenAt >= QUIET_MS;
+      return this.#now - healthySince >= HEALTHY_MS || (isSteady && this.#now - start >= QUIET_MS);
     };
     while (this.#now < at && !isQuiet()) await this.network.time.sleep(Math.min(WRITE_MS, at - this.#now));
     const skippedMs = Math.max(0, at - this.#now);

@@ -3,7 +3,6 @@ import { runMeeting, type MeetingPolicy, type MeetingResult } from '../../sim/ta
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 
 const POLICIES: readonly MeetingPolicy[] = [
-  { quorum: 'released', voters: 3 },
   { quorum: 'fixed', voters: 3 },
   { quorum: 'dynamic', voters: 3 },
   { quorum: 'dynamic', voters: 5 },
@@ -23,7 +22,7 @@ export const churn: Benchmark = {
   isLong: true,
   note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
 on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap
-of more than 250 ms counts as an outage. Quiet stretches are skipped. \`released\` is the policy of release 0.1.0.
+of more than 250 ms counts as an outage. Quiet stretches are skipped.
 
 The last row is measured in real tabs of three people, each in a browser context of its own, which keeps IndexedDB in memory.`,
   run: async (context) => {
@@ -52,7 +51,7 @@ async function meetings(
     rowOf('churn', {
       ...{ figure: `${name}: time in which those present cannot write`, unit: '%' },
       values: [(100 * outageMs) / (count * durationMs)],
-      ...(policy.quorum === 'dynamic' && { aim: { bound: 'at most', limit: 0.1, of: 'value' } }),
+      aim: { bound: 'at most', limit: 0.1, of: 'value' },
     }),
     rowOf('churn', {
       figure: `${name}: with an outage of more than 30 s`,
