@@ -7,6 +7,8 @@ import { algorithmOf } from '../../src/sim/sweep.ts';
 describe.each([
   { algorithm: 'tabs', nodes: 3, from: 101, seeds: 36 },
   { algorithm: 'tabs', nodes: 5, from: 201, seeds: 24 },
+  { algorithm: 'days', nodes: 3, from: 301, seeds: 90 },
+  { algorithm: 'days', nodes: 5, from: 401, seeds: 30 },
   { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
 ] as const)(

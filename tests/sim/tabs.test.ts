@@ -12,6 +12,16 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
   },
 );
 
+it.each([2, 8, 14])(
+  'a room keeps the promises of the guide for several days with seed %i, and repeats exactly',
+  async (seed) => {
+    const play = () => run({ seed, nodes: null, algorithm: 'days', mutant: null });
+    const first = await play();
+    expect([first.violation, first.coverage.get('morning')]).toEqual([null, 2]);
+    expect(await play()).toEqual(first);
+  },
+);
+
 it('a seed of whole tabs repeats exactly', async () => {
   expect(await runSeed(11)).toEqual(await runSeed(11));
 });

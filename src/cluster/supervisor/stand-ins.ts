@@ -3,9 +3,9 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { AppHandle } from './app-handle.ts';
 import { nullIfGone } from './node-calls.ts';
 import type { RunOptions } from './node-handle.ts';
-import { electionTimeoutOf, missingVotes, reachableOf, votersOf, type LogView } from './votes.ts';
+import { electionTimeoutOf, logViewOf, missingVotes, reachableOf, votersOf, type LogView } from './votes.ts';
 
-/** Each stand-in holds the whole state in memory. So only this many run that no known log names as voters. */
+/** Each stand-in holds the whole state in memory. So only this many run besides the voters of the newest log. */
 const MAX_OTHERS = 4;
 /** Further copies take turns. A turn lasts this many election timeouts. */
 const TURN_TIMEOUTS = 3;
@@ -137,8 +137,8 @@ export class StandIns {
     this.#leaderlessSince ??= now;
     const isLasting = now - this.#leaderlessSince >= timeoutMs;
     if (hasMajority && !isLasting) return;
-    const { member: newest, ballot = [] } = this.#newestLog ?? {};
-    const needed = [newest, ...votersOf(host), ...ballot.flat().map(({ id }) => id)];
+    const { member: newest, ballot } = this.#newestLog ?? logViewOf(host);
+    const needed = [newest, ...ballot.flat().map(({ id }) => id)];
     const closed = (host.voting?.siblings?.closed ?? []).filter(
       (member) => !this.#running.has(member) && (this.#failures.get(member)?.retryAt ?? 0) <= now,
     );
@@ -149,8 +149,10 @@ export class StandIns {
       .filter((member) => !needed.includes(member))
       .sort((a, b) => (this.#turns.get(a) ?? 0) - (this.#turns.get(b) ?? 0));
     for (const member of waiting.splice(0, MAX_OTHERS - others.length)) this.#start(member);
-    for (const [member, { runsSince }] of others.slice(0, waiting.length))
-      if (now - runsSince >= TURN_TIMEOUTS * timeoutMs) void this.#end(member);
+    for (const [at, [member, { runsSince }]] of others.entries()) {
+      const isTurnOver = at < waiting.length && now - runsSince >= TURN_TIMEOUTS * timeoutMs;
+      if (isTurnOver || at < others.length - MAX_OTHERS) void this.#end(member);
+    }
   }
 
   #endUnneeded(host: NodeStatus): void {

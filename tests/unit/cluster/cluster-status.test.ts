@@ -101,6 +101,32 @@ describe('the status of a cluster', () => {
     expect(told(leaderless(text))).toEqual({ phase: 'no-quorum', message, hasQuorum: false });
   });
 
+  it.each([
+    // Only B counts in both halves.
+    [['ABC', 'ABD'], 'B', 1],
+    [['ABC', 'ADE'], 'BCDE', 3],
+    [['ABC', 'B'], 'B', 1],
+    [['A', 'BCD'], 'BCD', 2],
+    [['ABCDE', 'ABCDF'], 'BCD', 2],
+    [['BCD', 'CDE'], 'CD', 2],
+  ])('asks in the joint configuration %j for any of %s, and for %i of them', (sets, missing, needed) => {
+    const ballot = sets.map((names) => members(Array.from(names).join(' ')));
+    const newestLog = { member: 'member A', lastTerm: 2, lastIndex: 9, ballot };
+    expect(clusterStatus(sources(leaderless('A B! C! D! E! F!'), { newestLog })).outage).toEqual({
+      cause: 'others-left',
+      missing: Array.from(missing),
+      needed,
+    });
+  });
+
+  it('counts no stand-in that keeps failing, and asks for a reload only if that may help', () => {
+    const causeOf = (failure: 'reload' | 'corrupt') =>
+      clusterStatus(
+        sources(leaderless('A B! C!'), { standIns: ['member B'], broken: new Map([['member B', failure]]) }),
+      ).outage?.cause;
+    expect([causeOf('reload'), causeOf('corrupt')]).toEqual(['needs-reload', 'others-left']);
+  });
+
   it('blames the network only if this tab reaches no other browser, and a voter may be open', () => {
     const causeOf = (text: string, others: Partial<StatusSources>) =>
       clusterStatus(sources(leaderless(text), others)).outage?.cause;

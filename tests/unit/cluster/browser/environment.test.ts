@@ -80,6 +80,32 @@ describe('a worker', () => {
     expect(urls).toEqual([[expect.stringMatching(/^blob:/), OPTIONS], urls[0]]);
   });
 
+  it('starts from a copy of its script and from its file in turn, after each failure to load', async () => {
+    const started = stubWorkers();
+    const start = workerStarter('/own.js');
+    const fail = (message?: string) => {
+      const { worker, failure } = start();
+      (worker as Worker).dispatchEvent(Object.assign(new Event('error'), { message }));
+      return failure;
+    };
+    (start().worker as Worker).dispatchEvent(
+      new MessageEvent('message', { data: { script: new Blob(['']) } }),
+    );
+    await fail('a bug');
+    expect(await fail()).toEqual({ reason: 'it could not be loaded.', advice: 'Reload the page.' });
+    start();
+    await fail('a file that it imports is gone');
+    start();
+    expect(started.map(([url]) => (url.startsWith('blob:') ? 'copy' : 'file'))).toEqual([
+      'file',
+      'file',
+      'file',
+      'copy',
+      'copy',
+      'file',
+    ]);
+  });
+
   it('that cannot be created gives an error with the cause and an advice', () => {
     stubWorkers(new DOMException('blocked', 'NetworkError'));
     expect(() => workerStarter(null)()).toThrow(/has failed: blocked\. The file worker\.js/);

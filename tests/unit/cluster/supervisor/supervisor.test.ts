@@ -204,6 +204,15 @@ describe('a restart', () => {
     ]);
   });
 
+  it('does not wipe a member that has replaced the one for which it was meant', async () => {
+    const supervisor = await startMember();
+    plans = [{ member: 'other' }];
+    await Promise.all([supervisor.restart(false), supervisor.restart(true)]);
+    expect(happened()).toEqual(['end new 1', 'start other']);
+    await Promise.all([supervisor.restart(true), supervisor.restart(true)]);
+    expect(happened()).toEqual(['wipe other', 'start new 2']);
+  });
+
   it('keeps the member where its storage was not wiped, and says why', async () => {
     plans = [{ problem: 'the node did not answer.' }];
     const supervisor = await startMember();

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import { configurationInForce } from '../../../../src/core/raft/state.ts';
+import { command, configuration, CoreCluster, id, logOf } from '../../../support/core-cluster.ts';
+
+/** A leads an app's cluster, and all members have its log. */
+function led(voters: string, learners: string, isApp = true): CoreCluster {
+  const cluster = new CoreCluster();
+  const stored = {
+    hardState: { term: 1, votedFor: null, commitIndex: 1 },
+    entries: logOf(configuration(voters, learners)),
+  };
+  for (const name of voters + learners)
+    cluster.add(name, stored, { targetVoters: voters.length, ...(isApp && { isPlacedByDriver: true }) });
+  cluster.elect('A');
+  cluster.tick(4);
+  return cluster;
+}
+
+function handOver(cluster: CoreCluster, to: string): void {
+  const changes = [
+    { kind: 'demote', id: id('A') },
+    { kind: 'promote', id: id(to) },
+  ] as const;
+  cluster.request('A', { kind: 'change', changes });
+}
+
+const isJoint = (cluster: CoreCluster) =>
+  configurationInForce(cluster.raft('A')).configuration.outgoing !== null;
+const leadersOf = (cluster: CoreCluster) =>
+  [...cluster.nodes].flatMap(([name, { raft }]) => (raft.role === 'leader' ? name : [])).join('');
+
+describe('the only voter of an app', () => {
+  it('sends nothing before its disk has the configuration that takes its vote', () => {
+    const cluster = led('A', 'B');
+    cluster.autoPersist = false;
+    handOver(cluster, 'B');
+    cluster.input('A', { type: 'tick' }, { type: 'tick' });
+    expect([isJoint(cluster), cluster.network]).toEqual([false, []]);
+    cluster.restart('A');
+    cluster.autoPersist = true;
+    cluster.isolate('A');
+    cluster.tick(100);
+    expect(leadersOf(cluster)).toBe('A');
+  });
+
+  it('hands over with one message, and does not lead alone after a restart', () => {
+    const cluster = led('A', 'B');
+    handOver(cluster, 'B');
+    cluster.persistOne('A');
+    cluster.deliverOne();
+    cluster.isolate('A');
+    cluster.restart('A');
+    cluster.tick(100);
+    expect(leadersOf(cluster)).toBe('B');
+  });
+
+  it('finishes the hand-over after a restart, if its message was lost', () => {
+    const cluster = led('A', 'B');
+    cluster.isolate('A');
+    handOver(cluster, 'B');
+    cluster.settle();
+    cluster.restart('A');
+    cluster.tick(100);
+    expect(leadersOf(cluster)).toBe('');
+    cluster.heal();
+    cluster.tick(100);
+    expect(leadersOf(cluster)).toBe('B');
+  });
+
+  it('of the lab uses a joint configuration', () => {
+    const cluster = led('A', 'B', false);
+    handOver(cluster, 'B');
+    expect(isJoint(cluster)).toBe(true);
+  });
+});
+
+it('a leader of several voters hands over by a joint configuration, and starts the election of the longest log', () => {
+  const cluster = led('ABC', 'D');
+  cluster.isLost = ({ to }) => to === id('B');
+  cluster.request('A', command(1));
+  handOver(cluster, 'D');
+  expect(isJoint(cluster)).toBe(true);
+  cluster.settle();
+  expect(leadersOf(cluster)).toBe('C');
+});
