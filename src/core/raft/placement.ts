@@ -73,13 +73,14 @@ function inOneBrowser(
   const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
   const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, keeper);
-  if (own.length === 0) return isLeft ? lastVoter(voters) : voters;
+  if (isLeft && !own.some(answers)) return lastVoter(voters);
+  if (own.length === 0) return voters;
   const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
   const count = voterCount(own.length + guest.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
 }
 
-/** No tab stays, and some leave for good. One voter keeps the cluster, so that the others can go. */
+/** No tab that stays answers, and some leave for good. One voter keeps the cluster, so that the others can go. */
 function lastVoter(voters: readonly Placed[]): readonly Placed[] {
   const present = voters.filter(answers);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);

@@ -243,6 +243,16 @@ describe('a hand-over', () => {
   );
 
   it(
+    'lets two voters leave together just after the third has fallen silent',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await tabs.gather('abc');
+      c.tab.reload();
+      await tabs.sleep(1500);
+      await Promise.all([a.cluster.leave(), b.cluster.leave()]);
+    }),
+  );
+
+  it(
     'by leave() does not wait for a closed tab of the same browser',
     inTabs(async (tabs) => {
       const [first, second] = await tabs.gather('aa');
