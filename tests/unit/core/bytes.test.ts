@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError, encodedTogether, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
+import { DecodeError, encoded, encodedTogether, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
 
 const ANY_LENGTH = 10_000_000;
 
@@ -109,4 +109,13 @@ describe('what is encoded together', () => {
     ).toThrow();
     expect(new Reader(encodedTogether((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
   });
+});
+
+it.each([20, 100, 1000])('a text of %i characters is read from its own part of a buffer', (length) => {
+  for (const text of ['ä'.padEnd(length, 'x'), 'ä'.padStart(length, 'x')]) {
+    const written = encoded((writer) => writer.text(text));
+    const buffer = new Uint8Array(2 * written.length);
+    buffer.set(written, written.length);
+    expect(new Reader(buffer.subarray(written.length)).text(2 * length)).toBe(text);
+  }
 });

@@ -22,6 +22,7 @@ class Rig {
   status = nodeStatus();
   standing = 'first';
   parts?: HostedParts<NodeConfig>;
+  onOpen?: () => void;
   store?: StoreHandlers;
   space?: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onRoom'>;
 
@@ -35,6 +36,7 @@ class Rig {
       deleteMember: note('delete the member'),
       openMember: (_identity: unknown, _isNew: boolean, _kind: string, handlers: StoreHandlers) => {
         this.store = handlers;
+        this.onOpen?.();
         const error = this.openErrors.shift();
         if (error !== undefined) return Promise.reject(error);
         handlers.onKind?.('opfs');
@@ -165,6 +167,16 @@ describe('a worker', () => {
       'release the lock',
     ]);
   });
+});
+
+it('a worker that is stopped during its start closes what the start opens', async () => {
+  const rig = new Rig();
+  const stopping = new Promise(
+    (resolve) => (rig.onOpen = () => queueMicrotask(() => resolve(rig.main.api.stop()))),
+  );
+  await rig.start();
+  await stopping;
+  expect(rig.events).toEqual(['room is low', 'close the space', 'close the node', 'release the lock']);
 });
 
 describe('the reports of a worker', () => {

@@ -189,6 +189,7 @@ describe('a stopped ticker', () => {
     clock.advance(1010);
     ticker.start();
     ticker.start();
+    expect(clock.pendingTimers).toBe(1);
     clock.advance(TICK_MS - 1);
     expect(told).toEqual([]);
     clock.advance(1);

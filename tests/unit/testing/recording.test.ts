@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { TestNetwork } from '../../../src/testing/index.ts';
 import { SimulatedNetwork } from '../../../src/testing/simulated/network.ts';
 
@@ -70,4 +70,22 @@ test('at the end, each tab with a quorum reads the hundred keys that were writte
   await network.verify();
   const reads = calls().flatMap(({ tab, call }) => (call.f === 'read' ? [[tab, call.of]] : []));
   expect(reads).toEqual(['tab 1', 'tab 2'].flatMap((tab) => keys.slice(1).map((key) => [tab, [key]])));
+});
+
+test('a node reports only the first message that a fault hits', async () => {
+  const { network, a, c } = await three();
+  const onHit = vi.spyOn(network.session.book, 'onHit');
+  await network.drop({ from: a, to: c });
+  await network.sleep(2000);
+  expect(onHit).toHaveBeenCalledOnce();
+});
+
+test('the time of a closed network stands still', async () => {
+  const { network } = await three();
+  const onWake = vi.fn();
+  void network.sleep(100).then(onWake);
+  network.close();
+  // Another network needs many more tasks than that sleep.
+  await three();
+  expect(onWake).not.toHaveBeenCalled();
 });

@@ -93,6 +93,16 @@ it(
   }),
 );
 
+it.each([
+  [null, 'null'],
+  ['a path', 'string'],
+])('a cluster is not created from %s', (from, received) =>
+  inTabs(async (tabs) => {
+    const creating = tabs.openTab().createCluster({ app: 'test', from: from as never });
+    await expect(creating).rejects.toThrow(`from: expected a Blob or a File, received ${received}`);
+  })(),
+);
+
 it(
   'a call that has ended leaves no listener on its signal',
   inTabs(async (tabs) => {

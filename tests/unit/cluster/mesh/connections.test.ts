@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { FIRST_READS, OWN_READS } from '../../../../src/cluster/mesh/messages.ts';
+import { FIRST_READS, OWN_READS, type LocalMessage } from '../../../../src/cluster/mesh/messages.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
 // The decisions of the mesh, on a fake WebRTC and fake timers. tests/contracts/mesh.browser.test.ts uses the real one.
@@ -351,6 +351,19 @@ describe('two pages of one browser', () => {
     b.mesh.close();
     await web.pass(10);
     expect([a.peers, a.links.size, onGone.mock.calls.length]).toEqual([{}, 0, 1]);
+  });
+
+  it('leave it to the page that dials to open the link', async () => {
+    web.browser = 'one';
+    const openers: string[] = [];
+    const channel = new BroadcastChannel(`tabraft/${web.keys.clusterId}/pages`);
+    channel.addEventListener('message', ({ data }: MessageEvent<LocalMessage>) => {
+      if (data.type === 'open') openers.push(data.from);
+    });
+    web.hasInterface = false;
+    await connected({ browser: 'one' });
+    await web.pass(5000);
+    expect(openers).toEqual([pageOf('b')]);
   });
 
   it('link within it if the browser has no WebRTC', async () => {

@@ -106,6 +106,14 @@ describe('a full cluster', () => {
     expect(Math.max(...counts.values())).toBeLessThan(8);
   });
 
+  it('a tab that nobody has taken on yet also tries pages whose members it does not know', () => {
+    const topology = new Topology('new', false);
+    topology.setMembers([], { ...FULL, isRefused: true });
+    const pages = observers.map((name) => ({ ...page(null), page: name }));
+    topology.observe(pages, 0);
+    expect(pages.filter((one) => topology.needs(one, true, LATER_MS))).toHaveLength(8);
+  });
+
   it('a tab that nobody has taken on yet looks for eight others', () => {
     expect(neededBy('new', { ...FULL, isRefused: true }, [])).toHaveLength(8);
   });

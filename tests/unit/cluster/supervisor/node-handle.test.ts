@@ -188,6 +188,9 @@ describe('the reports of a node', () => {
       [{ level: 'info', text: 'news' }],
     ]);
     expect(rig.onChange).toHaveBeenCalledTimes(3);
+    rig.hints.clear();
+    rig.report({ role: 'leader' });
+    expect(rig.hints.size).toBe(0);
   });
 
   it.each([

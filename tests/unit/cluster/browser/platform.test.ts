@@ -1,0 +1,50 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { browserPlatform } from '../../../../src/cluster/browser/platform.ts';
+
+afterEach(() => void vi.unstubAllGlobals());
+
+const newPlatform = () => browserPlatform(() => expect.fail('no worker is needed'));
+
+it('a page hears of its life cycle until it stops listening', () => {
+  const window = new EventTarget();
+  const document = Object.assign(new EventTarget(), { visibilityState: 'hidden' });
+  vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
+  vi.stubGlobal('document', document);
+  const play = (): void => {
+    window.dispatchEvent(new Event('pagehide'));
+    for (const persisted of [false, true])
+      window.dispatchEvent(Object.assign(new Event('pageshow'), { persisted }));
+    for (const type of ['freeze', 'resume']) document.dispatchEvent(new Event(type));
+    for (const state of ['hidden', 'visible']) {
+      document.visibilityState = state;
+      document.dispatchEvent(new Event('visibilitychange'));
+    }
+  };
+  const events: string[] = [];
+  const stop = newPlatform().onPageEvent((event) => events.push(event));
+  play();
+  stop();
+  play();
+  expect(events).toEqual(['departing', 'restored', 'departing', 'resumed', 'visible']);
+});
+
+it('a page keeps its own hints if Web Storage is cleared or missing, and prefers what another page has stored', () => {
+  const stored = new Map<string, string>();
+  vi.stubGlobal('sessionStorage', undefined);
+  vi.stubGlobal('localStorage', {
+    getItem: (key: string) => stored.get(key) ?? null,
+    setItem: stored.set.bind(stored),
+    removeItem: stored.delete.bind(stored),
+  });
+  const { tabStorage, browserStorage } = newPlatform();
+  const both = [tabStorage, browserStorage];
+  const read = (): unknown => both.map((storage) => storage.getItem('key'));
+  for (const storage of both) storage.setItem('key', 'own');
+  expect([...stored]).toEqual([['key', 'own']]);
+  stored.clear();
+  expect(read()).toEqual(['own', 'own']);
+  stored.set('key', 'other');
+  expect(read()).toEqual(['own', 'other']);
+  for (const storage of both) storage.removeItem('key');
+  expect(read()).toEqual([null, null]);
+});
