@@ -111,11 +111,17 @@ describe('what is encoded together', () => {
   });
 });
 
-it.each([20, 100, 1000])('a text of %i characters is read from its own part of a buffer', (length) => {
-  for (const text of ['ä'.padEnd(length, 'x'), 'ä'.padStart(length, 'x')]) {
-    const written = encoded((writer) => writer.text(text));
-    const buffer = new Uint8Array(2 * written.length);
-    buffer.set(written, written.length);
-    expect(new Reader(buffer.subarray(written.length)).text(2 * length)).toBe(text);
-  }
-});
+it.each([20, 100, 1000])(
+  'a skipped text of %i bytes is checked, also in a later part of a buffer',
+  (length) => {
+    const written = encoded((writer) => writer.text('x'.repeat(length)));
+    for (const fromEnd of [1, length / 2, length / 2 + 4, length]) {
+      const buffer = new Uint8Array(2 * written.length);
+      buffer.set(written, written.length);
+      const skip = (): void => new Reader(buffer.subarray(written.length)).skipText(length);
+      expect(skip).not.toThrow();
+      buffer[buffer.length - fromEnd] = 0xff;
+      expect(skip).toThrow('not UTF-8');
+    }
+  },
+);
