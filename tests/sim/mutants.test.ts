@@ -127,7 +127,7 @@ it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it',
       continue;
     }
     expect(await control(algorithm, seed), `${algorithm} seed ${seed} without the mutant`).toBeNull();
-    if (seed !== first) console.info(`For FIRST_SEEDS: '${mutant.name}': ${seed},`);
+    if (seed !== first) process.stdout.write(`For FIRST_SEEDS: '${mutant.name}': ${seed},\n`);
     return;
   }
   expect.fail(

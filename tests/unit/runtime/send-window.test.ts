@@ -6,7 +6,7 @@ import { SendWindow } from '../../../src/runtime/send-window.ts';
 const queue = new CommandQueue();
 const COMMANDS = Array.from({ length: 30 }, () => queue.add(new Uint8Array(1), 0, () => undefined));
 const commandWith = (fields: Partial<QueuedCommand>): QueuedCommand => ({
-  ...(COMMANDS[0] as QueuedCommand),
+  ...(COMMANDS[0] ?? expect.fail()),
   ...fields,
 });
 const admittedBy = (window: SendWindow): number =>
@@ -23,7 +23,11 @@ it('the window has eight commands after a gap, grows with each success, and has 
     () => window.onIdle(),
   ];
   expect(admittedBy(window)).toBe(30);
-  expect(steps.map((step) => [step(), admittedBy(window)][1])).toEqual([8, 11, 13, 14, 12, 30]);
+  const sizes = steps.map((step) => {
+    step();
+    return admittedBy(window);
+  });
+  expect(sizes).toEqual([8, 11, 13, 14, 12, 30]);
   expect(window.round).toBe(3);
 });
 

@@ -309,7 +309,7 @@ it.each([
 it('only a linearizable history has no problem, also if the checker runs out of time', () => {
   const [good] = check([put('k', 'a', 5), get('k', 'a')]);
   const [bad] = check([put('k', 'a', 5), get('k', null)]);
-  if (good?.result == null || bad === undefined) throw new Error('no history');
+  if (!good?.result || bad === undefined) throw new Error('no history');
   const undecided = { ...good, result: { ...good.result, verdict: 'unknown' } } as const;
   expect([good, bad, undecided].map(problemOf)).toEqual([
     null,
