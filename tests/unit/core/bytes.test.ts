@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError, encodedTogether, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
+import { DecodeError, encoded, encodedTogether, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
 
 const ANY_LENGTH = 10_000_000;
 
@@ -110,3 +110,18 @@ describe('what is encoded together', () => {
     expect(new Reader(encodedTogether((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
   });
 });
+
+it.each([20, 100, 1000])(
+  'a skipped text of %i bytes is checked, also in a later part of a buffer',
+  (length) => {
+    const written = encoded((writer) => writer.text('x'.repeat(length)));
+    for (const fromEnd of [1, length / 2, length / 2 + 4, length]) {
+      const buffer = new Uint8Array(2 * written.length);
+      buffer.set(written, written.length);
+      const skip = (): void => new Reader(buffer.subarray(written.length)).skipText(length);
+      expect(skip).not.toThrow();
+      buffer[buffer.length - fromEnd] = 0xff;
+      expect(skip).toThrow('not UTF-8');
+    }
+  },
+);
