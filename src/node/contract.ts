@@ -168,6 +168,8 @@ export interface NodeNotice {
 
 /** Sent after changes: the newest status, and the notices since the last report. */
 export interface NodeReport<S extends NodeStatus> {
+  /** A later report has a higher number. */
+  readonly number: number;
   readonly status: S;
   readonly notices: readonly NodeNotice[];
 }
@@ -336,7 +338,8 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
    * node.
    */
   start(options: StartOptions<C>): Promise<StartResult>;
-  status(): S | null;
+  /** The status now, without notices. Null: the node has not started. */
+  report(): NodeReport<S> | null;
   /** What this node holds, for a new cluster that starts with it. Null: nothing. */
   bootstrapState(): BootstrapState | null;
   /** The checksum of the keys in a state, without the ephemeral ones. */

@@ -88,6 +88,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #reporting: (() => void) | null = null;
   #standing = '';
   #gist = '';
+  #reports = 0;
 
   /** `isSeen`: the page is visible and shows numbers as they grow. */
   constructor(
@@ -107,7 +108,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
         this.#starting = this.#tryToStart(options);
         return this.#starting;
       },
-      status: () => this.status(),
+      report: () => this.#numbered(this.status(), []),
       bootstrapState: () => this.node.bootstrapState(),
       checksumOf,
       backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),
@@ -286,7 +287,12 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#gist = gist;
     const notices = this.#notices;
     this.#notices = [];
-    this.#ports?.reports.postMessage({ status, notices } satisfies NodeReport<S>);
+    this.#ports?.reports.postMessage(this.#numbered(status, notices));
+  }
+
+  #numbered(status: S | null, notices: readonly NodeNotice[]): NodeReport<S> | null {
+    this.#reports += 1;
+    return status && { number: this.#reports, status, notices };
   }
 }
 

@@ -146,6 +146,7 @@ export class NodeHandle<
   /** As in `StartOptions`. An extension sets this before the start. */
   protected shownIndex = 0;
   #reported: S | null = null;
+  #reportNumber = 0;
   /** The pages that were known when `status` was made. */
   #acquaintances: readonly Acquaintance[] = [];
   #hasFollowed = false;
@@ -171,8 +172,7 @@ export class NodeHandle<
     this.operations = new OperationCalls(operations.port1, platform.clock);
     const reports = platform.createChannel();
     this.#reports = reports.port1;
-    reports.port1.onmessage = ({ data }: MessageEvent<NodeReport<S>>) =>
-      this.#onStatus(data.status, data.notices);
+    reports.port1.onmessage = ({ data }: MessageEvent<NodeReport<S>>) => this.#onReport(data);
     const handed = ({ port2 }: MessageChannel): MessagePort => transfer(port2, [port2]);
     this.#calls.node.connect(handed(links), handed(operations), handed(reports)).catch(nullIfGone);
   }
@@ -255,9 +255,9 @@ export class NodeHandle<
   /** Asks the node how it stands, without waiting for its next report. False: it has not answered. */
   async refresh(): Promise<boolean> {
     if (this.stoppedReason !== null) return false;
-    const status = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.status().catch(nullIfGone));
-    if (status !== null) this.#onStatus(status as S, []);
-    return status !== null;
+    const report = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.report().catch(nullIfGone));
+    if (report !== null) this.#onReport(report as NodeReport<S>);
+    return report !== null;
   }
 
   /** The node's answer; null where none comes in time. */
@@ -363,6 +363,13 @@ export class NodeHandle<
       return reachable === member.reachable ? member : { ...member, reachable };
     });
     this.status = { ...status, members };
+  }
+
+  /** The answer to `refresh` and the node's own reports have different ports, so either may overtake the other. */
+  #onReport({ number, status, notices }: NodeReport<S>): void {
+    const newest = number > this.#reportNumber ? status : this.#reported;
+    this.#reportNumber = Math.max(number, this.#reportNumber);
+    this.#onStatus(newest ?? status, notices);
   }
 
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
