@@ -19,7 +19,7 @@ const USUAL_KB = {
   page: 101.3,
   worker: 92.2,
   both: 193.4,
-  library: 50.3,
+  library: 55.6,
   'library worker': 74.2,
   'OPFS on demand': 11.1,
 };

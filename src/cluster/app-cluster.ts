@@ -62,7 +62,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
-  #startingAnew: Promise<void> | null = null;
+  #startingAnew: { readonly choice: Choice; readonly done: Promise<void> } | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
@@ -85,8 +85,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#signposts = new Signposts(setup, () => {
-      tab.supervisor.run?.survivors?.setForked(true);
+    this.#signposts = new Signposts(setup, (twin) => {
+      tab.supervisor.run?.survivors?.setForked(true, twin);
       this.#onChange();
     });
     this.#redirects = new Redirects(tab);
@@ -158,11 +158,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  /** A second call waits for the first one. */
+  /** A second call waits for the first one. If that fails, a call with another choice makes its own attempt. */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
-    this.#startingAnew ??= this.#startAnew(choice).finally(() => (this.#startingAnew = null));
-    await this.#startingAnew;
+    const first = (this.#startingAnew ??= {
+      choice,
+      done: this.#startAnew(choice).finally(() => (this.#startingAnew = null)),
+    });
+    await (first.choice === choice ? first.done : first.done.catch(() => this.startAnew(options)));
   }
 
   async #startAnew(choice: Choice): Promise<void> {
@@ -218,7 +221,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#signposts.update(null);
     await this.#tab.close(end);
-    await Promise.all([this.#standIns.close(), this.#startingAnew?.catch(() => undefined)]);
+    await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
     this.#electionTimer.update(null);
     this.#settling?.();
     this.#stopListening();

@@ -21,16 +21,19 @@ export function memberLock(clusterId: string, memberId: string): string {
   return `tabraft/${clusterId}/${memberId}`;
 }
 
+/** A stand-in holds this lock, too. It shows that the member's lock is given up on request. */
+const standInLock = (lock: string): string => `stand-in/${lock}`;
+
 /**
- * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else a new
- * one. The worker holds the lock, as it holds the database connection, so that two workers never run the same member. If
+ * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else one
+ * that a stand-in runs, else a new one. The worker holds the lock, as it holds the database connection, so that two workers never run the same member. If
  * it must be the same member as before, throws why it cannot be claimed.
  *
  * `list` names the stored members. It is called again under the lock, because the previous holder may have wiped the
  * member. A voter that starts with empty storage would have forgotten its vote.
  */
 export async function claimMember(
-  platform: Pick<WorkerPlatform, 'acquireLock' | 'createId'>,
+  platform: Pick<WorkerPlatform, 'acquireLock' | 'queryLocks' | 'createId'>,
   clusterId: string,
   wanted: Omit<ClaimOptions, 'clusterId' | 'storage'>,
   list: () => Promise<readonly string[]>,
@@ -44,14 +47,31 @@ export async function claimMember(
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
   const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
+  const claim = async (memberId: string, timeoutMs: number): Promise<Claim | null> => {
+    const release = await acquire(memberId, timeoutMs);
+    if (release === null) return null;
+    const mark = isStandIn
+      ? await platform.acquireLock(standInLock(memberLock(clusterId, memberId)), 0)
+      : null;
+    const releaseBoth = (): void => {
+      mark?.();
+      release();
+    };
+    if ((await list()).includes(memberId))
+      return { memberId: memberId as MemberId, isNew: false, release: releaseBoth };
+    releaseBoth();
+    return null;
+  };
   for (const memberId of candidates) {
-    const release = await acquire(
-      memberId,
-      memberId === preferred && !isStandIn ? PREDECESSOR_TIMEOUT_MS : 0,
-    );
-    if (release === null) continue;
-    if ((await list()).includes(memberId)) return { memberId: memberId as MemberId, isNew: false, release };
-    release();
+    const claimed = await claim(memberId, memberId === preferred && !isStandIn ? PREDECESSOR_TIMEOUT_MS : 0);
+    if (claimed !== null) return claimed;
+  }
+  for (const memberId of isSameMember ? [] : candidates) {
+    const { held, pending } = await platform.queryLocks();
+    const lock = memberLock(clusterId, memberId);
+    const isOffered = held.includes(standInLock(lock)) && !pending.includes(lock);
+    const claimed = isOffered ? await claim(memberId, PREDECESSOR_TIMEOUT_MS) : null;
+    if (claimed !== null) return claimed;
   }
   if (isSameMember) throw ranElsewhere();
   // Only clearing the site's data deletes all members. A new member would undo what the user has asked for.

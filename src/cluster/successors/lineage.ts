@@ -28,7 +28,7 @@ export class Lineage {
     return this.#successorOf(this.#get('successor'));
   }
 
-  /** A successor after which this cluster went on. */
+  /** A successor after which this cluster went on, or another successor of its predecessor. */
   get fork(): Successor | null {
     return this.#successorOf(this.#get('outdated'));
   }
@@ -52,9 +52,13 @@ export class Lineage {
 
   setSuccessor(successor: Successor | null): void {
     this.#set('successor', successor?.secret ?? null);
-    if (!successor?.base) return;
-    const { lastTerm, lastIndex, checksum } = successor.base;
-    this.#set(`base/${successor.secret}`, `${lastTerm} ${lastIndex} ${checksum}`);
+    if (successor?.base) this.#setBase(successor.secret, successor.base);
+  }
+
+  /** Another successor of the same predecessor has a quorum. The logs of the two cannot be compared, so only an empty copy joins it without force. */
+  setTwin(secret: string): void {
+    this.#set('outdated', secret);
+    this.#setBase(secret, { lastTerm: 0, lastIndex: 0, checksum: 0 });
   }
 
   setPredecessor(secret: string): void {
@@ -72,6 +76,10 @@ export class Lineage {
     this.#set('outdated', secret);
     this.setSuccessor(null);
     this.setForked(true);
+  }
+
+  #setBase(secret: string, { lastTerm, lastIndex, checksum }: Base): void {
+    this.#set(`base/${secret}`, `${lastTerm} ${lastIndex} ${checksum}`);
   }
 
   #successorOf(secret: string | null): Successor | null {

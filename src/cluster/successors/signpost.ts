@@ -7,6 +7,8 @@ import { Lineage } from './lineage.ts';
 
 /** A page that was told hangs up by itself. One of an earlier release does not. */
 const HANG_UP_MS = 2000;
+/** A tab tells the tabs of so many predecessors. */
+const MAX_PREDECESSORS = 3;
 
 const NOTHING = (): void => undefined;
 const WITHOUT_NODE: LinkHost = {
@@ -31,6 +33,8 @@ interface Sign {
   readonly room: string;
   messageFor(room: ClusterKeys): DepartureMessage;
   onMessage?(message: DepartureMessage): void;
+  /** The sign for a further room, which is known only from this one. */
+  next?(room: ClusterKeys): Sign | null;
 }
 
 /** Tells the tabs of a cluster's predecessor and of its fork that this cluster has a quorum (docs/decisions/0030). */
@@ -38,10 +42,10 @@ export class Signposts {
   readonly #inPredecessor: Signpost;
   readonly #inFork: Signpost;
 
-  /** `onFork`: the predecessor turns out to have a second successor. */
+  /** `onFork`: a predecessor turns out to have a second successor. */
   constructor(
     private readonly deps: SignpostDeps,
-    private readonly onFork: () => void,
+    private readonly onFork: (twin: string) => void,
   ) {
     this.#inPredecessor = new Signpost(deps);
     this.#inFork = new Signpost(deps);
@@ -52,19 +56,32 @@ export class Signposts {
     const lineage = keys && new Lineage(this.deps.platform, keys.clusterId);
     const predecessor = lineage?.predecessor;
     const fork = lineage?.isForked === true ? lineage.fork : null;
-    this.#inPredecessor.show(keys && predecessor ? this.#signTo(keys, predecessor) : null);
-    this.#inFork.show(fork && { room: fork.secret, messageFor: () => ({ type: 'fork', isOver: false }) });
+    this.#inPredecessor.show(
+      keys && predecessor ? this.#signTo(keys.secret, [predecessor, keys.secret]) : null,
+    );
+    this.#inFork.show(
+      fork && { room: fork.secret, messageFor: () => ({ type: 'fork', isOver: false, twin: null }) },
+    );
   }
 
-  #signTo({ secret }: ClusterKeys, predecessor: string): Sign {
+  /** `chain` has the secrets of the clusters from the one that is told to this one. */
+  #signTo(secret: string, chain: readonly [string, string, ...string[]]): Sign {
+    const { platform } = this.deps;
+    const [room, itsSuccessor] = chain;
     return {
-      room: predecessor,
+      room,
       messageFor: ({ clusterId }) => {
-        const base = new Lineage(this.deps.platform, clusterId).baseOf(secret);
+        const base = new Lineage(platform, clusterId).baseOf(itsSuccessor);
         return { type: 'successor', secret, base, isLive: true };
       },
       onMessage: (message) => {
-        if (message.type === 'successor' && message.isLive && message.secret !== secret) this.onFork();
+        if (message.type === 'successor' && message.isLive && message.secret !== secret)
+          this.onFork(message.secret);
+      },
+      next: ({ clusterId }) => {
+        const { predecessor } = new Lineage(platform, clusterId);
+        const isEnd = predecessor === null || chain.includes(predecessor) || chain.length > MAX_PREDECESSORS;
+        return isEnd ? null : this.#signTo(secret, [predecessor, ...chain]);
       },
     };
   }
@@ -74,6 +91,7 @@ export class Signposts {
 class Signpost {
   #sign: Sign | null = null;
   #mesh: PageMesh | null = null;
+  #next: Signpost | null = null;
 
   constructor(private readonly deps: SignpostDeps) {}
 
@@ -82,6 +100,7 @@ class Signpost {
     this.#sign = sign;
     this.#mesh?.close();
     this.#mesh = null;
+    this.#next?.show(null);
     if (sign !== null) void this.#open(sign);
   }
 
@@ -114,5 +133,6 @@ class Signpost {
       },
     );
     this.#mesh = mesh;
+    (this.#next ??= new Signpost(this.deps)).show(sign.next?.(keys) ?? null);
   }
 }

@@ -25,7 +25,7 @@ const CHOICES = ['join', 'force', 'ignore'] as const;
 export type Choice = (typeof CHOICES)[number];
 
 const NEWER_COPY =
-  'This browser has writes that the new cluster lacks, and joining it would drop them. This tab keeps its copy.';
+  'This browser has writes that the other cluster may lack, and joining it would drop them. This tab keeps its copy.';
 const UNREACHABLE =
   'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
 
@@ -66,7 +66,8 @@ export class FreshStart<V> {
     const refusal = whyNotStartAnew(run.status);
     if (refusal !== null) throw invalid(refusal);
     try {
-      const agreed = await (run.survivors?.agree(() => standIns.isSearching) ?? run.bootstrapState());
+      const agreed = await (run.survivors?.agree(() => standIns.isSearching, choice !== 'ignore') ??
+        run.bootstrapState());
       if (agreed !== null && 'secret' in agreed) await this.#join(agreed, choice === 'force');
       else await this.#found(agreed);
     } finally {
@@ -125,6 +126,8 @@ export class FreshStart<V> {
     const isInUse = hasQuorum && siblingsOf(status, standIns.members).length > 0;
     if (hasQuorum && !isInUse && othersOf(status).length === 0) copy.run.survivors?.setForked(false);
     await Promise.all([standIns.close(), copy.run.end(false)]);
+    // This browser may have left the other side of a fork for this one.
+    await tab.catalog.undoRedirect(copy.keys.secret);
     if (isInUse) await tab.catalog.remember(copy.keys.secret);
     else await tab.catalog.redirect(this.#former.secret, copy.keys.secret);
     tab.data.forgetRevisions();

@@ -21,6 +21,8 @@ const MISSING_MS = 5000;
 /** How long to wait, at most, for connections that are being set up and for stand-ins. */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
+/** A join must not miss a copy of its browser, so it waits longer for them. */
+const OWN_COPIES_MS = 120_000;
 /** A tab that does not answer a survey within this time is left out. */
 const SURVEY_MS = 3000;
 /** How long to wait for the successor that another tab is founding, before asking again. */
@@ -95,17 +97,18 @@ export class Survivors {
         this.#onSuccessor(message);
         return;
       case 'fork':
-        this.setForked(!message.isOver);
+        this.setForked(!message.isOver, message.twin);
     }
   }
 
   /** Notes that another cluster with the same past has a quorum, or no longer has. Other tabs hear of a change. */
-  setForked(isForked: boolean): void {
+  setForked(isForked: boolean, twin: string | null = null): void {
     const { run, mesh } = this.deps;
-    const isNews = isForked !== this.#toldFork;
+    const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
     this.#toldFork = isForked;
     run.lineage.setForked(isForked);
-    if (isNews) tellAll(mesh, { type: 'fork', isOver: !isForked });
+    if (twin !== null) run.lineage.setTwin(twin);
+    if (isNews) tellAll(mesh, { type: 'fork', isOver: !isForked, twin });
   }
 
   /** A successor that has a quorum now replaces one of which other tabs have only told. */
@@ -124,13 +127,9 @@ export class Survivors {
    * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one. Null:
    * there is no copy. Throws if the cluster turns out to go on. `isSearching`: a closed copy has not been heard yet.
    */
-  async agree(isSearching: () => boolean): Promise<Successor | BootstrapState | null> {
+  async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
-    const ignored = run.lineage.successor?.secret;
-    const found = (): Successor | null => {
-      const { successor } = run.lineage;
-      return successor?.secret === ignored ? null : successor;
-    };
+    const found = (): Successor | null => (mayJoin ? run.lineage.successor : null);
     const wait = (timeoutMs: number): Promise<void> =>
       this.#waitAsSurvivor(timeoutMs, () => found() !== null);
     const isOpen = (): boolean =>
@@ -141,10 +140,10 @@ export class Survivors {
     for (const end = this.#now + SEARCH_MS; found() === null && this.#now < end && isOpen();)
       await wait(SEARCH_POLL_MS);
     for (;;) {
-      await wait(this.#foundingElsewhereUntil - this.#now);
+      await wait(mayJoin ? this.#foundingElsewhereUntil - this.#now : 0);
       if (found() !== null) return found();
-      if (this.#now < this.#foundingElsewhereUntil) continue;
-      const state = await this.#tryToFound();
+      if (mayJoin && this.#now < this.#foundingElsewhereUntil) continue;
+      const state = await this.#tryToFound(mayJoin);
       await wait(0);
       if (state !== 'later' && found() === null) return state;
     }
@@ -158,7 +157,9 @@ export class Survivors {
   /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
   async ownCopyAfter(end: LogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
-    while (isSearching()) await this.#wait(SEARCH_POLL_MS);
+    for (const deadline = this.#now + OWN_COPIES_MS; isSearching(); await this.#wait(SEARCH_POLL_MS))
+      if (this.#now > deadline)
+        throw new Error('The closed tabs of this browser could not be read. Try again.');
     const stored = run.status?.voting?.siblings?.stored ?? [];
     const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
     const answers = await this.#survey(siblings.map(({ page }) => page));
@@ -185,13 +186,13 @@ export class Survivors {
   }
 
   /** `later`: another tab goes first, or the tab with the newest copy has left. */
-  async #tryToFound(): Promise<BootstrapState | null | 'later'> {
+  async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
     const answers = await this.#survey(this.deps.mesh.connectedPages());
     if (answers.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
     if (answers.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
-    this.#stage = this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
+    this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(answers);
   }
 

@@ -39,8 +39,9 @@ export class AppHandle extends NodeHandle {
     this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
     if (this.#shownKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
-    // The tab may have shown the predecessor's data, which an empty copy of this cluster lacks.
-    if (this.lineage.predecessor !== null) this.shownIndex ||= 1;
+    // An empty copy must not pass for the data that this browser has of this cluster or of its predecessor.
+    const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
+    if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
   }
@@ -65,7 +66,8 @@ export class AppHandle extends NodeHandle {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     await this.within(STOP_MS, this.node.stop().catch(nullIfGone));
-    return logEndOf((await this.within(STOP_MS, this.node.status().catch(nullIfGone))) ?? this.status);
+    const report = await this.within(STOP_MS, this.node.report().catch(nullIfGone));
+    return logEndOf(report?.status ?? this.status);
   }
 
   /** Stands for the base of a successor whose founder has not told it. This run is a member of that successor. */
@@ -175,7 +177,7 @@ export class AppHandle extends NodeHandle {
   }
 
   #onOpen(mesh: PageMesh): void {
-    const { platform, keys, isStandIn } = this.options;
+    const { platform, keys, memoryKey } = this.options;
     this.#announcements = new Announcements(
       {
         platform,
@@ -184,7 +186,8 @@ export class AppHandle extends NodeHandle {
         member: this.memberId ?? '',
         hint: (hint) => this.command(hint),
       },
-      isStandIn ? 'yield' : 'stay',
+      // A run beside the tab's own may end at any moment, so it wants no vote.
+      memoryKey === undefined ? 'yield' : 'stay',
     );
     this.survivors = new Survivors({ clock: platform.clock, mesh, run: this });
   }

@@ -14,6 +14,7 @@ const Ballot = v.pipe(
   v.maxLength(4),
   v.readonly(),
 );
+const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
 
 /** The messages with which the pages of an app tell each other of tabs that come and go. */
@@ -56,12 +57,15 @@ const DepartureSchema = v.variant('type', [
    */
   v.object({
     type: v.literal('successor'),
-    secret: v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/)),
+    secret: Secret,
     base: v.nullish(v.object({ ...LOG_END, checksum: Count }), null),
     isLive: v.optional(v.boolean(), false),
   }),
-  /** Another cluster with the same past has a quorum. `isOver`: its last tab has joined this one. */
-  v.object({ type: v.literal('fork'), isOver: v.boolean() }),
+  /**
+   * Another cluster with the same past has a quorum. `twin` is its secret if both are successors. `isOver`: its last tab has
+   * joined this one.
+   */
+  v.object({ type: v.literal('fork'), isOver: v.boolean(), twin: v.nullable(Secret) }),
 ]);
 export type DepartureMessage = v.InferOutput<typeof DepartureSchema>;
 export type MessageOf<T extends DepartureMessage['type']> = Extract<DepartureMessage, { type: T }>;

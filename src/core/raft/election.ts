@@ -140,7 +140,16 @@ function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
 /** The voters take turns, this many heartbeat periods apart, so that they do not split the vote. */
 const TURN_HEARTBEATS = 2;
 
-const turnTicks = ({ options }: Raft): number => TURN_HEARTBEATS * options.heartbeatTicks;
+/** On a slow network, a turn lasts longer than a round trip. The shortest election timeout lasts eight. */
+const TURNS_PER_TIMEOUT = 5;
+
+function turnTicks({ options, timeoutTicks: [shortest] }: Raft): number {
+  const isSlow = shortest > options.electionTimeoutTicks[0];
+  return Math.max(
+    TURN_HEARTBEATS * options.heartbeatTicks,
+    isSlow ? Math.ceil(shortest / TURNS_PER_TIMEOUT) : 0,
+  );
+}
 
 /** Stops being loyal to a leader that has left. The election itself is the usual one, with its pre-vote. */
 export function handleHurry(raft: Raft, gone: MemberId | null): void {

@@ -25,7 +25,8 @@ async function request(
 
 beforeEach(() => {
   held = new Set();
-  vi.stubGlobal('navigator', { locks: { request } });
+  const query = () => Promise.resolve({ held: Array.from(held, (name) => ({ name })) });
+  vi.stubGlobal('navigator', { locks: { request, query } });
   // The real one needs three seconds.
   vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => {
     const controller = new AbortController();

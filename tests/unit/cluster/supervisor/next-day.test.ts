@@ -80,6 +80,24 @@ it(
   }),
 );
 
+it(
+  'a tab keeps the newest status of its node if a report overtakes an older answer',
+  inTabs(async (tabs) => {
+    const [host, { tab, cluster }] = await tabs.gather('ab');
+    host.tab.closeWithGoodbye();
+    await tabs.sleep(5000);
+    // Only the answer to the diagnosis is slow.
+    const diagnosis = cluster.diagnose();
+    tab.portMs = [900, 900];
+    await tabs.sleep(3);
+    tab.portMs = [0, 2];
+    await newTab(tabs, host);
+    await diagnosis;
+    await tabs.sleep(3000);
+    expect(cluster.status.phase).toBe('ready');
+  }),
+);
+
 describe('the outage', () => {
   it(
     'follows the newer log of another tab',
@@ -158,6 +176,21 @@ describe('a tab without a quorum', () => {
   );
 
   it(
+    'takes a copy from a stand-in, and a tab for which no copy is left does not show an empty store',
+    inTabs(async (tabs) => {
+      const all = await tabs.gather('abb');
+      await all[0].cluster.put('k', 'v');
+      await tabs.sleep(1500);
+      for (const { tab } of all) tab.closeWithGoodbye();
+      for (const expected of [{ value: 'v' }, { value: 'v' }, { code: 'no-leader' }]) {
+        const { cluster } = await newTab(tabs, all[1]);
+        expect(await cluster.get('k', LOCAL).catch((error: unknown) => error)).toMatchObject(expected);
+        await tabs.sleep(3000);
+      }
+    }),
+  );
+
+  it(
     'gets the copy of the tab that its browser closed last',
     inTabs(async (tabs) => {
       const [host, ...guests] = await tabs.gather('abbb');
@@ -170,6 +203,22 @@ describe('a tab without a quorum', () => {
     }),
   );
 });
+
+it.each([1, 2, 3, 4, 5])(
+  'the others keep their ephemeral keys when the leader’s tab closes on a slow network (seed %i)',
+  (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [leader, ...others] = await tabs.gather('abcd');
+        await tabs.sleep(10_000);
+        await Promise.all(others.map(({ cluster }, at) => cluster.put(`${at}`, 'here', { ephemeral: true })));
+        leader.tab.closeWithGoodbye();
+        await tabs.sleep(30_000);
+        expect(await others[0].cluster.entries()).toHaveLength(3);
+      },
+      { seed, networkMs: [200, 400] },
+    )(),
+);
 
 describe('a hand-over', () => {
   it.each([400, 800, 1500])('by close() succeeds at a round trip of %i ms', (roundTripMs) =>

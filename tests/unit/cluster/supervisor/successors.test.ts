@@ -84,13 +84,34 @@ describe('a successor that lacks writes of this browser', () => {
   );
 
   it(
-    'can be ignored, and both successors learn of the fork',
+    'can be ignored, and the fork of the two successors lasts until one joins the other',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs);
       await joiner.cluster.startAnew({ successor: 'ignore' });
       expect([old, founder.cluster.invitation]).not.toContain(joiner.cluster.invitation);
       expect(await joiner.cluster.get('ledger')).toMatchObject({ value: 'friday' });
       await tabs.until(() => [founder, joiner].every(({ cluster }) => cluster.status.isForked));
+      // The second call makes its own attempt after the first has failed.
+      const [refused] = await Promise.all([
+        founder.cluster.startAnew().catch((error: unknown) => error),
+        founder.cluster.startAnew({ successor: 'force' }),
+      ]);
+      expect([refused, await valueAt(founder, 'ledger')]).toMatchObject([{ code: 'newer-copy' }, 'friday']);
+      await tabs.sleep(5000);
+      expect([founder, joiner].map(({ cluster }) => cluster.status.isForked)).toEqual([false, false]);
+    }),
+  );
+
+  it(
+    'is ignored even if the tab hears of it only during the call',
+    inTabs(async (tabs) => {
+      const { founder, joiner, old } = await olderSuccessor(tabs);
+      joiner.tab.closeWithGoodbye();
+      joiner.tab.browser.localStorage.clear();
+      const { cluster } = await back(tabs, joiner, old);
+      expect(cluster.status.hasSuccessor).toBe(false);
+      await cluster.startAnew({ successor: 'ignore' });
+      expect([old, founder.cluster.invitation]).not.toContain(cluster.invitation);
     }),
   );
 
@@ -227,17 +248,21 @@ describe('a successor whose founder is gone', () => {
     }),
   );
 
-  it(
-    'leads on to its own successor',
+  it.each([
+    ['has heard', true],
+    ['has never heard', false],
+  ])('leads a tab that %s of it on to its own successor', (_, hasHeard) =>
     inTabs(async (tabs) => {
       const [a, b, c, founder, joiner, late] = await tabs.gather('abcdef');
       const old = tabs.invitation;
-      for (const { tab } of [a, b, c]) tab.reload();
+      for (const { tab } of hasHeard ? [a, b, c] : [a, b, c, late]) tab.reload();
       await tabs.until(
         () => !founder.cluster.status.hasQuorum && founder.cluster.status.outage?.needed === 2,
       );
       await founder.cluster.startAnew();
-      await tabs.until(() => [joiner, late].every(({ cluster }) => cluster.status.hasSuccessor));
+      await tabs.until(
+        () => joiner.cluster.status.hasSuccessor && late.cluster.status.hasSuccessor === hasHeard,
+      );
       await joiner.cluster.startAnew();
       await joiner.cluster.ready();
       for (const { tab } of [late, founder]) tab.closeWithGoodbye();
@@ -246,7 +271,7 @@ describe('a successor whose founder is gone', () => {
       const last = await back(tabs, late, old);
       await last.cluster.startAnew({ successor: 'join' });
       expect(last.cluster.invitation).toBe(joiner.cluster.invitation);
-    }),
+    })(),
   );
 });
 
@@ -340,6 +365,28 @@ describe('a fork', () => {
 });
 
 describe('startAnew()', () => {
+  it(
+    'takes no vote before the tab has moved, so an interrupted call does not stop the successor',
+    inTabs(async (tabs) => {
+      tabs.policy = { quorum: 'dynamic' };
+      const [host, founder] = await tabs.gather('ab');
+      const old = tabs.invitation;
+      host.tab.closeWithGoodbye();
+      const joiner = await tabs.open();
+      await tabs.until(() => !founder.cluster.status.hasQuorum);
+      await founder.cluster.startAnew();
+      await tabs.until(() => joiner.cluster.status.hasSuccessor);
+      joiner.cluster.startAnew().catch(() => undefined);
+      await tabs.until(() => founder.cluster.status.members.length === 2);
+      // The second worker goes on while the page hangs.
+      joiner.tab.page.freeze();
+      await tabs.sleep(1000);
+      await founder.cluster.close();
+      joiner.tab.reload();
+      await (await back(tabs, founder, old)).cluster.put('k', 'v');
+    }),
+  );
+
   it.each([
     [{ successor: 'yes' }, 'successor: expected "join", "force" or "ignore", received "yes"'],
     [{ force: true }, 'force'],
