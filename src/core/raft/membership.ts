@@ -107,7 +107,9 @@ export function wantsToJoin(raft: Raft): boolean {
   if (raft.parent !== null) return false; // its parent speaks for it
   const kind = ownKind(raft);
   // A learner without a leader may have been added by an entry that was never committed, so it asks again.
-  return !raft.removed && (kind === null || (kind === 'learner' && raft.leader === null));
+  // So does an app's voter: it may have been removed, and all voters that it knows may be gone.
+  const asksAgain = kind === 'learner' || raft.options.isPlacedByDriver === true;
+  return !raft.removed && (kind === null || (asksAgain && raft.leader === null));
 }
 
 function askToJoin(raft: Raft, whom: readonly MemberId[]): void {

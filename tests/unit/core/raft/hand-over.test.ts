@@ -74,6 +74,14 @@ describe('the only voter of an app', () => {
   });
 });
 
+it('a removed voter of an app asks any linked member, because all voters that it knows may be gone', () => {
+  const cluster = led('ABC', 'D');
+  cluster.restart('B');
+  cluster.network = [];
+  cluster.input('B', { type: 'links', linked: [id('D')] });
+  expect(cluster.network).toMatchObject([{ type: 'joinRequest', to: id('D'), joiner: id('B') }]);
+});
+
 it('a leader of several voters hands over by a joint configuration, and starts the election of the longest log', () => {
   const cluster = led('ABC', 'D');
   cluster.isLost = ({ to }) => to === id('B');
