@@ -34,7 +34,7 @@ export class HandOver {
   }
 
   async leave(timeoutMs: number): Promise<LeaveResult> {
-    const { raft, clock, request } = this.deps;
+    const { raft, clock } = this.deps;
     const deadline = clock.now() + timeoutMs;
     let result: LeaveResult = 'failed';
     while (!raft.removed && clock.now() < deadline) {
@@ -45,14 +45,7 @@ export class HandOver {
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
       const isDue = raft.leader !== null && (!hasVote || !placesVotes(raft, raft.leader));
       if (isDue) {
-        const { outcome } = await new Promise<{ outcome: string }>((resolve) =>
-          request(
-            { kind: 'change', changes: [{ kind: 'remove', id: raft.id }] },
-            // The leader may be gone, and a lost change is not repeated.
-            Math.min(deadline - clock.now(), raft.timeoutTicks[0] * raft.options.tickMs),
-            resolve,
-          ),
-        );
+        const outcome = await this.#requestRemoval(deadline);
         // A voter may be removed through a joint configuration, which still needs it.
         if (outcome === 'ok' && !hasVote) return 'removed';
         if (outcome !== 'failed') result = 'unknown';
@@ -60,6 +53,18 @@ export class HandOver {
       await sleep(clock, isDue ? RETRY_MS : POLL_MS);
     }
     return raft.removed ? 'removed' : result;
+  }
+
+  /** The leader may be gone, and a lost change is not repeated. The notice of the removal may also come first. */
+  async #requestRemoval(deadline: number): Promise<string> {
+    const { raft, clock, request } = this.deps;
+    const timeoutMs = Math.min(deadline - clock.now(), raft.timeoutTicks[0] * raft.options.tickMs);
+    const outcomes: string[] = [];
+    request({ kind: 'change', changes: [{ kind: 'remove', id: raft.id }] }, timeoutMs, ({ outcome }) => {
+      outcomes.push(outcome);
+    });
+    while (outcomes.length === 0 && !raft.removed) await sleep(clock, POLL_MS);
+    return outcomes[0] ?? 'ok';
   }
 
   /**
