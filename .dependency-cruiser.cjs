@@ -73,7 +73,7 @@ module.exports = {
       name: 'one-seam',
       comment: 'Code on top of the library uses its public entry and its seam. Only mutants reach inside.',
       severity: 'error',
-      from: { path: '^src/', pathNot: ['^src/cluster/', '^src/sim/tabs/mutants\\.ts$'] },
+      from: { path: '^src/', pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/mutants\\.ts$'] },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|extend)\\.ts$' },
     },
     {

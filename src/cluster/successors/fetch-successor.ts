@@ -1,14 +1,24 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { ClusterTab } from '../cluster-tab.ts';
+import type { RunOptions } from '../supervisor/node-handle.ts';
 import { sleep } from '../../runtime/clock.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { AppHandle } from '../supervisor/app-handle.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
-import type { FreshStartDeps } from './start-anew.ts';
 
 /** How long to look for a leader of the successor, besides the time for an election. */
 const SEARCH_MS = 12_000;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
+
+export interface FetchDeps<V> {
+  readonly tab: ClusterTab<AppHandle, NodeConfig, V>;
+  /** The run that is left. */
+  readonly run: AppHandle;
+  /** Creates a run beside the tab's own. */
+  createRun(options: RunOptions): AppHandle;
+}
 
 /** A member of the successor that runs beside the tab's own, and has all of the successor's data. */
 export interface FetchedCopy {
@@ -17,7 +27,7 @@ export interface FetchedCopy {
 }
 
 /** Joins the successor without leaving the tab's cluster. Null: no leader of the successor answers. */
-export async function fetchSuccessor<V>(deps: FreshStartDeps<V>, first: string): Promise<FetchedCopy | null> {
+export async function fetchSuccessor<V>(deps: FetchDeps<V>, first: string): Promise<FetchedCopy | null> {
   const { platform, app } = deps.tab.setup;
   let secret: string | undefined = first;
   for (let left = MAX_GENERATIONS; left > 0 && secret !== undefined; left -= 1) {
@@ -46,9 +56,10 @@ export async function fetchSuccessor<V>(deps: FreshStartDeps<V>, first: string):
 }
 
 /** A linearizable read succeeds only once the member has applied all that is committed. A download has no deadline. */
-async function becomesWhole<V>({ tab, run: own }: FreshStartDeps<V>, run: AppHandle): Promise<boolean> {
+async function becomesWhole<V>({ tab, run: own }: FetchDeps<V>, run: AppHandle): Promise<boolean> {
   const { clock } = tab.setup.platform;
-  for (let ledAt = clock.now(); own.isRunning && run.stoppedReason === null; await sleep(clock, POLL_MS)) {
+  let ledAt = clock.now();
+  while (own.isRunning && run.stoppedReason === null) {
     const { status } = run;
     const timeoutMs = electionTimeoutOf(status);
     if (status?.arriving !== undefined) ledAt = clock.now();
@@ -57,6 +68,7 @@ async function becomesWhole<V>({ tab, run: own }: FreshStartDeps<V>, run: AppHan
       if ((await run.operations.call(read, timeoutMs)).outcome === 'ok') return true;
       ledAt = clock.now();
     } else if (run.lineage.successor !== null || clock.now() - ledAt > SEARCH_MS + 3 * timeoutMs) break;
+    await sleep(clock, POLL_MS);
   }
   return false;
 }

@@ -1,18 +1,15 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import { checkNames } from '../../config/option-names.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
 import type { NodeStatus } from '../../node/contract.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
-import type { ClusterTab } from '../cluster-tab.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import { othersOf, siblingsOf } from '../outage.ts';
 import type { AppHandle } from '../supervisor/app-handle.ts';
-import type { RunOptions } from '../supervisor/node-handle.ts';
 import { whyNotStartAnew } from '../supervisor/phase.ts';
 import type { StandIns } from '../supervisor/stand-ins.ts';
 import { compareLogs } from '../supervisor/votes.ts';
 import type { StartAnewOptions } from '../types.ts';
-import { fetchSuccessor, type FetchedCopy } from './fetch-successor.ts';
+import { fetchSuccessor, type FetchDeps, type FetchedCopy } from './fetch-successor.ts';
 import { Lineage, type Base, type Successor } from './lineage.ts';
 
 /**
@@ -29,14 +26,9 @@ const NEWER_COPY =
 const UNREACHABLE =
   'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
 
-export interface FreshStartDeps<V> {
-  readonly tab: ClusterTab<AppHandle, NodeConfig, V>;
-  /** The run that is left. */
-  readonly run: AppHandle;
+export interface FreshStartDeps<V> extends FetchDeps<V> {
   /** They are closed before the tab moves. */
   readonly standIns: StandIns;
-  /** Creates a run beside the tab's own. */
-  createRun(options: RunOptions): AppHandle;
 }
 
 export function choiceOf(options: StartAnewOptions | undefined): Choice {

@@ -11,10 +11,10 @@ import {
   type DepartureMessage,
   type MessageOf,
 } from '../supervisor/departure-messages.ts';
-import type { AppHandle } from '../supervisor/app-handle.ts';
+import type { NodeHandle } from '../supervisor/node-handle.ts';
 import { whyNotStartAnew } from '../supervisor/phase.ts';
 import { compareLogs, logEndOf, type LogEnd } from '../supervisor/votes.ts';
-import type { Successor } from './lineage.ts';
+import type { Lineage, Successor } from './lineage.ts';
 
 /** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
 const MISSING_MS = 5000;
@@ -35,10 +35,10 @@ const NO_ANSWER = 'The tab with the newest data does not answer. Try again.';
 interface SurvivorsDeps {
   readonly clock: Clock;
   readonly mesh: PageMesh;
-  readonly run: Pick<
-    AppHandle,
-    'status' | 'signaling' | 'isRunning' | 'lineage' | 'refresh' | 'bootstrapState' | 'until'
-  >;
+  readonly run: Pick<NodeHandle, 'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState'> & {
+    readonly lineage: Lineage;
+    until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
+  };
 }
 
 type Answer = readonly [page: string, answer: MessageOf<'survivor'>];
@@ -157,9 +157,12 @@ export class Survivors {
   /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
   async ownCopyAfter(end: LogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
-    for (const deadline = this.#now + OWN_COPIES_MS; isSearching(); await this.#wait(SEARCH_POLL_MS))
+    const deadline = this.#now + OWN_COPIES_MS;
+    while (isSearching()) {
       if (this.#now > deadline)
         throw new Error('The closed tabs of this browser could not be read. Try again.');
+      await this.#wait(SEARCH_POLL_MS);
+    }
     const stored = run.status?.voting?.siblings?.stored ?? [];
     const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
     const answers = await this.#survey(siblings.map(({ page }) => page));

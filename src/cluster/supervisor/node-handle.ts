@@ -256,7 +256,7 @@ export class NodeHandle<
   async refresh(): Promise<boolean> {
     if (this.stoppedReason !== null) return false;
     const report = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.report().catch(nullIfGone));
-    if (report !== null) this.#onReport(report as NodeReport<S>);
+    if (report !== null) this.#onReport(report);
     return report !== null;
   }
 

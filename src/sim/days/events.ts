@@ -186,7 +186,8 @@ export class Events {
   async closeOneTab(): Promise<void> {
     const { room, judge } = this;
     const person = room.present.find(({ visits }) => visits.length > 1);
-    if (person === undefined || !judge.isWriting) return;
+    const couldWrite = judge.isWriting;
+    if (person === undefined || !couldWrite) return;
     const isGone = room.chance(0.4);
     if (isGone) this.count('worker gone', person.name);
     for (const { tab } of person.visits) tab.isWorkerGone = isGone;

@@ -40,13 +40,14 @@ export class Judge {
     const { room } = this;
     const quietMs = 3000 + 2 * room.timeoutMs;
     let stuckSince = room.now;
-    for (const end = room.now + this.limitMs; room.now < end; await room.sleep(100)) {
+    for (const end = room.now + this.limitMs; room.now < end;) {
       if (room.visits.every(isReady)) {
         const revisions = await Promise.all(room.visits.map((visit) => room.write(visit)));
         if (!revisions.includes(null)) return true;
       }
       if (!room.visits.every(isStuck)) stuckSince = room.now;
       if (promise === null && room.now - stuckSince >= quietMs) return false;
+      await room.sleep(100);
     }
     const said = room.visits.map(({ name, cluster }) => `${name}: ${cluster.status.message}`).join(' ');
     room.referee.check(false, promise ?? 'status', `the tabs do not write. ${said}`);

@@ -142,9 +142,10 @@ export class Room {
   /** Resolves with whether the condition has held for `forMs` without a break, within `limitMs`. */
   async until(holds: () => boolean, limitMs: number, forMs = 0): Promise<boolean> {
     const end = this.now + limitMs;
-    for (let since = this.now; this.now < end; await this.sleep(POLL_MS)) {
+    for (let since = this.now; this.now < end;) {
       if (!holds()) since = this.now + POLL_MS;
       else if (this.now - since >= forMs) return true;
+      await this.sleep(POLL_MS);
     }
     return false;
   }

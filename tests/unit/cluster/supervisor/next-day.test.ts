@@ -284,9 +284,9 @@ describe('a hand-over', () => {
       tabs.policy = { quorum: 'dynamic' };
       const all: OpenTab[] = await tabs.gather('abc');
       for (const [at, { cluster }] of all.entries()) if (!leaving.includes(at)) await cluster.close();
-      const results = leaving.map((at) =>
-        all[at]?.cluster.leave().catch((error: { code: string }) => error.code),
-      );
+      const results = all
+        .filter((_, at) => leaving.includes(at))
+        .map(({ cluster }) => cluster.leave().catch((error: unknown) => (error as { code: string }).code));
       expect(await Promise.all(results)).toEqual(leaving.map(() => code));
     })(),
   );

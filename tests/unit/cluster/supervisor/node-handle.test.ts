@@ -14,6 +14,8 @@ import type { LinkCommand, NodeNotice, NodeStatus } from '../../../../src/node/c
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 
+let reports = 0;
+
 const NEVER = (): Promise<never> => new Promise(() => undefined);
 
 /** A run whose worker and mesh only note what they are asked for. */
@@ -31,7 +33,7 @@ class Rig {
     connect: vi.fn(),
     claim: vi.fn((): unknown => 'member'),
     start: vi.fn((): unknown => ({ outcome: 'started', storage: 'opfs' })),
-    status: vi.fn((): unknown => nodeStatus()),
+    report: vi.fn((): unknown => ({ number: (reports += 1), status: nodeStatus(), notices: [] })),
     stop: vi.fn((): unknown => this.events.push('stop')),
     wipe: vi.fn((): unknown => this.events.push('wipe')),
   };
@@ -98,7 +100,7 @@ class Rig {
 
   report(changes: Partial<NodeStatus>, notices: NodeNotice[] = []): void {
     this.#ports[2]?.dispatchEvent(
-      new MessageEvent('message', { data: { status: nodeStatus(changes), notices } }),
+      new MessageEvent('message', { data: { number: (reports += 1), status: nodeStatus(changes), notices } }),
     );
   }
 
@@ -245,7 +247,7 @@ describe('the reports of a node', () => {
     const { handle, worker, clock } = await started();
     expect([await handle.refresh(), handle.status]).toEqual([true, nodeStatus()]);
     await vi.waitFor(() => expect(clock.pendingTimers).toBe(0));
-    worker.status.mockImplementation(NEVER);
+    worker.report.mockImplementation(NEVER);
     const refreshing = handle.refresh();
     clock.advance(1000);
     expect(await refreshing).toBe(false);
