@@ -18,13 +18,14 @@ export class CommitIndexWriter {
 
   constructor(
     private readonly clock: Pick<Clock, 'after'>,
-    private readonly raft: Pick<Raft, 'commitIndex' | 'writtenHardState' | 'lastSequence'>,
+    private readonly raft: Pick<Raft, 'options' | 'commitIndex' | 'writtenHardState' | 'lastSequence'>,
     private readonly disk: Pick<Disk, 'write'>,
     private readonly onStored: () => void,
   ) {}
 
   onTurn(): void {
-    if (this.#cancelTimer !== null || !this.#isBehind) return;
+    // A further write in the lab's nodes would change each simulated run, and so every link to one.
+    if (this.raft.options.isPlacedByDriver !== true || this.#cancelTimer !== null || !this.#isBehind) return;
     const { lastSequence } = this.raft;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {
       this.#cancelTimer = null;

@@ -184,7 +184,7 @@ describe('the reports of a worker', () => {
     const rig = new Rig();
     await rig.start();
     rig.clock.advance(0);
-    expect(rig.reports).toEqual([{ status: rig.status, notices: [] }]);
+    expect(rig.reports).toEqual([{ number: 1, status: rig.status, notices: [] }]);
     expect(rig.delayOf({ commitIndex: 2 })).toBe(100);
     rig.standing = 'second';
     expect([rig.delayOf({}), rig.delayOf({})]).toEqual([0, 100]);
