@@ -47,6 +47,9 @@ test('six people write after two voters have closed their tabs', async ({ newPag
   const [first, second, , , , last] = await gather([...(await three()), ...(await three())]);
   await first.page.close();
   await last.untilVoters(/^BC[DEF]$/);
+  // The first write commits the joint configuration, and the second one the configuration after it.
+  await last.put('before');
+  await last.put('before');
   await second.page.close();
   await last.untilVoters(/^C[DEF]{2}$/);
   await last.expectToWrite();
@@ -90,6 +93,8 @@ test(
     const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
     await first.page.close();
     await host.untilVoters('A');
+    // The status shows new voters as soon as their change begins. A later write commits that change.
+    await host.put('before');
     await second.page.close();
     await host.expectToWrite();
   },
