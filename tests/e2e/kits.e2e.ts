@@ -103,7 +103,7 @@ test('no call', ({ tabraft }) => tabraft.openPeople(1, '/'));`;
 const STALE_READS = {
   name: 'stale-reads',
   transform: (code: string, id: string) =>
-    id.endsWith('node-operations.ts') ? code.replace("if (consistency === 'local')", 'if (true)') : null,
+    id.endsWith('node-operations.ts') ? code.replace('if (this.#isLocal(consistency))', 'if (true)') : null,
 };
 
 test('a seats app that reads and then writes fails in both kits, and a wrong or empty run fails with its evidence', async () => {

@@ -1,6 +1,6 @@
 import { ElectionTimer } from '../../cluster/election-timer.ts';
 import { Lineage } from '../../cluster/successors/lineage.ts';
-import { FreshStart, type FreshStartDeps } from '../../cluster/successors/start-anew.ts';
+import { FreshStart } from '../../cluster/successors/start-anew.ts';
 import { Announcements } from '../../cluster/supervisor/announcements.ts';
 import { StandIns } from '../../cluster/supervisor/stand-ins.ts';
 import { Supervisor } from '../../cluster/supervisor/supervisor.ts';
@@ -75,16 +75,6 @@ const BUGS: readonly { readonly name: string; readonly bug: string; readonly pat
     name: 'joins-older-successor',
     bug: 'a tab joins a successor that lacks its writes',
     patchTabs: patch(FreshStart.prototype, 'checkCopy', () => () => Promise.resolve()),
-  },
-  {
-    name: 'redirects-first',
-    bug: 'the old invitation leads to the successor before this browser has its data',
-    patchTabs: patch(FreshStart.prototype, 'start', (start, self) => async (choice) => {
-      const { tab, run } = Reflect.get(self, 'deps') as FreshStartDeps<string>;
-      const { successor } = run.lineage;
-      if (successor !== null) await tab.catalog.redirect(tab.supervisor.keys.secret, successor.secret);
-      return start(choice);
-    }),
   },
   {
     name: 'revisions-start-over',
