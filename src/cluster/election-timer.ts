@@ -20,10 +20,13 @@ export class ElectionTimer {
 
   /** `timeoutMs` is the shortest election timeout. Null: there is a leader, or too few voters for an election. */
   update(timeoutMs: number | null): void {
+    const wasOverdue = this.isOverdue;
     this.#cancel?.();
     this.#since = timeoutMs === null ? null : (this.#since ?? this.clock.now());
     this.#limitMs = OVERDUE_TIMEOUTS * (timeoutMs ?? 0);
-    if (this.#since !== null && !this.isOverdue)
-      this.#cancel = this.clock.after(this.#since + this.#limitMs - this.clock.now(), this.onOverdue);
+    if (this.#since === null) return;
+    const leftMs = this.#since + this.#limitMs - this.clock.now();
+    // A shorter timeout may make the election overdue at once. The status was built before that.
+    if (leftMs > 0 || !wasOverdue) this.#cancel = this.clock.after(Math.max(0, leftMs), this.onOverdue);
   }
 }
