@@ -4,7 +4,7 @@ import * as v from 'valibot';
  * Defines the messages between the signaling server and its clients: JSON text frames over a WebSocket at
  * `SIGNALING_PATH`. Neither side trusts the other, so both parse what they receive. A room's name is a hash of the
  * cluster's secret, and clients seal the payloads. The server can therefore neither read nor forge what they
- * exchange.
+ * exchange. Binary frames belong to the relay (`circuit-frames.ts`).
  *
  * Unknown keys are ignored, so that a later version can add some.
  */
@@ -51,6 +51,12 @@ export const REFUSAL_CODES = [
   'unknown-host',
   /** The server is stopping. The connection is closed, and the client may reconnect later. */
   'shutting-down',
+  /** The relay is at its byte rate for this room. It reads this connection more slowly, and drops nothing. */
+  'relay-room-rate',
+  /** The same for the byte rate of this address. */
+  'relay-address-rate',
+  /** The same for the byte rate of the whole server. */
+  'relay-server-rate',
 ] as const;
 /** Why a signaling server refuses a message or a connection. */
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
@@ -69,21 +75,44 @@ export const Payload = v.pipe(
 );
 
 const ClientMessageSchema = v.variant('type', [
-  v.object({ type: v.literal('join'), room: Id, peer: Id }),
+  /** `circuits`: the page sends and reads binary frames. No other page ever gets one. */
+  v.object({ type: v.literal('join'), room: Id, peer: Id, circuits: v.exactOptional(v.boolean()) }),
   v.object({ type: v.literal('relay'), to: Id, payload: Payload }),
   v.object({ type: v.literal('leave') }),
   v.object({ type: v.literal('ping') }),
 ]);
 export type ClientMessage = v.InferOutput<typeof ClientMessageSchema>;
 
+/**
+ * The STUN and TURN servers for pages that have none of their own. `stunPort`: this server answers STUN on that UDP port. The
+ * page adds the host, because a server behind a proxy does not know its name.
+ */
+const IceSchema = v.object({
+  servers: v.array(
+    v.object({
+      urls: v.union([v.string(), v.array(v.string())]),
+      username: v.exactOptional(v.string()),
+      credential: v.exactOptional(v.string()),
+    }),
+  ),
+  stunPort: v.exactOptional(v.number()),
+});
+export type Ice = v.InferOutput<typeof IceSchema>;
+
 const ServerMessageSchema = v.variant('type', [
-  /** The answer to a join, with the other peers in the room. */
-  v.object({ type: v.literal('joined'), peers: v.pipe(v.array(Id), v.maxLength(MAX_PEERS)) }),
+  /** The answer to a join, with the other peers in the room. `circuits`: the server forwards binary frames. */
+  v.object({
+    type: v.literal('joined'),
+    peers: v.pipe(v.array(Id), v.maxLength(MAX_PEERS)),
+    circuits: v.exactOptional(v.boolean()),
+    ice: v.exactOptional(IceSchema),
+  }),
   /** A peer has joined. If it was already in the room, it has a new connection and its old one is closed. */
   v.object({ type: v.literal('peer-joined'), peer: Id }),
   v.object({ type: v.literal('peer-left'), peer: Id }),
   v.object({ type: v.literal('relayed'), from: Id, payload: Payload }),
-  v.object({ type: v.literal('pong') }),
+  /** `ice` replaces the earlier one, whose credentials will expire. */
+  v.object({ type: v.literal('pong'), ice: v.exactOptional(IceSchema) }),
   v.object({
     type: v.literal('refused'),
     code: v.picklist(REFUSAL_CODES),
