@@ -18,6 +18,8 @@ const POLICY_VIOLATION = 1008;
 export class Connection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
+  /** The page has joined with circuits, and the relay is on. No other page sends or gets a binary frame. */
+  hasCircuits = false;
   /** Messages that a correct client never sends. */
   violations = 0;
   #isDismissed = false;

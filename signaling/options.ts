@@ -26,6 +26,8 @@ export interface SignalingOptions {
    * `@redis/client`. Default: there is only this server.
    */
   redis?: string | null;
+  /** Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true. */
+  relay?: boolean;
 }
 
 /** Limits on what the clients of a signaling server may use. */
@@ -79,7 +81,7 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
 
 /** The longest time that Node's timers accept, in ms. It is also enough for all other limits. */
 const MAX_LIMIT = 2 ** 31 - 1;
-const OPTIONS = ['server', 'path', 'origins', 'limits', 'redis'];
+const OPTIONS = ['server', 'path', 'origins', 'limits', 'redis', 'relay'];
 
 export interface CheckedOptions {
   server: HttpServer | null;
@@ -87,6 +89,7 @@ export interface CheckedOptions {
   origins: readonly string[];
   limits: Readonly<SignalingLimits>;
   redis: string | null;
+  relay: boolean;
 }
 
 /**
@@ -95,7 +98,14 @@ export interface CheckedOptions {
  */
 export function checkOptions(options: SignalingOptions): CheckedOptions {
   const given = checkKeys(options, 'the options', OPTIONS);
-  const { server = null, path = SIGNALING_PATH, origins = [], limits = {}, redis = null } = given;
+  const {
+    server = null,
+    path = SIGNALING_PATH,
+    origins = [],
+    limits = {},
+    redis = null,
+    relay = true,
+  } = given;
   // An Express app accepts listeners too, but would never report an upgrade.
   if (server !== null && !(server instanceof Server)) {
     throw problem('server', 'expected a server of node:http or node:https, such as app.listen() returns');
@@ -103,12 +113,14 @@ export function checkOptions(options: SignalingOptions): CheckedOptions {
   if (typeof path !== 'string' || !/^\/[^\s?#]*$/.test(path)) {
     throw problem('path', `expected a path such as /live/signaling, received ${shown(path)}`);
   }
+  if (typeof relay !== 'boolean') throw problem('relay', `expected true or false, received ${shown(relay)}`);
   return {
     server: server as HttpServer | null,
     path,
     origins: checkOrigins(origins),
     limits: checkLimits(limits),
     redis: checkRedis(redis),
+    relay,
   };
 }
 

@@ -29,7 +29,11 @@ export class Rooms implements OwnRooms {
     return [...this.#rooms.values()].reduce((sum, room) => sum + room.size, 0);
   }
 
-  join(connection: Connection, name: string, peer: string): Refusal | null {
+  find(room: string, peer: string): Connection | undefined {
+    return this.#rooms.get(room)?.get(peer);
+  }
+
+  join(connection: Connection, name: string, peer: string, circuits: boolean): Refusal | null {
     const { rooms, peersPerRoom } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
     const room: Room = this.#rooms.get(name) ?? new Map<string, Connection>();
@@ -48,7 +52,12 @@ export class Rooms implements OwnRooms {
     room.set(peer, connection);
     this.#rooms.set(name, room);
     connection.place = { room: name, peer, joinedAt: this.fleet?.now() ?? 0 };
-    connection.send({ type: 'joined', peers: peers.filter((id) => id !== peer) });
+    connection.hasCircuits = circuits;
+    connection.send({
+      type: 'joined',
+      peers: peers.filter((id) => id !== peer),
+      ...(circuits && { circuits }),
+    });
     this.#tell(name, peer, { type: 'peer-joined', peer });
     this.fleet?.tellJoined(connection.place);
     return null;

@@ -9,6 +9,7 @@ import { type Log, textLog } from './log.ts';
 import { type CheckedOptions, checkOptions, type SignalingLimits, type SignalingOptions } from './options.ts';
 import { type ClientMessage, parseClientMessage, type RefusalCode } from './protocol.ts';
 import { openRedis } from './redis.ts';
+import { Relay } from './relay.ts';
 import { Rooms } from './rooms.ts';
 import { type HttpServer, offerUpgrades } from './upgrades.ts';
 
@@ -61,7 +62,7 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
 
 /** As `createSignalingServer`, with checked options. Throws `MissingClient`. */
 export function startSignaling(
-  { server, path, limits, redis }: Omit<CheckedOptions, 'origins'>,
+  { server, path, limits, redis, relay }: Omit<CheckedOptions, 'origins'>,
   admission: Admission,
   log: Log,
 ): Server {
@@ -74,7 +75,7 @@ export function startSignaling(
       aliveMs,
     );
   }
-  const signaling = new Server(path, limits, admission, rooms);
+  const signaling = new Server(path, limits, admission, rooms, relay ? new Relay(rooms) : null);
   if (server !== null) signaling.attachTo(server);
   return signaling;
 }
@@ -94,6 +95,7 @@ class Server implements SignalingServer {
     private readonly limits: Readonly<SignalingLimits>,
     private readonly admission: Admission,
     private readonly rooms: Rooms,
+    private readonly relay: Relay | null,
   ) {
     // Reads frames of up to twice the limit, so that the server can answer them. `ws` closes the connection on a
     // larger one.
@@ -186,6 +188,10 @@ class Server implements SignalingServer {
   #onFrame(connection: Connection, data: RawData, isBinary: boolean): void {
     if (connection.isDismissed) return;
     connection.hear();
+    if (isBinary && connection.hasCircuits && Buffer.isBuffer(data)) {
+      this.relay?.forward(connection, data);
+      return;
+    }
     const refusal = this.#read(connection, data, isBinary);
     if (refusal === null) return;
     if (refusal.code === 'too-large') {
@@ -221,7 +227,12 @@ class Server implements SignalingServer {
         connection.send({ type: 'pong' });
         return null;
       case 'join':
-        return this.rooms.join(connection, message.room, message.peer);
+        return this.rooms.join(
+          connection,
+          message.room,
+          message.peer,
+          message.circuits === true && this.relay !== null,
+        );
       case 'relay':
         return this.rooms.relay(connection, message.to, message.payload);
       case 'leave':

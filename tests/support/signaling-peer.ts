@@ -1,20 +1,26 @@
 import { expect } from 'vitest';
 import WebSocket from 'ws';
+import { readCircuitFrame, writeCircuitFrame } from '../../signaling/circuit-frames.ts';
 import { parseServerMessage, type RefusalCode, type ServerMessage } from '../../signaling/protocol.ts';
+
+/** A binary frame of the relay. */
+interface Frame {
+  readonly type: 'frame';
+  readonly peer: string;
+  readonly payload: string;
+}
 
 /** A real client that reads its messages in the order in which they came. */
 export class SignalingPeer {
   readonly socket: WebSocket;
   readonly closed: Promise<number>;
-  private readonly inbox: ServerMessage[] = [];
+  private readonly inbox: (ServerMessage | Frame)[] = [];
   private wake = (): void => undefined;
 
   constructor(port: number, options: WebSocket.ClientOptions = {}) {
     this.socket = new WebSocket(`ws://127.0.0.1:${port}/signaling`, options);
-    this.socket.on('message', (data: Buffer) => {
-      const parsed = parseServerMessage(data.toString('utf8'));
-      if (!parsed.ok) throw new Error(`the server said what is not in the protocol: ${parsed.reason}`);
-      this.inbox.push(parsed.message);
+    this.socket.on('message', (data: Buffer, isBinary) => {
+      this.inbox.push(isBinary ? readFrame(data) : readMessage(data));
       this.wake();
     });
     this.socket.on('error', () => undefined);
@@ -28,7 +34,11 @@ export class SignalingPeer {
     }
   }
 
-  async next(): Promise<ServerMessage> {
+  sendFrame(peer: string, payload: string): void {
+    this.socket.send(writeCircuitFrame(peer, Buffer.from(payload, 'latin1')));
+  }
+
+  async next(): Promise<ServerMessage | Frame> {
     for (;;) {
       const message = this.inbox.shift();
       if (message !== undefined) return message;
@@ -42,4 +52,15 @@ export class SignalingPeer {
     expect(message.reason).not.toBe('');
     return message.code;
   }
+}
+
+function readFrame(data: Buffer): Frame {
+  const { peer, payload } = readCircuitFrame(data);
+  return { type: 'frame', peer, payload: Buffer.from(payload).toString('latin1') };
+}
+
+function readMessage(data: Buffer): ServerMessage {
+  const parsed = parseServerMessage(data.toString('utf8'));
+  if (!parsed.ok) throw new Error(`the server said what is not in the protocol: ${parsed.reason}`);
+  return parsed.message;
 }

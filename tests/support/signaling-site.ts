@@ -1,0 +1,40 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { onTestFinished } from 'vitest';
+import type WebSocket from 'ws';
+import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../signaling/index.ts';
+import { SignalingPeer } from './signaling-peer.ts';
+
+export const ROOM = 'room-0123456789abcdef';
+
+/** Starts a signaling server for one test. */
+export async function startSite(options: SignalingOptions = {}): Promise<SignalingServer & { port: number }> {
+  const server = createServer().listen(0, '127.0.0.1');
+  const signaling = createSignalingServer({ ...options, server });
+  onTestFinished(async () => {
+    await signaling.close();
+    server.close();
+  });
+  await once(server, 'listening');
+  return Object.assign(signaling, { port: (server.address() as AddressInfo).port });
+}
+
+interface JoinOptions extends WebSocket.ClientOptions {
+  readonly room?: string;
+  /** False: a page of a release without the relay. */
+  readonly circuits?: boolean;
+}
+
+/** Sends a join, for one test. The answer is the peer's next message. */
+export async function sendJoin(
+  { port }: { readonly port: number },
+  peer: string,
+  { room = ROOM, circuits = true, ...options }: JoinOptions = {},
+): Promise<SignalingPeer> {
+  const client = new SignalingPeer(port, options);
+  onTestFinished(() => client.socket.terminate());
+  await once(client.socket, 'open');
+  client.send({ type: 'join', room, peer, ...(circuits && { circuits }) });
+  return client;
+}
