@@ -10,11 +10,13 @@ interface Frame {
   readonly payload: string;
 }
 
+export type Received = ServerMessage | Frame;
+
 /** A real client that reads its messages in the order in which they came. */
 export class SignalingPeer {
   readonly socket: WebSocket;
   readonly closed: Promise<number>;
-  private readonly inbox: (ServerMessage | Frame)[] = [];
+  private readonly inbox: Received[] = [];
   private wake = (): void => undefined;
 
   constructor(port: number, options: WebSocket.ClientOptions = {}) {
@@ -38,7 +40,7 @@ export class SignalingPeer {
     this.socket.send(writeCircuitFrame(peer, Buffer.from(payload, 'latin1')));
   }
 
-  async next(): Promise<ServerMessage | Frame> {
+  async next(): Promise<Received> {
     for (;;) {
       const message = this.inbox.shift();
       if (message !== undefined) return message;

@@ -3,12 +3,12 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@redis/client';
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
-import { MAX_PAYLOAD_CHARS, type ServerMessage } from '../../../signaling/protocol.ts';
+import { MAX_PAYLOAD_CHARS } from '../../../signaling/protocol.ts';
 import type { SignalingLimits } from '../../../signaling/options.ts';
 import { createSignalingServer, type SignalingServer } from '../../../signaling/server.ts';
 import { startRedisCluster } from '../../support/redis-cluster.ts';
 import { REDIS_SERVER, RedisServer } from '../../support/redis-server.ts';
-import { SignalingPeer } from '../../support/signaling-peer.ts';
+import { type Received, SignalingPeer } from '../../support/signaling-peer.ts';
 
 const ROOM = 'room-0123456789abcdef';
 const ALICE = 'alice-0123456789abcdef';
@@ -92,10 +92,10 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
   }
 
   /** Skips what comes before. */
-  async function until(peer: SignalingPeer, expected: Partial<ServerMessage>): Promise<ServerMessage> {
+  async function until(peer: SignalingPeer, expected: Partial<Received>): Promise<Received> {
     for (;;) {
       const message = await peer.next();
-      if (Object.entries(expected).every(([key, value]) => message[key as keyof ServerMessage] === value))
+      if (Object.entries(expected).every(([key, value]) => message[key as keyof Received] === value))
         return message;
     }
   }
@@ -162,7 +162,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     const bob = await join(south, BOB);
     const alice = await join(north, ALICE, [BOB]);
     bob.socket.pause();
-    let answer: ServerMessage = { type: 'pong' };
+    let answer: Received = { type: 'pong' };
     while (answer.type === 'pong') {
       alice.send({ ...relay(BOB), payload: 'A'.repeat(MAX_PAYLOAD_CHARS) }, { type: 'ping' });
       answer = await alice.next();
