@@ -20,6 +20,7 @@ import { logNotice } from './logger.ts';
 import { FailedConnections } from './failed-connections.ts';
 import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
+import { missingPermission } from './mesh/network-permission.ts';
 import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from './status.ts';
 import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
@@ -272,7 +273,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#signposts.update(speaks && this.#fetching === null ? keys : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
     const next = isClosed ? this.#status : this.#buildStatus(this.#isSettled());
-    this.#electionTimer.update(status && next.outage?.needed === 0 ? electionTimeoutOf(status) : null);
+    const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
+    this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
     if (run && status) this.#redirects.update(run, this.#findsNoCopy(run)).catch(this.#report);
     this.#setStatus(next);
   }
@@ -302,6 +304,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run } = this.#tab.supervisor;
     const successor = run?.lineage.successor ?? null;
     const newestLog = run?.newestLog ?? null;
+    const peers = run?.peers() ?? [];
     return clusterStatus({
       isSettled,
       status: run?.status ?? null,
@@ -313,11 +316,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       failedConnections: this.#failedConnections.count,
       broken: this.#standIns.broken,
       newestLog,
+      hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
       knowsSuccessor: successor !== null,
       isSuccessorOlder: newestLog !== null && compareLogs(newestLog, successor?.base ?? newestLog) > 0,
       isForked: run?.lineage.isForked ?? false,
-      isLinked: run?.peers().some(({ state }) => state === 'connected') ?? false,
+      isLinked: peers.some(({ state }) => state === 'connected'),
+      permission: missingPermission(peers),
     });
   }
 

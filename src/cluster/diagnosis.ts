@@ -1,5 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { redact } from './logger.ts';
+import type { IceProblem, IceReport } from './mesh/ice-report.ts';
+import type { LinkChannel, PathKind } from './mesh/path.ts';
 import type { Platform } from './platform.ts';
 import type { ClusterStatus } from './status.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
@@ -33,8 +35,12 @@ export interface LinkDiagnosis {
   /** Null: that tab is not known as a member. */
   readonly name: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
-  /** `worker` and `relay`: WebRTC, in the worker or through the page. `local`: within this browser. Null: not open. */
-  readonly channel: 'worker' | 'relay' | 'local' | null;
+  /** How the link gets to the other tab. Null: not open. */
+  readonly path: PathKind | null;
+  /** How its frames get to the node's worker: directly, through the page, or within this browser. Null: not open. */
+  readonly channel: LinkChannel | null;
+  /** What the last attempt at WebRTC found, and why it failed. Null: none has run for long enough. */
+  readonly ice: (IceReport & { readonly problem: IceProblem | null }) | null;
   /** The last measured round trip. Null: no ping was answered over this link. */
   readonly roundTripMs: number | null;
 }
@@ -79,11 +85,13 @@ export async function diagnose(
       level: report.level,
       counters: { ...report.counters, ...Object.fromEntries(run?.counters ?? []) },
     },
-    links: (run?.peers() ?? []).map(({ page, memberId, state, link }) => ({
+    links: (run?.peers() ?? []).map(({ page, memberId, state, link, ice = null }) => ({
       peer: page,
       name: status.members.find(({ id }) => id === memberId)?.name ?? null,
       state,
+      path: link?.path ?? null,
       channel: link?.channel ?? null,
+      ice,
       roundTripMs: report?.links.find((view) => view.link === link?.id)?.roundTripMs ?? null,
     })),
     storage: {

@@ -53,9 +53,10 @@ export {
 export { IceServers } from './mesh/ice-servers.ts';
 export { Mesh, type MeshHandlers, type MeshOptions, type PeerView } from './mesh/mesh.ts';
 export { Id, OWN_READS } from './mesh/messages.ts';
-export { isLocalHost } from './mesh/network-permission.ts';
+export { isLocalHost, missingPermission } from './mesh/network-permission.ts';
 export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
-export type { LinkHost } from './mesh/remote.ts';
+export type { LinkChannel, PathKind } from './mesh/path.ts';
+export { WITHOUT_NODE, type LinkHost } from './mesh/remote-context.ts';
 export { createSecret, deriveKeys, SECRET_BYTES } from './mesh/secret.ts';
 export type { Acquaintance } from './mesh/switchboard.ts';
 export { FEW_TABS } from './mesh/topology.ts';

@@ -4,8 +4,8 @@ import type { PeerView } from './mesh/mesh.ts';
 const PATIENCE_MS = 10_000;
 
 const ADVICE =
-  'The signaling server shows a peer, but no connection to it opens. Between networks, browsers need a STUN server, and ' +
-  'often a TURN server. Check the option iceServers.';
+  'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay needs tabraft 0.3 in the ' +
+  'server and both pages, without relay: false. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
 
 /** Counts the pages that the signaling server shows, and to which no connection has ever opened. */
 export class FailedConnections {

@@ -17,13 +17,13 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const [parsed, platform] = await prepare<V>(options, call);
   const iceServers = openIceServers(hook?.simulated ? { ...parsed, iceServers: [] } : parsed);
   await iceServers.renew();
-  const { signalingUrl, voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  const { signalingUrl, relay, voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,
     ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
-    network: { signalingUrl, iceServers, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
+    network: { signalingUrl, iceServers, relay, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
     onNotice: tell,
   };
   return AppCluster.open(hook?.adjust(setup, options) ?? setup);
@@ -58,6 +58,6 @@ function openIceServers({
       ? log('warn', 'The function iceServers gave no new servers.', { type: 'notice' })
       : tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
   if (typeof source === 'function') return new IceServers([], source, onFailure);
-  checkIceServers(source);
+  checkIceServers(source ?? []);
   return new IceServers(source, null, onFailure);
 }

@@ -1,4 +1,5 @@
 import { checkNames } from '../config/option-names.ts';
+import { parseUrl } from '../config/parse-url.ts';
 import { QUORUMS, type Quorum, type VotingPolicy } from '../core/session/voting.ts';
 import { ClusterError } from './cluster-error.ts';
 import { BYTES, JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
@@ -19,10 +20,12 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    */
   readonly invitation?: string | undefined;
   /**
-   * STUN and TURN servers, for tabs in different networks. Absent: none. A function is called again before further
-   * connections, at most every 30 seconds, because the credentials of TURN servers may expire.
+   * STUN and TURN servers, for direct paths between networks. Absent: those of the signaling server. A function is called
+   * again before further connections, at most every 30 seconds, because the credentials of TURN servers may expire.
    */
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
+  /** Whether tabs that find no WebRTC path talk through the signaling server, which cannot read that. Default: true. */
+  readonly relay?: boolean | undefined;
   /** Where the node's worker is, if the bundler does not put it in its place. */
   readonly worker?: WorkerSource | undefined;
   /**
@@ -62,7 +65,9 @@ export interface ParsedOptions<V> {
   readonly signalingUrl: string | null;
   /** Null: no invitation. */
   readonly secret: string | null;
-  readonly iceServers: RTCIceServer[] | AskForIceServers;
+  /** Null: those of the signaling server. */
+  readonly iceServers: RTCIceServer[] | AskForIceServers | null;
+  readonly relay?: boolean;
   readonly worker: WorkerSource | null;
   readonly codec: Codec<V>;
   readonly voting: VotingPolicy;
@@ -72,7 +77,7 @@ export interface ParsedOptions<V> {
   readonly log?: Log;
 }
 
-const COMMON = ['iceServers', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger', 'storage'];
+const COMMON = ['iceServers', 'relay', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger', 'storage'];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', ...COMMON],
@@ -92,7 +97,7 @@ export function parseOptions<V>(
   const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const given = options as Partial<Record<string, unknown>>;
-  const { app, signaling, invitation, iceServers, worker, storage } = given;
+  const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
   const { codec, quorum, voters, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
@@ -103,6 +108,7 @@ export function parseOptions<V>(
     signalingUrl: parseSignaling(signaling, base),
     secret: parseInvitation(invitation),
     iceServers: parseIceServers(iceServers),
+    ...(relay !== undefined && relay !== null && { relay: parseRelay(relay) }),
     worker: parseWorker(worker),
     codec: parseCodec(codec) as Codec<V>,
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
@@ -123,8 +129,7 @@ function parseApp(app: unknown): string {
 function parseSignaling(signaling: unknown, base: string): string | null {
   if (signaling === undefined || signaling === null) return null;
   const text = signaling instanceof URL ? signaling.href : signaling;
-  const url =
-    typeof text === 'string' && text !== '' && URL.canParse(text, base) ? new URL(text, base) : null;
+  const url = typeof text === 'string' && text !== '' ? parseUrl(text, base) : null;
   if (url !== null) {
     url.protocol = url.protocol.replace(/^http/, 'ws');
     url.hash = '';
@@ -154,9 +159,14 @@ function badInvitation(reason: string): ClusterError {
   return new ClusterError('bad-invitation', 'failed', reason);
 }
 
-function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers {
-  if (servers === undefined || servers === null) return [];
+function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers | null {
+  if (servers === undefined || servers === null) return null;
   return typeof servers === 'function' ? (servers as AskForIceServers) : readIceServers(servers);
+}
+
+function parseRelay(relay: unknown): boolean {
+  if (typeof relay === 'boolean') return relay;
+  throw new TypeError(`relay: expected true or false, received ${shown(relay)}`);
 }
 
 function parseWorker(worker: unknown): WorkerSource | null {

@@ -6,11 +6,12 @@ import { logViewOf, missingVotes, reachableOf, type LogView } from './supervisor
 export interface Outage {
   /**
    * `election`: enough voters are there, and writes will soon work again. `stalled`: enough voters are there, but several
-   * elections have brought no leader that this tab reaches. `cut-off`: this tab reaches no other browser, though voters may
+   * elections have brought no leader. `leader-unreachable`: other tabs have a leader, which this tab does not reach.
+   * `cut-off`: this tab reaches no other browser, though voters may
    * be open there. `others-left`: too many voters have left. `needs-reload`: this page cannot start the workers for the
    * closed tabs of its browser.
    */
-  readonly cause: 'election' | 'stalled' | 'cut-off' | 'others-left' | 'needs-reload';
+  readonly cause: 'election' | 'stalled' | 'leader-unreachable' | 'cut-off' | 'others-left' | 'needs-reload';
   /** The names of voters that this tab does not reach. */
   readonly missing: readonly string[];
   /** How many of them must come back. Any of them will do. */
@@ -28,7 +29,9 @@ export interface Surroundings {
   readonly broken?: ReadonlyMap<string, 'reload' | 'corrupt'>;
   /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
   readonly newestLog?: LogView | null;
-  /** Enough voters have been there for several election timeouts. */
+  /** A member that this tab hears has a leader. */
+  readonly hearsOfLeader?: boolean;
+  /** For several election timeouts, enough voters have been there, or another member has had a leader. */
   readonly isElectionOverdue?: boolean;
 }
 
@@ -50,7 +53,9 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
     missing: missing.map(({ name }) => name),
     needed,
   });
-  if (needed === 0) return outage(around.isElectionOverdue === true ? 'stalled' : 'election');
+  const { isElectionOverdue = false, hearsOfLeader = false } = around;
+  if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
+  if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
   return outage(missing.some(mayBeOpen) && othersOf(status).length === 0 ? 'cut-off' : 'others-left');
 }
@@ -94,6 +99,8 @@ const CAUSES = {
   election: 'The tabs choose a leader. Until there is one, nothing can be changed.',
   stalled:
     'Enough tabs are open, but this tab finds no leader, so nothing can be changed. Some tabs may not reach each other. Check the network connection.',
+  'leader-unreachable':
+    'The other tabs have a leader, but this tab cannot reach it, so it can change nothing. The network may block that connection.',
   'cut-off': 'This tab cannot reach the other tabs, so nothing can be changed. Check the network connection.',
   'needs-reload':
     'This tab cannot take over from a closed tab, perhaps because the app was updated. Reload the page.',

@@ -57,6 +57,7 @@ export type PageMesh = Pick<
   | 'reads'
   | 'dismiss'
   | 'whenGone'
+  | 'setLastWords'
   | 'leaveRoom'
   | 'listedMembers'
   | 'connectedPages'

@@ -36,7 +36,7 @@ export interface ClusterStatus {
   readonly members: readonly MemberView[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
-  /** How many tabs have wanted to connect for ten seconds, in vain. They probably need STUN or TURN servers. */
+  /** How many tabs have wanted to connect for ten seconds, in vain, also through the signaling server. */
   readonly failedConnections: number;
 }
 
@@ -55,6 +55,8 @@ export interface StatusSources extends Surroundings {
   readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
+  /** The browser's permission for the local network keeps this tab from another one. */
+  readonly permission?: 'prompt' | 'denied' | null;
 }
 
 export const CLOSED: ClusterStatus = {
@@ -102,21 +104,28 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   };
 }
 
-const NO_CONNECTION = 'Another tab is there, but no connection to it comes about. Try the same network.';
+const NO_CONNECTION =
+  'Another tab is there, but no connection to it comes about. The network may block connections between devices.';
+const PERMISSION = {
+  prompt: 'The browser asks whether this page may use the local network. Allow that to reach the other tabs.',
+  denied:
+    'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
+};
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
 const OLDER_SUCCESSOR =
   'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';
 const FORKED =
   'A tab has started anew while this cluster was still in use, so there are now two. Changes in one do not reach the other.';
 
-function messageFor(
-  phase: MemberPhase,
-  outage: Outage | null,
-  { isSettled, status, stoppedReason, signaling, isLinked, failedConnections, isForked }: StatusSources,
-): string | null {
+function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSources): string | null {
+  const { isSettled, status, stoppedReason, signaling, isLinked, permission, isForked } = sources;
   if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
   const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
-  const unconnected = failedConnections > 0 ? NO_CONNECTION : null;
+  const unconnected = permission
+    ? PERMISSION[permission]
+    : sources.failedConnections > 0
+      ? NO_CONNECTION
+      : null;
   const arrival = status && describeArrival(status);
   switch (phase) {
     case 'starting':

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { FaultRule } from '../faults/rule.ts';
 import { MESSAGE_TYPES } from '../core/message.ts';
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from './node-config.ts';
+import { parseUrl } from './parse-url.ts';
 import { isRedisUrl } from './redis-url.ts';
 import { ticksOf } from './ticks.ts';
 
@@ -356,11 +357,11 @@ function noneTwice(names: string[]): boolean {
 }
 
 function isPageOrigin(text: string): boolean {
-  return text === '*' || (/^https?:\/\//i.test(text) && URL.canParse(text));
+  return text === '*' || (/^https?:\/\//i.test(text) && parseUrl(text) !== null);
 }
 
 function isSocketUrl(text: string): boolean {
-  return /^wss?:\/\//.test(text) && URL.canParse(text) && !text.includes('#');
+  return /^wss?:\/\//.test(text) && parseUrl(text) !== null && !text.includes('#');
 }
 
 function withoutUndefined<T extends object>(input: T): T {

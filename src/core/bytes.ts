@@ -244,7 +244,7 @@ export class Writer {
 export function concatenate(
   parts: readonly Uint8Array[],
   bytes = parts.reduce((sum, { length }) => sum + length, 0),
-): Uint8Array {
+): Uint8Array<ArrayBuffer> {
   const whole = new Uint8Array(bytes);
   let position = 0;
   for (const part of parts) {

@@ -1,5 +1,6 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). */
 
+import type { LinkChannel, PathKind } from '../cluster/extend.ts';
 import type { Shared } from '../cluster/index.ts';
 import type { HistoryEvent } from '../check/history.ts';
 import type { FaultRule } from '../faults/rule.ts';
@@ -30,7 +31,9 @@ export interface PeerStatus {
   name: string | null;
   state: 'connecting' | 'connected' | 'failed';
   /** Who carries consensus traffic. Null: the link is not open yet. */
-  channel: 'worker' | 'relay' | 'local' | null;
+  channel: LinkChannel | null;
+  /** How the link gets to the other tab. Null: it is not open yet. */
+  path: PathKind | null;
   roundTripMs: number | null;
 }
 

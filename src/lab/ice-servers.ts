@@ -9,5 +9,5 @@ export function createIceServers(
 ): IceServers {
   const mayExpire = iceServers.some(({ credential }) => credential !== undefined);
   const ask = async (): Promise<RTCIceServer[]> => (await loadConfig()).iceServers;
-  return new IceServers(iceServers, mayExpire ? ask : null, onFailure);
+  return new IceServers(iceServers.length === 0 ? null : iceServers, mayExpire ? ask : null, onFailure);
 }

@@ -1,4 +1,4 @@
-import { hasWebRtc, phaseOf } from '../cluster/extend.ts';
+import { hasWebRtc, missingPermission, phaseOf } from '../cluster/extend.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';
@@ -76,6 +76,7 @@ function peersOf(member: LabHandle | null, snapshot: LabStatus | null): PeerStat
       name: snapshot?.members.find((each) => each.id === id)?.name ?? null,
       state: state === 'connected' && !isOpen ? 'connecting' : state,
       channel: isOpen ? (link?.channel ?? null) : null,
+      path: isOpen ? (link?.path ?? null) : null,
       roundTripMs: own?.roundTripMs ?? null,
     };
   });
@@ -101,11 +102,8 @@ function signalingView(member: LabHandle | null, url: string): PageView['signali
 }
 
 function blockerOf(member: LabHandle | null): PageView['blockedBy'] {
-  if (!hasWebRtc()) return 'no-webrtc';
-  const blocked = (member?.peers() ?? []).filter(({ state }) => state !== 'connected');
-  const answers = blocked.map(({ permission }) => permission);
-  if (answers.includes('prompt')) return 'prompt';
-  return answers.includes('denied') ? 'denied' : null;
+  if (hasWebRtc()) return missingPermission(member?.peers() ?? []);
+  return member !== null && 'hasRelay' in member.signaling ? null : 'no-webrtc';
 }
 
 function nodesOf(member: LabHandle | null): PageView['nodes'] {

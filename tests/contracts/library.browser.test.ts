@@ -376,7 +376,13 @@ describe('clusters of one browser', () => {
     const keys = await deriveKeys(cluster.invitation.slice('#c='.length), app);
     const options = { signalingUrl: null, reconnectMs: [250, 5000] } as const;
     const ignore = (): void => undefined;
-    const links = { addLocal: ignore, removeLink: ignore, probeLink: ignore, setReads: ignore };
+    const links = {
+      addPort: () => null,
+      addLocal: ignore,
+      removeLink: ignore,
+      probeLink: ignore,
+      setReads: ignore,
+    };
     const host = { addChannel: () => null, ...links };
     let answers = 0;
     const peer = new Mesh({ keys, memberId: createId(), ...options, iceServers: [] }, host, {

@@ -3,7 +3,7 @@ import { LEVEL } from '../../src/core/level.ts';
 import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { Pairing } from '../../src/cluster/mesh/pairing.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote.ts';
+import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
 import { createId } from '../../src/runtime/base64url.ts';
 
@@ -58,6 +58,7 @@ function openPage(): Page {
       queueMicrotask(() => mesh.onLink({ type: 'taken', link }));
       return 'worker';
     },
+    addPort: () => null,
     addLocal: ignore,
     removeLink: ignore,
     setReads: (link, reads) => page.reads.set(link, reads),

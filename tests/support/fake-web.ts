@@ -1,7 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import { setImmediate as nextTask } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
-import type { ClientMessage, ServerMessage } from '../../signaling/protocol.ts';
+import { readCircuitFrame, writeCircuitFrame } from '../../signaling/circuit-frames.ts';
+import type { ClientMessage, Ice, ServerMessage } from '../../signaling/protocol.ts';
 
 /** What the mesh needs of a browser and of a signaling server, on fake timers. Each message takes this long. */
 const HOP_MS = 5;
@@ -41,10 +42,14 @@ export class FakeConnection {
   localDescription: RTCSessionDescriptionInit | null = null;
   remoteDescription: RTCSessionDescriptionInit | null = null;
   onicecandidate: ((event: object) => void) | null = null;
+  onicecandidateerror: ((event: object) => void) | null = null;
   oniceconnectionstatechange: (() => void) | null = null;
   ondatachannel: ((event: object) => void) | null = null;
 
-  constructor(private readonly web: FakeWeb) {
+  constructor(
+    private readonly web: FakeWeb,
+    readonly configuration: RTCConfiguration,
+  ) {
     if (web.refusal !== null) throw new Error(web.refusal);
     web.connections.push(this);
   }
@@ -60,11 +65,16 @@ export class FakeConnection {
   createOffer = (): Promise<object> => this.#describe('offer');
   createAnswer = (): Promise<object> => this.#describe('answer');
   addIceCandidate = (): Promise<void> => Promise.resolve();
-  getStats = (): Promise<object[]> => Promise.resolve([{ type: 'candidate-pair', selected: true }]);
+  getStats = (): Promise<Map<string, object>> => Promise.resolve(new Map(Object.entries(this.web.stats)));
 
   setLocalDescription(description: RTCSessionDescriptionInit): Promise<void> {
     this.localDescription = description;
-    if (this.web.hasInterface) later(() => this.onicecandidate?.({ candidate: { candidate: 'host' } }));
+    const { hasInterface, candidateTypes, iceErrors } = this.web;
+    later(() => {
+      for (const type of hasInterface ? candidateTypes : [])
+        this.onicecandidate?.({ candidate: { candidate: `candidate:1 1 udp 1 192.0.2.1 9 typ ${type}` } });
+      for (const error of iceErrors) this.onicecandidateerror?.(error);
+    });
     return Promise.resolve();
   }
 
@@ -107,6 +117,7 @@ export class FakeConnection {
 class FakeSocket extends EventTarget {
   readyState = 0;
   #peer = '';
+  #takesCircuits = false;
 
   constructor(private readonly web: FakeWeb) {
     super();
@@ -119,12 +130,16 @@ class FakeSocket extends EventTarget {
     });
   }
 
-  send(text: string): void {
-    const { room, server, sent } = this.web;
+  send(text: string | Uint8Array<ArrayBuffer>): void {
+    const { room, server, sent, hasRelay, ice } = this.web;
+    if (typeof text !== 'string') {
+      if (server === 'up') this.#forward(text);
+      return;
+    }
     const message = JSON.parse(text) as ClientMessage;
     sent.push(message);
     if (server !== 'up') return;
-    if (message.type === 'ping') this.tell({ type: 'pong' });
+    if (message.type === 'ping') this.tell({ type: 'pong', ...(ice && { ice }) });
     if (message.type === 'relay' && this.web.isRelayed(this.#peer))
       room.get(message.to)?.tell({ type: 'relayed', from: this.#peer, payload: message.payload });
     if (message.type !== 'join') return;
@@ -133,7 +148,9 @@ class FakeSocket extends EventTarget {
       return;
     }
     this.#peer = message.peer;
-    this.tell({ type: 'joined', peers: [...room.keys()].filter((peer) => peer !== message.peer) });
+    this.#takesCircuits = message.circuits === true;
+    const peers = [...room.keys()].filter((peer) => peer !== message.peer);
+    this.tell({ type: 'joined', peers, ...(hasRelay && { circuits: true }), ...(ice && { ice }) });
     for (const other of room.values()) other.tell({ type: 'peer-joined', peer: message.peer });
     room.set(message.peer, this);
   }
@@ -141,6 +158,20 @@ class FakeSocket extends EventTarget {
   tell(message: ServerMessage | string): void {
     const data = typeof message === 'string' ? message : JSON.stringify(message);
     later(() => this.dispatchEvent(new MessageEvent('message', { data })));
+  }
+
+  /** Delivers a payload of a circuit. */
+  pass(from: string, payload: Uint8Array): void {
+    const data = writeCircuitFrame(from, payload).buffer;
+    later(() => this.dispatchEvent(new MessageEvent('message', { data })));
+  }
+
+  #forward(frame: Uint8Array<ArrayBuffer>): void {
+    const { peer: to, payload } = readCircuitFrame(frame);
+    const receiver = this.web.room.get(to);
+    this.web.payloads.push({ from: this.#peer, to, payload });
+    if (receiver !== undefined && receiver.#takesCircuits) this.web.forward(this.#peer, receiver, payload);
+    else if (payload.length > 0) this.pass(to, new Uint8Array());
   }
 
   close(): void {
@@ -177,6 +208,15 @@ export class FakeWeb {
   /** `silent`: sockets stay open, and get no answer. */
   server: 'up' | 'down' | 'silent' = 'up';
   isRelayed: (from: string) => boolean = () => true;
+  /** False: the server is of an earlier release. */
+  hasRelay = false;
+  forward = (from: string, to: FakeSocket, payload: Uint8Array): void => to.pass(from, payload);
+  /** All payloads of circuits that the server has got. */
+  readonly payloads: { from: string; to: string; payload: Uint8Array }[] = [];
+  ice: Ice | null = null;
+  candidateTypes = ['host'];
+  iceErrors: { url: string; errorCode: number; errorText: string }[] = [];
+  stats: Record<string, object> = { pair: { type: 'candidate-pair', selected: true } };
   joinRefusal: ServerMessage | null = null;
   readonly room = new Map<string, FakeSocket>();
   /** When each socket was created, and all that the sockets have sent. */
@@ -205,7 +245,7 @@ export class FakeWeb {
     const constructs = (create: (first: never) => object): unknown =>
       new Proxy(Object, { construct: (_, [first]: never[]) => create(first as never) });
     const globals = {
-      RTCPeerConnection: constructs(() => new FakeConnection(this)),
+      RTCPeerConnection: constructs((configuration) => new FakeConnection(this, configuration)),
       RTCSessionDescription: constructs((init) => init),
       RTCIceCandidate: constructs((init) => init),
       WebSocket: Object.assign(FakeSocket.bind(null, this), { OPEN: 1 }),
@@ -221,9 +261,9 @@ export class FakeWeb {
       },
     };
     for (const [name, value] of Object.entries(globals)) vi.stubGlobal(name, value);
-    for (const method of ['encrypt', 'decrypt'] as const) {
-      const real = crypto.subtle[method].bind(crypto.subtle);
-      vi.spyOn(crypto.subtle, method).mockImplementation((...given) => {
+    for (const method of ['encrypt', 'decrypt', 'importKey', 'deriveKey'] as const) {
+      const real = crypto.subtle[method].bind(crypto.subtle) as (...given: unknown[]) => Promise<never>;
+      vi.spyOn(crypto.subtle, method).mockImplementation((...given: unknown[]) => {
         const work = real(...given);
         this.#encrypting.add(work);
         return work;

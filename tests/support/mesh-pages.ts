@@ -1,14 +1,26 @@
 import { onTestFinished } from 'vitest';
 import { Mesh, type MeshOptions } from '../../src/cluster/mesh/mesh.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote.ts';
+import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
 import { deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
 import type { SignalingState } from '../../src/cluster/mesh/signaling-client.ts';
+import { PortCarrier } from '../../src/transport/port.ts';
 import { FakeWeb, type FakeConnection } from './fake-web.ts';
 
 /** The page with the later letter dials. */
 export const pageOf = (name: string): string => name.padEnd(16, '-');
 export const memberOf = (name: string): string => `member-${name}`.padEnd(16, '-');
 const nameOf = (page: string): string => page.replace(/-+$/, '');
+
+/** Ports that deliver in a microtask. Real ones do not follow the fake time. */
+function createPorts(): [MessagePort, MessagePort] {
+  const portTo = (other: () => MessagePort): MessagePort => {
+    const postMessage = (data: unknown): void =>
+      queueMicrotask(() => void other().onmessage?.({ data } as MessageEvent));
+    return { postMessage, close: () => undefined } as unknown as MessagePort;
+  };
+  const ports: [MessagePort, MessagePort] = [portTo(() => ports[1]), portTo(() => ports[0])];
+  return ports;
+}
 
 /** A page with a mesh, and without a node. */
 export class MeshPage {
@@ -17,6 +29,9 @@ export class MeshPage {
   takesChannels = true;
   /** The links that the worker has, with what the other node reads. */
   readonly links = new Map<string, unknown>();
+  /** The worker's ends of the circuits, by link, and the frames that they have received. */
+  readonly carriers = new Map<string, PortCarrier>();
+  readonly frames: Uint8Array[] = [];
   readonly probed: string[] = [];
   readonly greetings: string[] = [];
   readonly messages: { from: string; message: object; link: string | null }[] = [];
@@ -38,6 +53,14 @@ export class MeshPage {
         if (this.takesChannels) queueMicrotask(() => this.mesh.onLink({ type: 'taken', link }));
         return 'worker';
       },
+      addPort: (link) => {
+        this.links.set(link, null);
+        const [ofPage, ofWorker] = createPorts();
+        const carrier = new PortCarrier(ofWorker);
+        carrier.onFrame = (frame) => this.frames.push(frame);
+        this.carriers.set(link, carrier);
+        return ofPage;
+      },
       addLocal: (link) => this.links.set(link, null),
       removeLink: (link) => this.links.delete(link),
       setReads: (link, reads) => this.links.set(link, reads),
@@ -58,7 +81,7 @@ export class MeshPage {
   get peers(): Record<string, string> {
     const peers = this.mesh.peers();
     const statesOf = (list: typeof peers): Record<string, string> =>
-      Object.fromEntries(list.map(({ page, state, link }) => [nameOf(page), link?.channel ?? state]));
+      Object.fromEntries(list.map(({ page, state, link }) => [nameOf(page), link?.path ?? state]));
     const shown = JSON.stringify(statesOf(JSON.parse(this.#shown) as typeof peers));
     if (shown !== JSON.stringify(statesOf(peers))) throw new Error(`${this.name} still shows ${shown}`);
     return statesOf(peers);

@@ -309,7 +309,15 @@ export function member(name: string, change: Partial<MemberStatus> = {}): Member
 }
 
 export function peer(name: string, change: Partial<PeerStatus> = {}): PeerStatus {
-  return { id: id(name), name, state: 'connected', channel: 'worker', roundTripMs: 0.6, ...change };
+  return {
+    id: id(name),
+    name,
+    state: 'connected',
+    channel: 'worker',
+    path: 'direct',
+    roundTripMs: 0.6,
+    ...change,
+  };
 }
 
 /** A write that was acknowledged, and a read after it that did not see it. */

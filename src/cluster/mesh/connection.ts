@@ -1,6 +1,8 @@
 import type { Instance, SignalData } from 'simple-peer';
 import Peer from 'simple-peer/simplepeer.min.js';
+import { noteCandidate, UNAUTHORIZED, usesTurn, type IceReport } from './ice-report.ts';
 import { queryNetworkPermission, untilAnswered } from './network-permission.ts';
+import { Path } from './path.ts';
 
 /**
  * The id of the channel for consensus traffic. It is separate from simple-peer's channel so that the page can
@@ -22,8 +24,6 @@ const ANSWER_TIMEOUT_MS = 120_000;
 const ANSWERED_MS = 5000;
 /** How long a single signal waits for more candidates after the first one: a server may not answer. */
 const GATHER_TIMEOUT_MS = 2000;
-/** The control channel takes no more than this at once. Chromium closes a channel whose buffer exceeds 16 MB. */
-const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
 /** What every browser takes as one message, if it does not say how much it takes. */
 const MESSAGE_BYTES = 64 * 1024;
 
@@ -50,31 +50,30 @@ const MAX_EARLY = 64;
 
 /**
  * One WebRTC connection to another tab. simple-peer's channel carries control messages. A second channel carries
- * consensus traffic. The owner sets the handlers in the task that creates the connection.
+ * consensus traffic.
  */
-export class Connection {
+export class Connection extends Path {
   onSignal: (data: SignalData) => void = () => undefined;
-  onOpen: () => void = () => undefined;
   /** ICE gets no answers on the path, or gets them again. */
   onDisturbed: (isDisturbed: boolean) => void = () => undefined;
   /** Whether the browser lets the page connect in the local network. Only told if ICE does not begin. */
   onPermission: (state: PermissionState) => void = () => undefined;
-  /** The browser refuses to create a connection. `onClose` follows. */
-  onUnable: (reason: string) => void = () => undefined;
-  /** Called once. */
-  onClose: () => void = () => undefined;
+  /** The browser refuses to create a connection, or a TURN server refuses the credentials. */
+  onRefused: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
+  /** `kind` has changed. */
+  onKind: () => void = () => undefined;
 
   readonly link: string;
   readonly startedAt = performance.now();
-  /** How frames of consensus travel. Null: there is no worker. */
+  kind: 'direct' | 'turn' = 'direct';
   readonly channel: 'worker' | 'relay' | null = null;
   /** The worker has received its channel. */
   isTaken = false;
+  readonly ice = { own: [] as string[], other: [] as string[], errors: [] as IceReport['errors'][number][] };
   readonly #peer: Instance;
   #timer: ReturnType<typeof setTimeout>;
   #candidateTimer: ReturnType<typeof setTimeout> | undefined;
   #permissionTimer: ReturnType<typeof setTimeout> | undefined;
-  #onControl: ((text: string) => void) | null = null;
   /** What came before anybody listened. The other side may be open earlier, and greets at once. */
   #early: string[] = [];
   #isOpen = false;
@@ -82,6 +81,7 @@ export class Connection {
   #isClosed = false;
 
   constructor({ link, initiator, iceServers, addChannel, carriedWithinMs }: ConnectionOptions) {
+    super();
     this.link = link;
     const trickle = carriedWithinMs === undefined;
     const config = { iceServers };
@@ -96,11 +96,13 @@ export class Connection {
     if (connection !== undefined) {
       const channel = connection.createDataChannel('raft', { negotiated: true, id: RAFT_CHANNEL_ID });
       this.channel = addChannel(link, channel);
+      connection.onicecandidateerror = (event) => this.#onIceError(event);
     }
     let hasCandidate = false;
     this.#peer.on('signal', (data) => {
       if (data.type === 'candidate' || !trickle) hasCandidate = true;
       else this.#candidateTimer ??= setTimeout(() => hasCandidate || this.close(), CANDIDATE_TIMEOUT_MS);
+      noteCandidate(this.ice.own, data);
       this.onSignal(data);
     });
     this.#peer.on('connect', () => {
@@ -108,24 +110,26 @@ export class Connection {
       clearTimeout(this.#timer);
       // Bypasses simple-peer's stream, which sets two timers for each message.
       withFields(this.#peer)._channel.onmessage = ({ data }) => this.#onData(data);
+      // ICE may go on to a better pair of candidates. Not every browser tells that.
+      const ice = connection?.sctp?.transport.iceTransport;
+      if (ice) ice.onselectedcandidatepairchange = () => void this.#findKind();
+      void this.#findKind();
       this.onOpen();
     });
     this.#peer.on('data', (data: unknown) => this.#onData(data));
     this.#peer.on('iceStateChange', (state: unknown) => this.#onIceState(state));
     this.#peer.on('error', ({ message }) => {
-      if (connection === undefined) this.onUnable(message);
+      if (connection === undefined) this.onRefused('connection', `the browser cannot create it: ${message}`);
       this.close();
     });
     this.#peer.on('close', () => this.close());
     this.#timer = setTimeout(() => this.close(), carriedWithinMs ?? CONNECT_TIMEOUT_MS);
   }
 
-  /** Gets all control messages, also those that came before. */
-  set onControl(listener: (text: string) => void) {
-    this.#onControl = listener;
-    // The listener may not be ready before this task has ended.
+  /** Passes the messages on that came before `onControl` was set. Its owner may not be ready before this task has ended. */
+  deliverEarly(): void {
     queueMicrotask(() => {
-      for (const text of this.#early.splice(0)) listener(text);
+      for (const text of this.#early.splice(0)) this.onControl?.(text);
     });
   }
 
@@ -140,6 +144,7 @@ export class Connection {
   /** Takes data from the other side's `onSignal`. Invalid data closes the connection. */
   signal(data: SignalData): void {
     if (this.#isClosed) return;
+    noteCandidate(this.ice.other, data);
     if (data.type === 'candidate')
       this.#permissionTimer ??= setTimeout(() => void this.#checkPermission(), HELD_BACK_MS);
     try {
@@ -149,17 +154,14 @@ export class Connection {
     }
   }
 
-  /** The most bytes that the other side takes as one message. */
   get maxMessageBytes(): number {
     return withFields(this.#peer)._pc?.sctp?.maxMessageSize ?? MESSAGE_BYTES;
   }
 
-  /** Whether the buffer has room for so many more bytes. */
-  hasRoomFor(bytes: number): boolean {
-    return this.isOpen && withFields(this.#peer)._channel.bufferedAmount + bytes <= MAX_BUFFERED_BYTES;
+  get bufferedBytes(): number {
+    return this.isOpen ? withFields(this.#peer)._channel.bufferedAmount : 0;
   }
 
-  /** The caller keeps to `maxMessageBytes`. */
   sendControl(text: string): boolean {
     if (!this.isOpen) return false;
     try {
@@ -179,6 +181,23 @@ export class Connection {
     clearTimeout(this.#permissionTimer);
     this.#peer.destroy();
     this.onClose();
+  }
+
+  #onIceError({ url, errorCode: code, errorText: text }: RTCPeerConnectionIceErrorEvent): void {
+    // Each network interface reports the same error.
+    if (this.ice.errors.some((known) => known.url === url && known.code === code)) return;
+    this.ice.errors.push({ url, code, text });
+    if (code === UNAUTHORIZED) this.onRefused('turn', `${url} rejects the credentials`);
+  }
+
+  async #findKind(): Promise<void> {
+    const stats = await withFields(this.#peer)
+      ._pc?.getStats()
+      .catch(() => null);
+    const kind = stats && usesTurn(stats) ? 'turn' : 'direct';
+    if (kind === this.kind || this.#isClosed) return;
+    this.kind = kind;
+    this.onKind();
   }
 
   #onIceState(state: unknown): void {
@@ -208,7 +227,7 @@ export class Connection {
 
   #onData(data: unknown): void {
     if (typeof data !== 'string' || this.#isClosed) return;
-    if (this.#onControl !== null) this.#onControl(data);
+    if (this.onControl !== null) this.onControl(data);
     else if (this.#early.length < MAX_EARLY) this.#early.push(data);
   }
 }

@@ -1,9 +1,9 @@
-import type { Connection } from './connection.ts';
 import { PART_CHARS, type Readable } from './messages.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
+import { MAX_BUFFERED_BYTES, type Path } from './path.ts';
 
-/** What it needs of a connection. */
-export type ControlChannel = Pick<Connection, 'isOpen' | 'maxMessageBytes' | 'hasRoomFor' | 'sendControl'>;
+/** What it needs of a path. */
+export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedBytes' | 'sendControl'>;
 
 /** How many large messages may wait for the other page's greeting. */
 const MAX_WAITING = 8;
@@ -29,25 +29,25 @@ export class ControlSender {
     this.#waiting = [];
   }
 
-  onGreeted(connection: ControlChannel | null, reads: readonly string[]): void {
+  onGreeted(path: ControlPath, reads: readonly string[]): void {
     this.#reads = reads;
     const waiting = this.#waiting;
     this.#waiting = [];
-    if (connection !== null) for (const text of waiting) this.send(connection, text);
+    for (const text of waiting) this.send(path, text);
   }
 
   /** False: the message was not sent. */
-  send(connection: ControlChannel, text: string): boolean {
-    if (text.length <= PART_CHARS) return connection.sendControl(text);
+  send(path: ControlPath, text: string): boolean {
+    if (text.length <= PART_CHARS) return path.sendControl(text);
     const bytes = new TextEncoder().encode(text).length;
     if (text.length > MAX_MESSAGE_CHARS) return this.#refuse(bytes, 'no tab takes so much at once');
-    if (connection.isOpen && !connection.hasRoomFor(bytes))
+    if (path.isOpen && path.bufferedBytes + bytes > MAX_BUFFERED_BYTES)
       return this.#refuse(bytes, 'the connection is too slow for it');
     if (this.reads('part')) {
-      for (const part of splitMessage(text)) if (!connection.sendControl(JSON.stringify(part))) return false;
+      for (const part of splitMessage(text)) if (!path.sendControl(JSON.stringify(part))) return false;
       return true;
     }
-    if (bytes <= connection.maxMessageBytes) return connection.sendControl(text);
+    if (bytes <= path.maxMessageBytes) return path.sendControl(text);
     if (this.#reads !== null || this.#waiting.length >= MAX_WAITING)
       return this.#refuse(bytes, 'the other tab runs an older release; reload that tab');
     this.#waiting.push(text);

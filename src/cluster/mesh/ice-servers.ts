@@ -20,14 +20,24 @@ export class IceServers {
   #renewal: Promise<void> | null = null;
   #hasFailed = false;
 
-  /** `ask` null: the servers never change. */
+  /** `own` null: the page has none of its own, and takes those of the signaling server. `ask` null: it never asks. */
   constructor(
-    servers: readonly RTCIceServer[],
+    private readonly own: readonly RTCIceServer[] | null,
     private readonly ask: AskForIceServers | null,
     private readonly onFailure: (reason: string) => void,
   ) {
-    this.list = [...servers];
-    this.#askedAt = servers.length === 0 ? -Infinity : Date.now();
+    this.list = [...(own ?? [])];
+    this.#askedAt = this.list.length === 0 ? -Infinity : Date.now();
+  }
+
+  /** Takes the servers of the signaling server, unless the page has its own. Throws a `TypeError` for invalid ones. */
+  offer(servers: RTCIceServer[]): void {
+    if (this.own === null) this.#replace(servers);
+  }
+
+  #replace(servers: RTCIceServer[]): void {
+    checkIceServers(servers);
+    this.list.splice(0, this.list.length, ...servers);
   }
 
   /** The servers never change, or they are new enough. */
@@ -45,9 +55,7 @@ export class IceServers {
 
   async #renew(ask: AskForIceServers): Promise<void> {
     try {
-      const servers = readIceServers(await within(ANSWER_TIMEOUT_MS, ask));
-      checkIceServers(servers);
-      this.list.splice(0, this.list.length, ...servers);
+      this.#replace(readIceServers(await within(ANSWER_TIMEOUT_MS, ask)));
       this.#hasFailed = false;
     } catch (error) {
       if (!this.#hasFailed) this.onFailure(messageOf(error));

@@ -30,7 +30,7 @@ export class LocalNetwork {
   ) {
     this.#channel = new BroadcastChannel(`tabraft/${clusterId}/pages`);
     this.#channel.addEventListener('message', ({ data }) => this.#onMessage(data));
-    void this.#holdLock();
+    this.#holdLock().catch(ignoreAbort);
   }
 
   openLink(page: string, link: string): void {
@@ -54,9 +54,7 @@ export class LocalNetwork {
         this.#watching.delete(controller);
         callback();
       })
-      .catch((error: unknown) => {
-        if (!controller.signal.aborted) throw error;
-      });
+      .catch(ignoreAbort);
     return () => {
       controller.abort();
       this.#watching.delete(controller);
@@ -113,6 +111,11 @@ export class LocalNetwork {
   #post(message: LocalMessage): void {
     if (!this.#release.signal.aborted) this.#channel.postMessage(message);
   }
+}
+
+/** A request that this page has cancelled rejects. WebKit also rejects all when the page enters the back/forward cache. */
+function ignoreAbort(error: unknown): void {
+  if (!(error instanceof DOMException && error.name === 'AbortError')) throw error;
 }
 
 function lockName(page: string): string {

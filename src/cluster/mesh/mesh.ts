@@ -13,7 +13,8 @@ import {
   type SignalMessage,
 } from './messages.ts';
 import { Neighbourhood } from './neighbourhood.ts';
-import { Remote, type LinkHost, type LinkState, type RemoteContext } from './remote.ts';
+import { Remote } from './remote.ts';
+import type { LinkHost, LinkState, RemoteContext } from './remote-context.ts';
 import { seal, unseal, type ClusterKeys } from './secret.ts';
 import { SignalingClient, type SignalingState } from './signaling-client.ts';
 import { Switchboard, type Acquaintance } from './switchboard.ts';
@@ -24,10 +25,12 @@ export interface MeshOptions {
   readonly memberId: string;
   readonly iceServers: RTCIceServer[];
   /** Replaces what `iceServers` holds before it expires. Absent: it never does. */
-  readonly renewer?: Pick<IceServers, 'isFresh' | 'renew'>;
+  readonly renewer?: Pick<IceServers, 'isFresh' | 'renew' | 'offer'>;
   /** Null: only tabs of this browser find each other. */
   readonly signalingUrl: string | null;
   readonly reconnectMs: readonly [number, number];
+  /** False: no path goes through the signaling server. */
+  readonly relay?: boolean | undefined;
   /** This page's id. Absent: a random one. */
   readonly page?: string;
   /** Whether this page connects to that one. Absent: it connects to those that its member needs. */
@@ -61,6 +64,8 @@ export interface PeerView {
   readonly isLocal: boolean;
   /** Whether the browser lets this page connect in the local network. Null: this has not mattered. */
   readonly permission: PermissionState | null;
+  /** Absent: no attempt at WebRTC has got far enough. */
+  readonly ice?: Remote['ice'];
 }
 
 /** So many connections are set up at once. The others wait, so that a class that comes in does not stop the tab. */
@@ -92,6 +97,9 @@ export class Mesh {
   /** Sealing and unsealing are asynchronous. These promises keep signals in order in both directions. */
   #sealing = Promise.resolve();
   #unsealing = Promise.resolve();
+  /** The control message that ends each circuit in `leaveRoom`. */
+  #lastWords: string | null = null;
+  #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
   readonly #onOnline = (): void => {
     for (const remote of this.#remotes.values()) remote.onOnline();
@@ -126,27 +134,32 @@ export class Mesh {
       onHere: (page) => this.#onHere(page),
       onOpen: (page, link) => this.#remotes.get(page)?.onLocalOpen(link),
       onControl: (page, link, text) => this.#remotes.get(page)?.onLocalControl(link, text),
-      onClose: (page, link) => this.#remotes.get(page)?.onLocalClose(link),
+      onClose: (page, link) => this.#remotes.get(page)?.onLink(link, 'closed'),
       onRefused: () => handlers.onRefused('local', 'a message within this browser does not parse'),
     });
     this.#context = {
       self: this.self,
       memberId: options.memberId,
+      keys: options.keys,
       iceServers: options.iceServers,
       host,
       local: this.#local,
       signalPath: (page) => this.#signalPath(page),
+      mayUseWebRtc: (page) => hasWebRtc() && !this.#isDirectBlocked(page),
+      hasRelay: (page) => 'hasRelay' in this.#signalingState && this.#listed.has(page),
       needs: (page) => this.#needs(page),
       sendSignal: (page, message) => this.#sendSignal(page, message),
+      sendCircuit: (page, payload) => this.#signaling?.sendCircuit(page, payload),
       onControl: (page, message) => this.#onControl(page, message),
       onOther: (page, message, link) => {
         if (handlers.onMessage?.(page, message, link) !== true) this.#answerUnknown(page, message);
         handlers.onChange();
       },
-      onRefused: (page) => handlers.onRefused('control', `a control message of ${page} does not parse`),
-      onUnsent: (reason) => handlers.onRefused('size', reason),
-      onUnable: (reason) => handlers.onRefused('connection', `the browser cannot create it: ${reason}`),
-      onConnected: (page) => handlers.onConnected(page),
+      onRefused: (what, reason) => handlers.onRefused(what, reason),
+      onConnected: (page) => {
+        if (this.#lastWords !== null) this.#remotes.get(page)?.circuit?.setLastWords(this.#lastWords);
+        handlers.onConnected(page);
+      },
       onDisturbed: () => this.#signaling?.check(),
       onLost: (page) => this.#onLost(page),
       onChange: () => {
@@ -171,6 +184,7 @@ export class Mesh {
         link: remote.link,
         isLocal: remote.isLocal,
         permission: remote.permission,
+        ice: remote.ice,
       }));
   }
 
@@ -196,8 +210,21 @@ export class Mesh {
     if (remote !== undefined) this.#forget(remote);
   }
 
-  /** The server no longer shows this page to newcomers. Open connections stay. */
+  /** Prepares the message that `leaveRoom` sends over each circuit. Other messages leave a circuit only in a later task. */
+  setLastWords(message: object): void {
+    this.#lastWords = JSON.stringify(message);
+    for (const { circuit } of this.#remotes.values()) circuit?.setLastWords(this.#lastWords);
+  }
+
+  /** For tests of apps: this page does without WebRTC towards the pages for which the function returns true now. */
+  blockDirect(isBlocked: (page: string) => boolean): void {
+    this.#isDirectBlocked = isBlocked;
+    for (const remote of [...this.#remotes.values()]) remote.review();
+  }
+
+  /** The server no longer shows this page to newcomers. Circuits close, and other paths stay. */
   leaveRoom(): void {
+    for (const { circuit } of [...this.#remotes.values()]) circuit?.sayLastWords();
     this.#signaling?.close();
   }
 
@@ -289,23 +316,34 @@ export class Mesh {
   }
 
   #openSignaling(): SignalingClient | null {
-    const { signalingUrl, reconnectMs, keys } = this.options;
+    const { signalingUrl, reconnectMs, keys, relay = true, renewer } = this.options;
     if (signalingUrl === null) {
       this.#signalingState = { state: 'none' };
       return null;
     }
-    const options = { url: signalingUrl, room: keys.clusterId, peer: this.self, reconnectMs };
+    const options = { url: signalingUrl, room: keys.clusterId, peer: this.self, reconnectMs, relay };
     return new SignalingClient(options, {
       onState: (state) => {
         this.#signalingState = state;
+        for (const page of this.#listed) this.#endCircuit(page);
         this.handlers.onSignaling(state);
       },
       onPeers: (pages) => this.#onPeers(pages),
       onPeerJoined: (page) => this.#onListed(page),
       onPeerLeft: (page) => this.#onUnlisted(page),
       onRelayed: (page, payload) => this.#onRelayed(page, payload),
+      onCircuit: (page, payload) => this.#remotes.get(page)?.onCircuit(payload),
+      onIceServers: (servers) => {
+        try {
+          renewer?.offer(servers);
+        } catch (error) {
+          this.handlers.onRefused('signaling', `the server’s ${messageOf(error)}`);
+        }
+      },
       onRefused: (code, reason) => {
-        if (code !== 'no-such-peer') this.handlers.onRefused('signaling', reason);
+        // Each limit of the relay has its own counter and warning.
+        if (code !== 'no-such-peer')
+          this.handlers.onRefused(code.startsWith('relay-') ? code : 'signaling', reason);
       },
     });
   }
@@ -336,6 +374,7 @@ export class Mesh {
   #onListed(page: string): void {
     const remote = this.#remote(page);
     if (remote === null) return;
+    this.#endCircuit(page);
     this.#listed.add(page);
     this.#neighbourhood.reach(remote);
     this.handlers.onChange();
@@ -343,7 +382,13 @@ export class Mesh {
 
   #onUnlisted(page: string): void {
     this.#listed.delete(page);
+    this.#endCircuit(page);
     this.#forgetIfGone(page);
+  }
+
+  /** A circuit ends with the socket of either page. */
+  #endCircuit(page: string): void {
+    this.#remotes.get(page)?.onCircuit(new Uint8Array());
   }
 
   #onHere(page: string): void {
@@ -418,7 +463,6 @@ export class Mesh {
   }
 
   #signalPath(page: string): 'server' | 'tabs' | 'pending' | 'none' {
-    if (!hasWebRtc()) return 'none';
     const { renewer } = this.options;
     if (renewer?.isFresh === false) {
       void renewer.renew();

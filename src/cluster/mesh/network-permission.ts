@@ -14,6 +14,14 @@ export async function queryNetworkPermission(): Promise<PermissionStatus | null>
   return null;
 }
 
+/** Whether the permission keeps this page from a tab to which it has no other path. */
+export function missingPermission(
+  peers: readonly { readonly state: string; readonly permission: PermissionState | null }[],
+): 'prompt' | 'denied' | null {
+  const answers = peers.filter(({ state }) => state !== 'connected').map(({ permission }) => permission);
+  return (['prompt', 'denied'] as const).find((answer) => answers.includes(answer)) ?? null;
+}
+
 /** Resolves once the user has answered, or after `timeoutMs`. */
 export async function untilAnswered(permission: PermissionStatus, timeoutMs: number): Promise<void> {
   await new Promise<unknown>((resolve) => {

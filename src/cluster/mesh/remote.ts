@@ -1,122 +1,89 @@
 import { createId } from '../../runtime/base64url.ts';
-import type { Capabilities } from '../../node/contract.ts';
-import { hasWebRtc } from '../browser/needs.ts';
-import { Connection, type AddChannel } from './connection.ts';
-import { ControlSender } from './control-sender.ts';
-import type { LocalNetwork } from './local-network.ts';
-import {
-  FIRST_READS,
-  OWN_READS,
-  parseControl,
-  READS,
-  type ControlMessage,
-  type Readable,
-  type SignalMessage,
-} from './messages.ts';
-import { PartJoiner } from './parts.ts';
-
-/** Runs the consensus links: this page's worker. */
-export interface LinkHost {
-  readonly addChannel: AddChannel;
-  addLocal(link: string, self: string, page: string): void;
-  removeLink(link: string): void;
-  /** The page at the other end has said what its node reads. */
-  setReads(link: string, reads: Capabilities): void;
-  /** Asks the member at the other end for an answer. If nothing comes soon, the worker reports the link as silent. */
-  probeLink(link: string): void;
-}
-
-/** What the worker reports about a link. */
-export type LinkState = 'taken' | 'closed' | 'silent';
-
-export interface RemoteContext {
-  /** This page's id. The page with the larger id dials the other one. */
-  readonly self: string;
-  readonly memberId: string;
-  readonly iceServers: RTCIceServer[];
-  readonly host: LinkHost;
-  readonly local: LocalNetwork;
-  /**
-   * How a signal can reach `page`. `tabs`: through another tab, which may turn out to have no connection to `page`.
-   * `pending`: the signaling server has not answered yet, the STUN and TURN servers are being renewed, or this page is
-   * busy with other connections.
-   */
-  signalPath(page: string): 'server' | 'tabs' | 'pending' | 'none';
-  /** Whether this page must be connected to that one. */
-  needs(page: string): boolean;
-  sendSignal(page: string, message: SignalMessage): void;
-  /** `link` belongs to the connection that carried the message. */
-  onControl(page: string, message: Exclude<ControlMessage, { type: 'part' }>, link: string): void;
-  /** A message that is not about connections. */
-  onOther(page: string, message: object, link: string): void;
-  /** A control message that does not parse. */
-  onRefused(page: string): void;
-  /** A control message that the page cannot take. */
-  onUnsent(reason: string): void;
-  /** This browser refuses to create a connection. */
-  onUnable(reason: string): void;
-  onConnected(page: string): void;
-  /** The network may have changed: a path gets no answers. */
-  onDisturbed(): void;
-  /** No connection to the page is open, and no attempt at one is under way. */
-  onLost(page: string): void;
-  onChange(): void;
-}
+import { Circuit, isOpening } from './circuit.ts';
+import { Connection } from './connection.ts';
+import { ControlChannel } from './control-channel.ts';
+import { iceProblemOf, type IceProblem, type IceReport } from './ice-report.ts';
+import { LocalPath } from './local-path.ts';
+import type { Readable, SignalMessage } from './messages.ts';
+import type { LinkChannel, Path, PathKind } from './path.ts';
+import type { LinkState, RemoteContext } from './remote-context.ts';
 
 /** The pause before the next attempt. It doubles with each failure. */
 const REDIAL_MS = { first: 500, most: 10_000 };
 /** How long the side that does not dial waits before it asks to be dialled. */
 const PATIENCE_MS = 2000;
-/** How often WebRTC is tried while a local link replaces it. */
+/** How long WebRTC may take before a fallback opens. */
+const HEAD_START_MS = 1200;
+/** The pause between attempts at WebRTC while a fallback is open. */
 const UPGRADE_MS = 15_000;
+/** How long a fallback stays open after WebRTC has replaced it. The nodes move to the new link meanwhile. */
+const OVERLAP_MS = 2000;
 /** A request to dial that arrives this soon after an attempt started has crossed it on the way. */
 const CROSSING_MS = 1000;
 /** So soon after a change of network, a browser may still offer the old address. Then the next attempt succeeds. */
 const STALE_NETWORK_MS = 2000;
 /** If the worker has not received a channel after this time, the channel was lost in the transfer. */
 const TAKEN_TIMEOUT_MS = 10_000;
-/** An attempt that takes longer than this does not keep others waiting. */
+/** An attempt that takes longer than this does not keep others waiting. It has its candidates by then. */
 const BUSY_MS = 3000;
 /** How often to check whether a path is still pending. */
 const PENDING_MS = 200;
 
-/** Another tab's page and the path to it: a WebRTC connection, or a link within this browser. */
+type Timer = 'dial' | 'fallback' | 'overlap' | 'taken';
+
+/**
+ * Another tab's page, and the choice of a path to it (docs/decisions/0057). WebRTC comes first and is always retried. The
+ * fallback is a local path within one browser, and a circuit otherwise. It never replaces a connection that works.
+ */
 export class Remote {
-  memberId: string | null = null;
   /** The page has announced itself within this browser. */
   isLocal = false;
   /** Whether the browser lets this page connect in the local network. Null: this has not mattered. */
   permission: PermissionState | null = null;
-  /** Open. */
-  #connection: Connection | null = null;
-  /** Replaces the open connection, if there is one, as soon as it is open itself. */
+  /** Open, and in use. */
+  #path: Path | null = null;
+  /** A fallback that `#path` has replaced, and that has not closed yet. */
+  #replaced: Path | null = null;
+  /** Replaces `#path` as soon as it is open. */
   #attempt: Connection | null = null;
+  /** The newest circuit. It may be opening, or be one of the paths above. */
+  #circuit: Circuit | null = null;
+  /** Payloads do not name their circuit, so only the newest one may send. */
+  #circuitNumber = 0;
   /** The link that was open when this device changed its network. */
   #movedLink: string | null = null;
   /** The last link that the worker reported as silent. */
   #silentLink: string | null = null;
-  #localLink: { readonly link: string; readonly unwatch: () => void } | null = null;
-  readonly #sender: ControlSender;
-  #joiner = new PartJoiner();
+  /** What ICE found in the last attempt that failed. */
+  #failedIce: IceReport | null = null;
+  readonly #control: ControlChannel;
   #failures = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** How many fallbacks this page has tried to open since a path last opened. */
+  #fallbacks = 0;
+  /** The last path was a fallback, so WebRTC has had its head start. */
+  #hasFallenBack = false;
   /** When this page last asked the other one to dial (`performance.now`). */
   #askedAt = Number.NEGATIVE_INFINITY;
-  #takenTimer: ReturnType<typeof setTimeout> | undefined;
+  readonly #timers = new Map<Timer, ReturnType<typeof setTimeout>>();
   #isClosed = false;
 
   constructor(
     readonly page: string,
     private readonly context: RemoteContext,
   ) {
-    this.#sender = new ControlSender((reason) => context.onUnsent(reason));
+    this.#control = new ControlChannel(page, context);
+  }
+
+  /** Null: the page has not greeted yet. */
+  get memberId(): string | null {
+    return this.#control.memberId;
   }
 
   get isConnected(): boolean {
-    return this.#connection !== null || this.#localLink !== null;
+    return this.#path !== null;
   }
 
-  /** How many attempts to connect have failed in a row. */
+  /** How many attempts at WebRTC have failed in a row. */
   get failures(): number {
     return this.#failures;
   }
@@ -136,25 +103,40 @@ export class Remote {
   }
 
   /** The link that consensus uses, and how its frames travel. */
-  get link(): { id: string; channel: 'worker' | 'relay' | 'local' } | null {
-    const { link, channel = null } = this.#connection ?? {};
-    if (link !== undefined && channel !== null) return { id: link, channel };
-    return this.#localLink === null ? null : { id: this.#localLink.link, channel: 'local' };
+  get link(): { id: string; channel: LinkChannel; path: PathKind } | null {
+    const path = this.#path;
+    return path?.channel ? { id: path.link, channel: path.channel, path: path.kind } : null;
+  }
+
+  /** What ICE has found, and why WebRTC does not open. Null: no attempt has got that far. */
+  get ice(): (IceReport & { readonly problem: IceProblem | null }) | null {
+    if (this.#connection !== null) return { ...this.#connection.ice, problem: null };
+    const attempt = this.#attempt;
+    const report =
+      this.#failedIce ?? (attempt && !isYounger(attempt.startedAt, BUSY_MS) ? attempt.ice : null);
+    return report && { ...report, problem: iceProblemOf(report, this.permission, this.context.iceServers) };
   }
 
   /** A connection is being set up. */
   get isTrying(): boolean {
-    const startedAt = this.#attempt?.startedAt ?? this.#askedAt;
-    return !this.isConnected && performance.now() - startedAt < BUSY_MS;
+    return this.#connection === null && isYounger(this.#attempt?.startedAt ?? this.#askedAt, BUSY_MS);
   }
 
-  /** There is no connection, and this page does nothing to get one. */
+  /** There is no path, and this page does nothing to get one. */
   get isIdle(): boolean {
-    return !this.isConnected && this.#attempt === null && this.#timer === undefined;
+    return !this.isConnected && this.#attempt === null && !this.#timers.has('dial');
   }
 
   get #dials(): boolean {
     return this.context.self > this.page;
+  }
+
+  get #connection(): Connection | null {
+    return this.#path instanceof Connection ? this.#path : null;
+  }
+
+  get #lacksPath(): boolean {
+    return this.#path === null || this.isDoubted;
   }
 
   /**
@@ -163,90 +145,91 @@ export class Remote {
    */
   reach(delayMs = 0, isWaiting = false): void {
     this.#failures = 0;
+    this.#fallbacks = 0;
     this.#plan(this.#dials || this.isDoubted || isWaiting ? delayMs : PATIENCE_MS);
   }
 
-  /** Ends the connection, because both pages do without it. */
+  /** Ends all paths, because both pages do without them. */
   hangUp(): void {
-    this.#connection?.close();
-    const { link } = this.#localLink ?? {};
-    if (link === undefined) return;
-    this.#hangUpLocal();
-    this.context.onLost(this.page);
-    this.context.onChange();
+    for (const path of [this.#attempt, this.#replaced, this.#circuit, this.#path]) path?.close();
   }
 
   /** The message is plain data with a `type`. False: it was not sent. */
   send(message: object): boolean {
-    const text = JSON.stringify(message);
-    if (this.#connection !== null) return this.#sender.send(this.#connection, text);
-    if (this.#localLink === null) return false;
-    this.context.local.sendControl(this.page, this.#localLink.link, text);
-    return true;
+    return this.#path !== null && this.#control.send(this.#path, message);
   }
 
   /** Whether the page understands a message type that old releases do not know. */
   reads(type: Readable): boolean {
-    return this.#sender.reads(type);
+    return this.#control.reads(type);
+  }
+
+  /** Null: this page has no open circuit to that one. */
+  get circuit(): Circuit | null {
+    return this.#circuit?.isOpen === true ? this.#circuit : null;
   }
 
   onSignal(message: SignalMessage): void {
-    if (!hasWebRtc()) return;
     if (message.type === 'dial-me') {
       // The other side has no connection, even if this side still sees one.
-      if (this.#dials && !this.#hasJustStarted) this.#connect(true, createId());
+      if (this.#dials && !this.#hasJustStarted) this.#dial();
       return;
     }
     const { attempt, data } = message;
     const isKnown = [this.#attempt?.link, this.#connection?.link].includes(attempt);
-    if (!isKnown && !this.#dials && data.type === 'offer') this.#connect(false, attempt);
+    if (!isKnown && !this.#dials && data.type === 'offer' && this.context.mayUseWebRtc(this.page))
+      this.#connect(false, attempt);
     if (attempt === this.#attempt?.link) this.#attempt.signal(data);
     else if (attempt === this.#connection?.link) this.#connection.signal(data);
   }
 
+  /** Takes a payload that the signaling server has passed on. An empty one closes the circuit. */
+  onCircuit(payload: Uint8Array<ArrayBuffer>): void {
+    if (!isOpening(payload)) this.#circuit?.receive(payload);
+    else if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(payload);
+  }
+
   /** This device may have changed its network. ICE notices a dead path only after five seconds. */
   onOnline(): void {
+    if (this.circuit !== null) this.context.onDisturbed();
     if (this.#connection === null) return;
     this.#movedLink = this.#connection.link;
     this.#onDisturbed(this.#connection.link, true);
   }
 
+  /** `mayUseWebRtc` may have another answer now. */
+  review(): void {
+    if (!this.context.mayUseWebRtc(this.page))
+      for (const each of [this.#attempt, this.#connection]) each?.close();
+    else if (this.#connection === null && this.#attempt === null) this.reach(0, true);
+  }
+
   /** Takes over a connection that was set up without signaling, and has just opened. */
   adopt(connection: Connection): void {
-    this.#own(connection);
+    this.#ownConnection(connection);
     this.#onOpen(connection);
   }
 
   onLocalOpen(link: string): void {
-    if (this.#localLink?.link === link || this.#connection !== null) return;
-    this.#dropLocal();
-    const unwatch = this.context.local.onGone(this.page, () => this.onLocalClose(link));
-    this.#localLink = { link, unwatch };
+    if (this.#path?.link === link || this.#connection !== null) return;
+    const path = new LocalPath(link, this.page, this.context.local);
+    this.#own(path);
     this.context.host.addLocal(link, this.context.self, this.page);
-    this.#greet();
+    this.#onOpen(path);
   }
 
   onLocalControl(link: string, text: string): void {
-    if (link === this.#localLink?.link) this.#onControl(text, link);
+    this.#pathOf(link)?.onControl?.(text);
   }
 
-  onLocalClose(link: string): void {
-    if (link !== this.#localLink?.link) return;
-    this.#dropLocal();
-    this.context.onLost(this.page);
-    this.context.onChange();
-  }
-
-  /** Handles the worker's report about any link. A connection is useless once the worker has closed its link. */
+  /** Handles the worker's report about any link. A path is useless once the worker has closed its link. */
   onLink(link: string, state: LinkState): void {
-    const connection = [this.#connection, this.#attempt].find((each) => each?.link === link) ?? null;
     switch (state) {
       case 'taken':
-        if (connection !== null) connection.isTaken = true;
+        for (const each of [this.#connection, this.#attempt]) if (each?.link === link) each.isTaken = true;
         return;
       case 'closed':
-        if (connection === this.#connection) connection?.close();
-        if (link === this.#localLink?.link) this.#hangUpLocal();
+        this.#pathOf(link)?.close();
         return;
       case 'silent':
         this.#silentLink = link;
@@ -259,55 +242,75 @@ export class Remote {
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
-    clearTimeout(this.#takenTimer);
-    this.#hangUpLocal();
-    this.#attempt?.close();
-    this.#connection?.close();
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.hangUp();
+  }
+
+  #pathOf(link: string): Path | undefined {
+    return [this.#path, this.#replaced].find((path) => path?.link === link) ?? undefined;
   }
 
   /** The newest connection or attempt is so young that a sign of trouble is probably about the one before. */
   get #hasJustStarted(): boolean {
     const newest = this.#attempt ?? this.#connection;
-    return newest !== null && performance.now() - newest.startedAt < CROSSING_MS;
+    return newest !== null && isYounger(newest.startedAt, CROSSING_MS);
   }
 
-  #plan(delayMs: number): void {
+  #setTimer(name: Timer, delayMs: number, callback: () => void): void {
     if (this.#isClosed) return;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#try(), delayMs);
+    clearTimeout(this.#timers.get(name));
+    const onTime = (): void => {
+      this.#timers.delete(name);
+      callback();
+    };
+    this.#timers.set(name, setTimeout(onTime, delayMs));
+  }
+
+  // ── WebRTC ────────────────────────────────────────────────────────────────────────────────────
+
+  #plan(delayMs = this.#pauseMs()): void {
+    this.#setTimer('dial', delayMs, () => this.#try());
+  }
+
+  #pauseMs(): number {
+    if (this.isConnected && this.#connection === null) return UPGRADE_MS;
+    return backoffMs(this.#dials ? REDIAL_MS.first : PATIENCE_MS, this.#failures);
   }
 
   #try(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
     if (!this.context.needs(this.page)) return;
     if (this.#connection !== null && !this.isDoubted) return;
     // The other side dials already. While this side still has a connection, the attempt may be older than the trouble.
     if (this.#connection === null && this.#attempt !== null && !this.#dials) return;
-    const path = this.context.signalPath(this.page);
-    if (path === 'pending') {
+    const signalPath = this.context.signalPath(this.page);
+    if (signalPath === 'pending') {
       this.#plan(PENDING_MS);
       return;
     }
-    if (path !== 'server') this.#goLocal();
-    if (path !== 'none' && this.#dials) {
-      this.#connect(true, createId());
+    if (signalPath !== 'server') this.#fallBack();
+    if (signalPath === 'none') {
+      this.#fail();
+    } else if (this.#dials) {
+      this.#dial();
     } else {
-      if (path !== 'none') {
-        this.#askedAt = performance.now();
-        this.context.sendSignal(this.page, { type: 'dial-me' });
-      }
-      this.#failures += 1;
-      this.#plan(this.#pauseMs());
-      if (!this.isConnected) this.context.onChange();
+      this.#askedAt = performance.now();
+      this.context.sendSignal(this.page, { type: 'dial-me' });
+      this.#fail();
     }
   }
 
-  #pauseMs(): number {
-    if (this.#localLink !== null) return UPGRADE_MS;
-    const first = this.#dials ? REDIAL_MS.first : PATIENCE_MS;
-    return Math.min(first * 2 ** this.#failures, REDIAL_MS.most);
+  #fail(): void {
+    this.#failures += 1;
+    this.#plan();
+    if (!this.isConnected) this.context.onChange();
+  }
+
+  #dial(): void {
+    const mayUseWebRtc = this.context.mayUseWebRtc(this.page);
+    if (mayUseWebRtc) this.#connect(true, createId());
+    else this.#fail();
+    if (!mayUseWebRtc || this.#hasFallenBack) this.#fallBack();
+    else if (!this.#timers.has('fallback')) this.#setTimer('fallback', HEAD_START_MS, () => this.#fallBack());
   }
 
   #connect(initiator: boolean, link: string): void {
@@ -315,47 +318,25 @@ export class Remote {
     this.#attempt = null;
     former?.close();
     const { iceServers, host } = this.context;
-    const connection = new Connection({ link, initiator, iceServers, addChannel: host.addChannel });
-    this.#attempt = connection;
-    connection.onOpen = () => this.#onOpen(connection);
-    this.#own(connection);
+    this.#attempt = new Connection({ link, initiator, iceServers, addChannel: host.addChannel });
+    this.#ownConnection(this.#attempt);
     this.context.onChange();
   }
 
-  #own(connection: Connection): void {
+  #ownConnection(connection: Connection): void {
     const { link } = connection;
     connection.onSignal = (data) =>
       this.context.sendSignal(this.page, { type: 'signal', attempt: link, data });
-    connection.onControl = (text) => this.#onControl(text, link);
     connection.onDisturbed = (isDisturbed) => this.#onDisturbed(link, isDisturbed);
     connection.onPermission = (state) => this.#onPermission(state);
-    connection.onUnable = (reason) => this.context.onUnable(reason);
-    connection.onClose = () => this.#onClose(connection);
-  }
-
-  #onOpen(connection: Connection): void {
-    const replaced = [this.#connection, this.#attempt];
-    this.#connection = connection;
-    this.#attempt = null;
-    this.permission = null;
-    for (const each of replaced) if (each !== connection) each?.close();
-    this.#failures = 0;
-    this.#hangUpLocal();
-    clearTimeout(this.#takenTimer);
-    this.#takenTimer = setTimeout(() => {
-      if (connection !== this.#connection || connection.channel === null || connection.isTaken) return;
-      this.#failures += 1;
-      connection.close();
-      this.#goLocal();
-    }, TAKEN_TIMEOUT_MS);
-    this.#sender.onOpen();
-    this.#joiner = new PartJoiner();
-    this.#greet();
+    connection.onRefused = (what, reason) => this.context.onRefused(what, reason);
+    connection.onKind = () => this.context.onChange();
+    this.#own(connection);
+    connection.deliverEarly();
   }
 
   #onPermission(state: PermissionState): void {
     this.permission = state;
-    if (state !== 'granted') this.#goLocal();
     this.context.onChange();
   }
 
@@ -369,72 +350,113 @@ export class Remote {
     this.context.onDisturbed();
   }
 
-  #onClose(connection: Connection): void {
-    this.context.host.removeLink(connection.link);
-    if (connection === this.#attempt) {
-      this.#attempt = null;
+  #onConnectionOpen(connection: Connection): void {
+    const attempt = this.#attempt;
+    this.#attempt = null;
+    if (attempt !== connection) attempt?.close();
+    if (this.circuit === null) this.#circuit?.close();
+    this.permission = null;
+    this.#failedIce = null;
+    this.#failures = 0;
+    this.#setTimer('taken', TAKEN_TIMEOUT_MS, () => {
+      if (connection !== this.#path || connection.channel === null || connection.isTaken) return;
       this.#failures += 1;
-      this.#goLocal();
-    } else if (connection === this.#connection) {
-      this.#connection = null;
-    } else return; // another one has replaced it
-    if (this.#attempt === null) {
-      this.#plan(this.#pauseMs());
-      if (!this.isConnected && !this.#isClosed) this.context.onLost(this.page);
+      connection.close();
+      this.#fallBack();
+    });
+  }
+
+  // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
+
+  /** Only the dialling side opens a fallback. */
+  #fallBack(): void {
+    if (!this.#dials || !this.#lacksPath || this.#isClosed) return;
+    if (this.isLocal) this.context.local.openLink(this.page, createId());
+    else if (this.context.hasRelay(this.page)) this.#openCircuit(null);
+  }
+
+  #fallBackAgain(): void {
+    if (this.#circuit === null && this.context.needs(this.page)) this.#fallBack();
+  }
+
+  #openCircuit(opening: Uint8Array<ArrayBuffer> | null): void {
+    const { keys, self, host } = this.context;
+    const former = this.#circuit;
+    this.#circuit = null;
+    former?.close();
+    if (this.#isClosed) return; // the page was known only through that circuit
+    const number = ++this.#circuitNumber;
+    this.#fallbacks += 1;
+    this.#circuit = new Circuit({
+      keys,
+      envelope: { from: self, to: this.page },
+      opening,
+      send: (payload) => number === this.#circuitNumber && this.context.sendCircuit(this.page, payload),
+      addPort: (link) => host.addPort(link),
+    });
+    this.#own(this.#circuit);
+  }
+
+  // ── All paths ─────────────────────────────────────────────────────────────────────────────────
+
+  #own(path: Path): void {
+    path.onOpen = () => this.#onOpen(path);
+    path.onControl = this.#control.listenerOf(path, () => path === this.#replaced);
+    path.onClose = () => this.#onClose(path);
+  }
+
+  #onOpen(path: Path): void {
+    const isConnection = path instanceof Connection;
+    // The connection has recovered while the circuit opened.
+    if (path instanceof Circuit && !this.#lacksPath) {
+      path.close();
+      return;
     }
-    this.context.onChange();
-  }
-
-  /**
-   * Opens a link within this browser, because WebRTC or its signals may find no path. Only the dialling side opens
-   * it.
-   */
-  #goLocal(): void {
-    if (this.isLocal && this.#dials && !this.isConnected && !this.#isClosed)
-      this.context.local.openLink(this.page, createId());
-  }
-
-  #hangUpLocal(): void {
-    if (this.#localLink !== null) this.context.local.closeLink(this.page, this.#localLink.link);
-    this.#dropLocal();
-  }
-
-  #dropLocal(): void {
-    if (this.#localLink === null) return;
-    const { link, unwatch } = this.#localLink;
-    this.#localLink = null;
-    unwatch();
-    this.context.host.removeLink(link);
-  }
-
-  #greet(): void {
-    this.send({ type: 'hello', memberId: this.context.memberId, reads: READS, node: OWN_READS });
+    const former = this.#path;
+    this.#replaced?.close();
+    this.#path = path;
+    this.#fallbacks = 0;
+    if (isConnection && this.#hasFallenBack) {
+      this.#replaced = former;
+      this.#setTimer('overlap', OVERLAP_MS, () => former?.close());
+    } else {
+      former?.close();
+    }
+    this.#hasFallenBack = !isConnection;
+    if (isConnection) this.#onConnectionOpen(path);
+    else if (this.#attempt === null) this.#plan();
+    this.#control.greet(path);
     this.context.onConnected(this.page);
     this.context.onChange();
   }
 
-  #onControl(text: string, link: string): void {
-    const parsed = parseControl(text);
-    if (parsed === null) {
-      this.context.onRefused(this.page);
-      return;
+  #onClose(path: Path): void {
+    this.context.host.removeLink(path.link);
+    if (path === this.#replaced) this.#replaced = null;
+    if (path === this.#circuit) {
+      this.#circuit = null;
+      this.#setTimer('fallback', backoffMs(REDIAL_MS.first, this.#fallbacks), () => this.#fallBackAgain());
     }
-    if (parsed.kind === 'other') {
-      this.context.onOther(this.page, parsed.message, link);
-      return;
-    }
-    const { message } = parsed;
-    if (message.type === 'part') {
-      const whole = this.#joiner.add(message);
-      if (whole === 'too-long') this.context.onRefused(this.page);
-      else if (whole !== null) this.#onControl(whole.text, link);
-      return;
-    }
-    if (message.type === 'hello') {
-      this.memberId = message.memberId;
-      this.context.host.setReads(link, message.node ?? FIRST_READS);
-      this.#sender.onGreeted(this.#connection, message.reads ?? []);
-    }
-    this.context.onControl(this.page, message, link);
+    if (path === this.#attempt) {
+      this.#failedIce = this.#attempt.ice;
+      this.#attempt = null;
+      this.#failures += 1;
+      this.#fallBackAgain();
+    } else if (path === this.#path) {
+      this.#path = null;
+    } else return; // it was never in use, or another one has replaced it
+    if (this.#attempt === null) this.#plan();
+    // A page of an earlier release closes its connection as soon as the attempt that replaces it is open there.
+    const isReplaced = this.#attempt !== null && path instanceof Connection;
+    if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);
+    this.context.onChange();
   }
+}
+
+function isYounger(startedAt: number, ageMs: number): boolean {
+  return performance.now() - startedAt < ageMs;
+}
+
+function backoffMs(firstMs: number, failures: number): number {
+  return Math.min(firstMs * 2 ** failures, REDIAL_MS.most);
 }

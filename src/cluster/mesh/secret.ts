@@ -2,8 +2,8 @@ import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 
 /**
  * A cluster's secret has 128 random bits, and stands in its join link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives
- * two things from it: the public cluster id, which also names the signaling room, and the AES-256-GCM key that seals
- * signals between tabs.
+ * the rest from it: the public cluster id, which also names the signaling room, the AES-256-GCM key that seals signals
+ * between tabs, and the keys of circuits.
  */
 
 export const SECRET_BYTES = 16;
@@ -25,24 +25,34 @@ export function createSecret(): string {
  * `app` separates the apps of one origin: with the same secret, each app has its own cluster. The lab passes null.
  */
 export async function deriveKeys(secret: string, app: string | null = null): Promise<ClusterKeys> {
+  const infoOf = (use: string): string => `${use}${app === null ? '' : ` of app ${app}`}`;
+  const room = await crypto.subtle.deriveBits(hkdf(infoOf('room')), await baseKey(secret), ROOM_BYTES * 8);
+  const sealKey = await deriveKey(secret, hkdf(infoOf('signaling')));
+  return { secret, clusterId: toBase64Url(new Uint8Array(room)), sealKey };
+}
+
+/** The key for one direction of one circuit. `salt` has the fresh nonces of both ends. */
+export async function deriveCircuitKey(
+  { secret, clusterId }: ClusterKeys,
+  { from, to }: Envelope,
+  salt: Uint8Array<ArrayBuffer>,
+): Promise<CryptoKey> {
+  return deriveKey(secret, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
+}
+
+async function baseKey(secret: string): Promise<CryptoKey> {
   const material = fromBase64Url(secret);
   if (material?.length !== SECRET_BYTES) throw new Error('a cluster’s secret has 128 bits');
-  const base = await crypto.subtle.importKey('raw', material, 'HKDF', false, ['deriveBits', 'deriveKey']);
-  const parameters = (info: string): HkdfParams => ({
-    name: 'HKDF',
-    hash: 'SHA-256',
-    salt: new Uint8Array(),
-    info: new TextEncoder().encode(`tabraft 1 ${info}${app === null ? '' : ` of app ${app}`}`),
-  });
-  const room = await crypto.subtle.deriveBits(parameters('room'), base, ROOM_BYTES * 8);
-  const sealKey = await crypto.subtle.deriveKey(
-    parameters('signaling'),
-    base,
-    { name: 'AES-GCM', length: 256 },
-    false,
-    ['encrypt', 'decrypt'],
-  );
-  return { secret, clusterId: toBase64Url(new Uint8Array(room)), sealKey };
+  return crypto.subtle.importKey('raw', material, 'HKDF', false, ['deriveBits', 'deriveKey']);
+}
+
+async function deriveKey(secret: string, parameters: HkdfParams): Promise<CryptoKey> {
+  const algorithm = { name: 'AES-GCM', length: 256 };
+  return crypto.subtle.deriveKey(parameters, await baseKey(secret), algorithm, false, ['encrypt', 'decrypt']);
+}
+
+function hkdf(info: string, salt = new Uint8Array()): HkdfParams {
+  return { name: 'HKDF', hash: 'SHA-256', salt, info: new TextEncoder().encode(`tabraft 1 ${info}`) };
 }
 
 /** The sender and the receiver of a message. Both are authenticated with it, so that a server cannot redirect it. */

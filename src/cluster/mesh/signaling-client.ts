@@ -1,6 +1,8 @@
+import { readCircuitFrame, writeCircuitFrame } from '../../../signaling/circuit-frames.ts';
 import {
   parseServerMessage,
   type ClientMessage,
+  type Ice,
   type RefusalCode,
   type ServerMessage,
 } from '../../../signaling/protocol.ts';
@@ -12,13 +14,16 @@ export interface SignalingOptions {
   readonly peer: string;
   /** The shortest and the longest pause before a reconnect. The pause doubles with each failure. */
   readonly reconnectMs: readonly [number, number];
+  /** This page takes part in circuits. */
+  readonly relay: boolean;
 }
 
 export type SignalingState =
   /** No server is configured. */
   | { readonly state: 'none' }
   | { readonly state: 'connecting'; readonly detail: string | null }
-  | { readonly state: 'connected' }
+  /** `hasRelay`: both this page and the server take part in circuits. */
+  | { readonly state: 'connected'; readonly hasRelay?: true }
   /** `refusal`: the server answers, but does not let this page in. */
   | { readonly state: 'lost'; readonly detail: string; readonly refusal: 'full' | 'other' | null };
 
@@ -29,6 +34,9 @@ export interface SignalingHandlers {
   onPeerJoined(peer: string): void;
   onPeerLeft(peer: string): void;
   onRelayed(from: string, payload: string): void;
+  onCircuit(from: string, payload: Uint8Array<ArrayBuffer>): void;
+  /** The server's STUN and TURN servers. Called before `onPeers`, and again before their credentials expire. */
+  onIceServers(servers: RTCIceServer[]): void;
   /** The server sent an invalid message, or refused a request. */
   onRefused(code: RefusalCode | 'unparsable', reason: string): void;
 }
@@ -71,6 +79,12 @@ export class SignalingClient {
     return this.#isJoined && this.#send({ type: 'relay', to, payload });
   }
 
+  /** A payload that is lost closes its circuit. */
+  sendCircuit(to: string, payload: Uint8Array): void {
+    if (this.#isJoined && this.#socket?.readyState === WebSocket.OPEN)
+      this.#socket.send(writeCircuitFrame(to, payload));
+  }
+
   /** Finds out soon whether the socket still works, because the network may have changed. */
   check(): void {
     if (this.#isJoined) this.#ping(CHECK_TIMEOUT_MS);
@@ -104,12 +118,14 @@ export class SignalingClient {
       });
       return;
     }
+    socket.binaryType = 'arraybuffer';
     this.#socket = socket;
     this.#lastRefusal = null;
     this.#refusal = null;
     this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
     socket.addEventListener('open', () => {
-      this.#send({ type: 'join', room: this.options.room, peer: this.options.peer });
+      const { room, peer, relay } = this.options;
+      this.#send({ type: 'join', room, peer, ...(relay && { circuits: true }) });
     });
     socket.addEventListener('message', ({ data }) => {
       if (socket === this.#socket) this.#onFrame(data);
@@ -140,6 +156,11 @@ export class SignalingClient {
   }
 
   #onFrame(data: unknown): void {
+    if (data instanceof ArrayBuffer && this.options.relay) {
+      const { peer, payload } = readCircuitFrame(new Uint8Array(data));
+      this.handlers.onCircuit(peer, payload);
+      return;
+    }
     const parsed = parseServerMessage(typeof data === 'string' ? data : '');
     if (parsed.ok) this.#onMessage(parsed.message);
     // A newer server may say more than this page knows of.
@@ -151,7 +172,11 @@ export class SignalingClient {
       case 'joined':
         this.#isJoined = true;
         this.#pauseMs = this.options.reconnectMs[0];
-        this.handlers.onState({ state: 'connected' });
+        this.#onIce(message.ice);
+        this.handlers.onState({
+          state: 'connected',
+          ...(message.circuits === true && this.options.relay && { hasRelay: true }),
+        });
         this.handlers.onPeers(message.peers);
         this.#schedulePing();
         return;
@@ -165,6 +190,7 @@ export class SignalingClient {
         this.handlers.onRelayed(message.from, message.payload);
         return;
       case 'pong':
+        this.#onIce(message.ice);
         this.#schedulePing();
         return;
       case 'refused':
@@ -184,6 +210,14 @@ export class SignalingClient {
         }
         return;
     }
+  }
+
+  #onIce(ice: Ice | undefined): void {
+    if (ice === undefined) return;
+    const { servers, stunPort } = ice;
+    const stun =
+      stunPort === undefined ? [] : [{ urls: `stun:${new URL(this.options.url).hostname}:${stunPort}` }];
+    this.handlers.onIceServers([...stun, ...servers]);
   }
 
   #schedulePing(): void {

@@ -1,4 +1,4 @@
-import type { LinkHost } from '../mesh/remote.ts';
+import { WITHOUT_NODE } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { PageMesh, Platform } from '../platform.ts';
 import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
@@ -11,16 +11,6 @@ const HANG_UP_MS = 2000;
 const MAX_PREDECESSORS = 3;
 
 const NOTHING = (): void => undefined;
-const WITHOUT_NODE: LinkHost = {
-  addChannel: (_link, channel) => {
-    channel.onclose = NOTHING; // Browsers may collect a channel without listeners, which closes its connection.
-    return null;
-  },
-  addLocal: NOTHING,
-  removeLink: NOTHING,
-  setReads: NOTHING,
-  probeLink: NOTHING,
-};
 
 interface SignpostDeps {
   readonly platform: Platform;
@@ -108,7 +98,7 @@ class Signpost {
     const { platform, network, app } = this.deps;
     const keys = await platform.deriveKeys(sign.room, app);
     if (sign !== this.#sign) return;
-    const { signalingUrl, reconnectMs, iceServers } = network;
+    const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
     // The page's greeting may come before or after this side of the connection is open.
     const greet = (page: string): void => {
@@ -117,7 +107,7 @@ class Signpost {
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
     const mesh: PageMesh = platform.openMesh(
-      { keys, memberId, signalingUrl, reconnectMs, iceServers: iceServers.list, renewer: iceServers },
+      { keys, memberId, signalingUrl, reconnectMs, relay, iceServers: iceServers.list, renewer: iceServers },
       WITHOUT_NODE,
       {
         onChange: NOTHING,

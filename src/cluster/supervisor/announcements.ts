@@ -28,6 +28,8 @@ export class Announcements {
   #log: LogView | null = null;
   /** The logs of the connected pages that have no quorum. */
   readonly #logs = new Map<string, LogView>();
+  /** The members of the other connected pages. */
+  readonly #withQuorum = new Map<string, string>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for. */
   readonly #watched = new Set<string>();
@@ -38,6 +40,7 @@ export class Announcements {
   ) {
     this.#openedAt = deps.platform.clock.now();
     this.#watchStoredLease(deps.member);
+    deps.mesh.setLastWords(this.#goodbye());
   }
 
   setWish(wish: Wish): void {
@@ -52,6 +55,11 @@ export class Announcements {
       (one, other) => (compareLogs(other, one) > 0 ? other : one),
       this.#log,
     );
+  }
+
+  /** The members that have said that they have a quorum. */
+  get membersWithQuorum(): string[] {
+    return [...this.#withQuorum.values()];
   }
 
   setStatus(status: NodeStatus): void {
@@ -72,6 +80,7 @@ export class Announcements {
     this.#lease = lease;
     const { platform, member, mesh } = this.deps;
     platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
+    mesh.setLastWords(this.#goodbye());
   }
 
   forgetLease(member: string): void {
@@ -84,8 +93,9 @@ export class Announcements {
   }
 
   onPeers(): void {
-    const connected = this.#logs.size === 0 ? [] : this.deps.mesh.connectedPages();
-    for (const page of this.#logs.keys()) if (!connected.includes(page)) this.#logs.delete(page);
+    const connected = new Set(this.deps.mesh.connectedPages());
+    for (const pages of [this.#logs, this.#withQuorum])
+      for (const page of pages.keys()) if (!connected.has(page)) pages.delete(page);
     for (const { page, memberId, isLocal } of this.deps.mesh.acquaintances())
       if (isLocal && memberId !== null) this.#watch(page, memberId);
   }
@@ -93,6 +103,9 @@ export class Announcements {
   onPresence(page: string, { member, presence, log }: MessageOf<'presence'>): void {
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
+    // Release 0.2.0 never tells its log.
+    if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
+    else this.#withQuorum.delete(page);
     if (member !== this.deps.member) this.deps.hint({ type: 'presence', member, page, presence });
   }
 
@@ -105,10 +118,14 @@ export class Announcements {
     this.deps.hint({ type: 'goodbye', member, page, lease, isLocal });
   }
 
-  /** Sends within the current task. Returns the pages that were told. */
+  /** Returns the pages that were told. */
   sayGoodbye(): string[] {
+    return tellAll(this.deps.mesh, this.#goodbye());
+  }
+
+  #goodbye(): MessageOf<'goodbye'> {
     const { mesh, member } = this.deps;
-    return tellAll(mesh, { type: 'goodbye', page: mesh.self, member, lease: this.#lease });
+    return { type: 'goodbye', page: mesh.self, member, lease: this.#lease };
   }
 
   #presence(): MessageOf<'presence'> | null {

@@ -51,12 +51,18 @@ export class AppHandle extends NodeHandle {
     return this.#announcements?.newestLog ?? null;
   }
 
+  /** Whether a member that this tab hears has a leader. */
+  get hearsOfLeader(): boolean {
+    const withQuorum = this.#announcements?.membersWithQuorum ?? [];
+    return this.status?.members.some(({ id, reachable }) => reachable && withQuorum.includes(id)) === true;
+  }
+
   /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */
   depart(): void {
     if (this.hasDeparted || this.messages === null) return;
     this.hasDeparted = true;
     this.abortLocks();
-    this.mesh?.leaveRoom(); // A frozen page would stay there.
+    this.mesh?.leaveRoom(); // A frozen page would stay there. This also says goodbye over the circuits.
     void this.#sayGoodbye();
     this.terminate();
   }

@@ -11,10 +11,10 @@ import type {
   StartOptions,
 } from '../../node/contract.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
-import { relay } from '../../transport/port.ts';
+import { relay as relayChannel } from '../../transport/port.ts';
 import type { IceServers } from '../mesh/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
-import type { LinkHost } from '../mesh/remote.ts';
+import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { Acquaintance } from '../mesh/switchboard.ts';
 import type { SignalingState } from '../mesh/signaling-client.ts';
@@ -28,6 +28,8 @@ export interface NetworkOptions {
   readonly signalingUrl: string | null;
   readonly reconnectMs: readonly [number, number];
   readonly iceServers: IceServers;
+  /** False: no path goes through the signaling server. */
+  readonly relay?: boolean | undefined;
   /** `relay`: consensus traffic crosses the page even where its channel could be transferred to the worker. */
   readonly channel: 'auto' | 'relay';
 }
@@ -401,10 +403,10 @@ export class NodeHandle<
 
   #openMesh(memberId: string): void {
     const { keys, network, platform } = this.options;
-    const { signalingUrl, reconnectMs, iceServers } = network;
+    const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const servers = { iceServers: iceServers.list, renewer: iceServers };
     const mesh = platform.openMesh(
-      { keys, memberId, ...servers, signalingUrl, reconnectMs },
+      { keys, memberId, ...servers, signalingUrl, reconnectMs, relay },
       this.#linkHost(),
       {
         onChange: () => {
@@ -428,10 +430,8 @@ export class NodeHandle<
   #linkHost(): LinkHost {
     return {
       addChannel: (link, channel) => this.#addChannel(link, channel),
-      addLocal: (link, self, page) => {
-        this.command({ type: 'add-local', link, self, page });
-        if (this.messages?.gatesLinks !== true) this.#use(link);
-      },
+      addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
+      addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),
       removeLink: (link) => this.command({ type: 'remove', link }),
       setReads: (link, reads) => this.command({ type: 'reads', link, reads }),
       probeLink: (link) => this.command({ type: 'probe', link }),
@@ -440,29 +440,28 @@ export class NodeHandle<
 
   /** The worker owns the channel where the browser can transfer it. Elsewhere the page relays its frames. */
   #addChannel(link: string, channel: RTCDataChannel): 'worker' | 'relay' | null {
-    if (!this.hasNode) {
-      // Browsers may collect a channel without listeners as garbage. That closes it, and the connection with it.
-      channel.onclose = () => undefined;
-      return null;
-    }
-    const way = this.#hand(link, channel);
-    if (this.messages?.gatesLinks !== true) this.#use(link);
-    return way;
-  }
-
-  #hand(link: string, channel: RTCDataChannel): 'worker' | 'relay' {
+    if (!this.hasNode) return WITHOUT_NODE.addChannel(link, channel);
     if (this.options.network.channel === 'auto') {
       try {
-        this.command({ type: 'add', link, carrier: channel }, [channel]);
+        this.#add({ type: 'add', link, carrier: channel }, [channel]);
         return 'worker';
       } catch (error) {
         if (!(error instanceof DOMException && error.name === 'DataCloneError')) throw error;
       }
     }
-    const { port1, port2 } = this.options.platform.createChannel();
-    relay(channel, port1);
-    this.command({ type: 'add', link, carrier: port2 }, [port2]);
+    relayChannel(channel, this.#addPort(link));
     return 'relay';
+  }
+
+  #addPort(link: string): MessagePort {
+    const { port1, port2 } = this.options.platform.createChannel();
+    this.#add({ type: 'add', link, carrier: port2 }, [port2]);
+    return port1;
+  }
+
+  #add(command: LinkCommand & { readonly link: string }, transferred: Transferable[] = []): void {
+    this.command(command, transferred);
+    if (this.messages?.gatesLinks !== true) this.#use(command.link);
   }
 
   #use(link: string): void {

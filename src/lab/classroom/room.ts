@@ -1,4 +1,4 @@
-import { Mesh, type MeshHandlers, deriveKeys } from '../../cluster/extend.ts';
+import { Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { createId } from '../../runtime/base64url.ts';
 import { createIceServers } from '../ice-servers.ts';
@@ -36,16 +36,7 @@ export async function enterRoom(
       renewer: servers,
       ...{ signalingUrl, reconnectMs: config.signaling.reconnectMs },
     },
-    NO_NODE,
+    WITHOUT_NODE,
     { onSignaling: () => handlers.onChange(), onRefused: () => undefined, ...handlers },
   );
 }
-
-/** Pages of a class have no node that could take a link. */
-const NO_NODE = {
-  addChannel: () => null,
-  addLocal: () => undefined,
-  removeLink: () => undefined,
-  setReads: () => undefined,
-  probeLink: () => undefined,
-};

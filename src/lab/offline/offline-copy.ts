@@ -26,7 +26,10 @@ export class OfflineCopy {
     if (this.#build === null) return;
     // The tab holds the lock until it is gone. The service worker then keeps the files of this build.
     const untilGone = (): Promise<never> => new Promise(() => undefined);
-    void navigator.locks.request(buildCache(FOLDER, this.#build), { mode: 'shared' }, untilGone);
+    // WebKit rejects the request when the page enters the back/forward cache.
+    navigator.locks
+      .request(buildCache(FOLDER, this.#build), { mode: 'shared' }, untilGone)
+      .catch(() => undefined);
   }
 
   /** Call it once the node has started, because the copy can wait. */

@@ -53,6 +53,10 @@ export class SimMesh implements PageMesh {
     this.page.after(0, () => this.handlers.onSignaling(isOnline ? { state: 'connected' } : lost));
   }
 
+  setLastWords(): void {
+    // Each message leaves within its task.
+  }
+
   leaveRoom(): void {
     this.hasLeftRoom = true;
   }
@@ -83,7 +87,7 @@ export class SimMesh implements PageMesh {
       page: other.self,
       memberId: other.options.memberId,
       state: 'connected',
-      link: { id: link, channel: 'worker' },
+      link: { id: link, channel: 'worker', path: 'direct' },
       isLocal: other.browser === this.browser,
       permission: null,
     }));

@@ -25,7 +25,7 @@ const attemptsOf = ({ connections }: MeshPage): number[] => connections.map(({ c
 describe('two pages that the server lists', () => {
   it('connect once, greet each other, and keep that connection', async () => {
     const [a, b] = await connected();
-    expect([a.peers, b.peers]).toEqual([{ b: 'worker' }, { a: 'worker' }]);
+    expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
     await web.pass(40_000);
     expect(web.connections.map(({ owner, isClosed }) => [owner, isClosed])).toEqual([
       ['b', false],
@@ -39,9 +39,10 @@ describe('two pages that the server lists', () => {
         memberId: memberOf('b'),
         state: 'connected',
         failures: 0,
-        link: { id: b.linkTo(a), channel: 'worker' },
+        link: { id: b.linkTo(a), channel: 'worker', path: 'direct' },
         isLocal: false,
         permission: null,
+        ice: { own: ['host'], other: ['host'], errors: [], problem: null },
       },
     ]);
     expect([a.mesh.connectedPages(), a.mesh.listedMembers()]).toEqual([[pageOf('b')], [memberOf('b')]]);
@@ -102,11 +103,11 @@ describe('two pages that the server lists', () => {
     const a = web.open('a', { isWanted });
     for (const name of 'bc') web.open(name);
     await web.pass(200);
-    expect(a.peers).toEqual({ b: 'worker' });
+    expect(a.peers).toEqual({ b: 'direct' });
   });
 
   it('wait for fresh ICE servers', async () => {
-    const renewer = { isFresh: false, renew: vi.fn(() => Promise.resolve()) };
+    const renewer = { isFresh: false, offer: vi.fn(), renew: vi.fn(() => Promise.resolve()) };
     web.open('a');
     const b = web.open('b', { renewer });
     await web.pass(1000);
@@ -117,7 +118,7 @@ describe('two pages that the server lists', () => {
     ]);
     renewer.isFresh = true;
     await web.pass(300);
-    expect(b.peers).toEqual({ a: 'worker' });
+    expect(b.peers).toEqual({ a: 'direct' });
   });
 });
 
@@ -138,10 +139,10 @@ describe('a page is forgotten, with its link,', () => {
     web.hasPath = (from, to) => from !== 'b' && to !== 'b';
     b.mesh.close();
     await web.pass(100);
-    expect(a.peers).toEqual({ b: 'worker' });
+    expect(a.peers).toEqual({ b: 'direct' });
     web.open('c', { memberId: memberOf('b') });
     await web.pass(200);
-    expect([a.peers, a.links.size]).toEqual([{ c: 'worker' }, 1]);
+    expect([a.peers, a.links.size]).toEqual([{ c: 'direct' }, 1]);
   });
 
   it('if the server no longer lists it after a restart', async () => {
@@ -186,7 +187,7 @@ describe('without a path', () => {
     expect([b.peers, b.mesh.peers()[0]?.failures, b.links.size]).toEqual([{ a: 'failed' }, 1, 0]);
     web.hasPath = () => true;
     await web.pass(1000);
-    expect([b.peers, b.mesh.peers()[0]?.failures]).toEqual([{ a: 'worker' }, 0]);
+    expect([b.peers, b.mesh.peers()[0]?.failures]).toEqual([{ a: 'direct' }, 0]);
   });
 
   it('the pause between attempts doubles up to ten seconds', async () => {
@@ -242,7 +243,7 @@ describe('without a path', () => {
     await web.pass(10_000);
     expect([b.mesh.peers()[0]?.permission, b.peers, b.connections.length]).toEqual([
       null,
-      { a: 'worker' },
+      { a: 'direct' },
       1,
     ]);
   });
@@ -382,7 +383,7 @@ describe('two pages of one browser', () => {
     await web.pass(10_000);
     web.hasInterface = true;
     await web.pass(15_000);
-    expect([a.peers, b.peers]).toEqual([{ b: 'worker' }, { a: 'worker' }]);
+    expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
     expect([[...a.links.keys()], [...b.links.keys()]]).toEqual([[b.linkTo(a)], [a.linkTo(b)]]);
   });
 
@@ -419,7 +420,7 @@ describe('while the server is down', () => {
     const link = a.linkTo(b);
     a.mesh.onLink({ type: 'closed', link });
     await web.pass(1000);
-    expect([a.peers, a.linkTo(b) === link, c.messages]).toEqual([{ b: 'worker', c: 'worker' }, false, []]);
+    expect([a.peers, a.linkTo(b) === link, c.messages]).toEqual([{ b: 'direct', c: 'direct' }, false, []]);
   });
 
   it('a new page reaches other devices through a page of its browser', async () => {
@@ -427,7 +428,7 @@ describe('while the server is down', () => {
     web.stopServer();
     const c = web.open('c', { browser: 'b' });
     await web.pass(1000);
-    expect([a.peers, c.peers['a']]).toEqual([{ b: 'worker', c: 'worker' }, 'worker']);
+    expect([a.peers, c.peers['a']]).toEqual([{ b: 'direct', c: 'direct' }, 'direct']);
   });
 
   it('a page relays only what comes from its original sender', async () => {
@@ -594,7 +595,7 @@ describe('the socket to the server', () => {
     a.mesh.leaveRoom();
     await web.pass(20_000);
     web.window.dispatchEvent(new Event('online'));
-    expect([b.peers, b.mesh.listedMembers(), web.dials.length]).toEqual([{ a: 'worker' }, [], 2]);
+    expect([b.peers, b.mesh.listedMembers(), web.dials.length]).toEqual([{ a: 'direct' }, [], 2]);
     expect(web.sent).toContainEqual({ type: 'leave' });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ControlSender, type ControlChannel } from '../../../../src/cluster/mesh/control-sender.ts';
+import { ControlSender, type ControlPath } from '../../../../src/cluster/mesh/control-sender.ts';
 import { parseControl } from '../../../../src/cluster/mesh/messages.ts';
 import { MAX_MESSAGE_CHARS, PartJoiner, splitMessage } from '../../../../src/cluster/mesh/parts.ts';
 import { parseLabMessage } from '../../../../src/lab/tabs/messages.ts';
@@ -76,10 +76,10 @@ const LIMIT_BYTES = 256 * 1024;
 function createSender() {
   const sent: string[] = [];
   const refused: string[] = [];
-  const connection: ControlChannel = {
+  const connection: ControlPath = {
     isOpen: true,
     maxMessageBytes: LIMIT_BYTES,
-    hasRoomFor: (bytes: number) => bytes < 8 * 1024 * 1024,
+    bufferedBytes: 0,
     sendControl: (text: string) => {
       expect(text.length).toBeLessThanOrEqual(LIMIT_BYTES);
       sent.push(text);
@@ -126,7 +126,7 @@ describe('a page sends a large message', () => {
   it('only as far as the connection has room, and says so', () => {
     const { sender, connection, sent, refused, send } = createSender();
     sender.onGreeted(connection, ['part']);
-    const full: ControlChannel = Object.assign({}, connection, { hasRoomFor: () => false });
+    const full: ControlPath = Object.assign({}, connection, { bufferedBytes: 8 * 1024 * 1024 });
     expect(sender.send(full, large)).toBe(false);
     expect(send('x'.repeat(MAX_MESSAGE_CHARS + 1))).toBe(false);
     expect(sent).toEqual([]);

@@ -31,7 +31,7 @@ beforeEach(async () => {
   client = new SignalingClient(
     {
       url: `ws://127.0.0.1:${port}/signaling`,
-      ...{ room: 'r'.repeat(16), peer: 'p'.repeat(16), reconnectMs: [20, 20] },
+      ...{ room: 'r'.repeat(16), peer: 'p'.repeat(16), relay: false, reconnectMs: [20, 20] },
     },
     {
       onState: ({ state }) => void states.push(state),
@@ -39,6 +39,8 @@ beforeEach(async () => {
       onPeerJoined: () => undefined,
       onPeerLeft: () => undefined,
       onRelayed: () => undefined,
+      onCircuit: () => undefined,
+      onIceServers: () => undefined,
       onRefused: (code) => void refused.push(code),
     },
   );

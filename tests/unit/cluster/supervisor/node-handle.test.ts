@@ -1,7 +1,7 @@
 import { expose } from 'comlink';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { MeshHandlers } from '../../../../src/cluster/mesh/mesh.ts';
-import type { LinkHost } from '../../../../src/cluster/mesh/remote.ts';
+import type { LinkHost } from '../../../../src/cluster/mesh/remote-context.ts';
 import type { SignalingState } from '../../../../src/cluster/mesh/signaling-client.ts';
 import type { WorkerFailure } from '../../../../src/cluster/platform.ts';
 import {

@@ -1,0 +1,57 @@
+/** What ICE found in an attempt to connect. It holds no addresses of devices. */
+export interface IceReport {
+  /** The types of this tab's candidates: `host`, `srflx` from a STUN server, `relay` from a TURN server. */
+  readonly own: readonly string[];
+  /** The same for the other tab. */
+  readonly other: readonly string[];
+  /** What went wrong with each STUN and TURN server. Not every browser tells that. */
+  readonly errors: readonly { readonly url: string; readonly code: number; readonly text: string }[];
+}
+
+/** Why WebRTC does not connect two tabs. docs/library-reference.md says what to do about each. */
+export type IceProblem =
+  | 'local-network-permission'
+  | 'turn-credentials'
+  | 'no-ice-servers'
+  | 'udp-blocked'
+  | 'turn-unreachable'
+  | 'no-path';
+
+/** The STUN error for wrong or expired credentials (RFC 8489, section 14.8). */
+export const UNAUTHORIZED = 401;
+
+export function iceProblemOf(
+  { own, errors }: IceReport,
+  permission: PermissionState | null,
+  servers: readonly RTCIceServer[],
+): IceProblem {
+  if (permission === 'prompt' || permission === 'denied') return 'local-network-permission';
+  if (own.includes('relay')) return 'no-path';
+  if (errors.some(({ code }) => code === UNAUTHORIZED)) return 'turn-credentials';
+  if (servers.length === 0) return 'no-ice-servers';
+  if (!own.includes('srflx')) return 'udp-blocked';
+  return servers.some(({ urls }) => /(^|,)turns?:/.test(String(urls))) ? 'turn-unreachable' : 'no-path';
+}
+
+/** The fields of all kinds of statistics that tell the selected pair of candidates. Firefox marks it as `selected`. */
+type Statistic = Partial<RTCTransportStats & RTCIceCandidatePairStats> & {
+  readonly selected?: boolean;
+  readonly candidateType?: string;
+  readonly relayProtocol?: string;
+};
+
+/** Whether one end of the selected pair of candidates is a TURN server. */
+export function usesTurn(report: RTCStatsReport): boolean {
+  const stats = new Map<string | undefined, Statistic>(report as ReadonlyMap<string, Statistic>);
+  return [...stats.values()].some((each) => {
+    const pair = each.selected === true ? each : stats.get(each.selectedCandidatePairId);
+    const ends = [stats.get(pair?.localCandidateId), stats.get(pair?.remoteCandidateId)];
+    return ends.some((end) => end?.candidateType === 'relay' || end?.relayProtocol !== undefined);
+  });
+}
+
+/** Adds the type of the candidate in a signal. */
+export function noteCandidate(types: string[], signal: object): void {
+  const [, type] = / typ (\w+)/.exec(JSON.stringify(signal)) ?? [];
+  if (type !== undefined && !types.includes(type)) types.push(type);
+}
