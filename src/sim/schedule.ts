@@ -58,7 +58,16 @@ export const TAB_FAULT_KINDS = [
   'leave',
   'bad-goodbyes',
 ] as const;
+/** The faults that make whole tabs switch between direct links and circuits through the signaling server. */
+export const PATH_FAULT_KINDS = [
+  'direct-blocked',
+  'direct-broken',
+  'direct-lost',
+  'circuit-closed',
+  'server-down',
+] as const;
 export type FaultKind =
+  | (typeof PATH_FAULT_KINDS)[number]
   | (typeof TAB_FAULT_KINDS)[number]
   | (typeof FAULT_KINDS)[number]
   | (typeof REGISTER_FAULT_KINDS)[number]
@@ -149,7 +158,8 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (algorithm === 'days') return [];
-  if (algorithm === 'tabs') return drawTabFaults(seed, random);
+  if (algorithm === 'tabs')
+    return [...drawTabFaults(seed, random), ...drawPathFaults(seed)].sort((a, b) => a.atMs - b.atMs);
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
@@ -171,18 +181,38 @@ function drawLastingFaults(random: Random): Fault[] {
 
 /** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
 function drawTabFaults(seed: number, random: Random): Fault[] {
-  if (seed % 8 === 4) return drawLastingFaults(random);
+  if (hasLastingFaults(seed)) return drawLastingFaults(random);
   const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.25);
   // In these runs, a browser has several tabs.
   if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
-  const faults = Array.from({ length: seed % 7 === 3 ? 0 : nextInteger(random, 2, 12) }, () => ({
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 2, 12) }, () => ({
     kind: drawOne(random, kinds) ?? 'reload',
     atMs: nextInteger(random, 1000, TABS_BUSY_MS),
     forMs: nextFraction(random) < 0.6 ? nextInteger(random, 1, 3000) : nextInteger(random, 5000, 18_000),
     pick: nextInteger(random, 0, 1000),
     strength: nextFraction(random),
   }));
-  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Two in five of the other runs also switch paths. They begin early, so that tabs can return to a direct path while busy. */
+function drawPathFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x9a75);
+  if (hasLastingFaults(seed) || isCalm(seed) || nextFraction(random) >= 0.4) return [];
+  return Array.from({ length: nextInteger(random, 2, 5) }, () => ({
+    kind: drawOne(random, PATH_FAULT_KINDS) ?? 'direct-blocked',
+    atMs: nextInteger(random, 0, TABS_BUSY_MS / 2),
+    forMs: nextInteger(random, 500, 12_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
+}
+
+function hasLastingFaults(seed: number): boolean {
+  return seed % 8 === 4;
+}
+
+function isCalm(seed: number): boolean {
+  return seed % 7 === 3;
 }
 
 function drawCommonFaults(seed: number, random: Random): Fault[] {

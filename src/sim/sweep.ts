@@ -5,6 +5,7 @@ import {
   drawFaults,
   FAULT_KINDS,
   LAST_FAULT_KIND,
+  PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
   type Algorithm,
   type Fault,
@@ -77,6 +78,9 @@ const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs' | 'days'>, readonly strin
 
 const MUST_HAPPEN_IN_TABS = [
   ...TAB_FAULT_KINDS,
+  ...PATH_FAULT_KINDS,
+  'circuit opened',
+  'circuit replaced',
   'lock granted',
   'lock unavailable',
   'lock lost',

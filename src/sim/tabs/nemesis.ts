@@ -5,7 +5,7 @@ import type { TabNetwork } from './platform/network.ts';
 import type { User } from './user.ts';
 
 /** Starts a fault. Returns the function that ends it, or null if it needs no end. */
-type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | null;
+export type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | null;
 
 /** The whole run, for faults that concern more than one tab. */
 export interface Stage {

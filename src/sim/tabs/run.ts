@@ -1,8 +1,9 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/random.ts';
 import type { RunOptions, RunResult } from '../result.ts';
-import { drawFaults, TAB_FAULT_KINDS, TABS_BUSY_MS, type Fault } from '../schedule.ts';
+import { drawFaults, PATH_FAULT_KINDS, TAB_FAULT_KINDS, TABS_BUSY_MS, type Fault } from '../schedule.ts';
 import { INJECT, type Stage } from './nemesis.ts';
+import { INJECT_ON_PATHS } from './path-faults.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
 import { AFTERMATH_MS, Referee } from './referee.ts';
@@ -84,6 +85,10 @@ class TabRun implements Stage {
     });
     this.referee = new Referee(this.network.time, narrate);
     this.#votes = new VoteChecks(this.referee);
+    this.network.links.onOpen = (path, former) => {
+      if (path === 'server') this.referee.note('circuit opened');
+      else if (former === 'server') this.referee.note('circuit replaced');
+    };
     this.#gathering = {
       referee: this.referee,
       grants: new Map(),
@@ -156,7 +161,7 @@ class TabRun implements Stage {
 
   #inject(fault: Fault): void {
     const { referee, users } = this;
-    const kind = TAB_FAULT_KINDS.find((known) => known === fault.kind);
+    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS].find((known) => known === fault.kind);
     const leader = users.find(({ app }) => app?.cluster.status.role === 'leader');
     const holder = users.find(({ app }) => app !== null && app.heldLocks > 0);
     // Half of the faults hit a tab that holds a lock. It keeps the lock for longer than the fault lasts.
@@ -169,7 +174,7 @@ class TabRun implements Stage {
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${user.name} for ${fault.forMs} ms`);
     referee.onFault(fault.forMs);
-    const end = INJECT[kind](user, fault, this);
+    const end = { ...INJECT, ...INJECT_ON_PATHS }[kind](user, fault, this);
     if (end !== null) referee.time.after(fault.forMs, end);
   }
 

@@ -19,7 +19,7 @@ export class SimBrowser implements Device {
   readonly localStorage = new Map<string, string>();
   /** The browser reaches no other one. */
   isOffline = false;
-  /** The browsers to which this one gets no connection, although the signaling server lists them. */
+  /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
   readonly blocked = new Set<SimBrowser>();
   /** The device's date at virtual time zero. Changing it sets the clock. */
   epochMs: number;

@@ -1,7 +1,8 @@
 import { assert } from '../../../core/assert.ts';
 import type { LocalLinks } from '../../../node/platform.ts';
-import type { Carrier } from '../../../transport/link.ts';
 import type { SimMesh } from './mesh.ts';
+import { Paths, refusesDirect, type SimPath } from './paths.ts';
+import { Pipe, SimCarrier } from './pipe.ts';
 import type { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
 
@@ -10,94 +11,39 @@ const REVIEW_MS = 200;
 const SILENCE_MS = 6000;
 /** A slow network does not delay the connections within one browser. */
 const LOCAL_MS: Span = [2, 20];
-
-/** One direction of a connection. It keeps the order, and holds data while the receiver cannot be reached. */
-class Pipe {
-  receiver: Thread | null = null;
-  readonly #tasks: (() => void)[] = [];
-  #held = 0;
-  #arrivesAt = 0;
-
-  constructor(
-    private readonly time: VirtualTime,
-    private readonly delayMs: Span,
-    private readonly isUp: () => boolean,
-  ) {}
-
-  send(task: () => void): void {
-    this.#tasks.push(task);
-    this.#held += 1;
-    this.flush();
-  }
-
-  flush(): void {
-    const { time, receiver } = this;
-    if (receiver === null || !this.isUp()) return;
-    for (; this.#held > 0; this.#held -= 1) {
-      this.#arrivesAt = Math.max(this.#arrivesAt, time.now + time.draw(this.delayMs));
-      time.scheduler.at(this.#arrivesAt, () => receiver.run(() => this.#tasks.shift()?.()));
-    }
-  }
-}
-
-class SimCarrier implements Carrier {
-  onOpen: () => void = () => undefined;
-  onFrame: (frame: Uint8Array) => void = () => undefined;
-  onClose: () => void = () => undefined;
-  readonly bufferedBytes = 0;
-  peer: SimCarrier = this;
-  #isClosed = false;
-
-  constructor(readonly incoming: Pipe) {}
-
-  send(frame: Uint8Array): boolean {
-    if (this.#isClosed) return false;
-    const [copy, { peer }] = [frame.slice(), this];
-    peer.incoming.send(() => {
-      if (!peer.#isClosed) peer.onFrame(copy);
-    });
-    return true;
-  }
-
-  close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.onClose();
-  }
-}
+/** Pages that meet wait this long for WebRTC before they open a circuit. */
+const HEAD_START_MS = 1200;
+/** How often pages with a circuit try WebRTC. */
+const RETRY_MS = 15_000;
+/** A circuit stays open this long after a direct link has replaced it. */
+const OVERLAP_MS = 2000;
 
 interface Link {
   readonly id: string;
+  readonly path: SimPath;
   readonly ends: readonly [SimMesh, SimMesh];
   readonly pipes: Pipe[];
   upAt: number;
-}
-
-function isOnline({ browser, options }: SimMesh): boolean {
-  return !browser.isOffline && options.signalingUrl !== null;
+  /** When the pages of a circuit try WebRTC next. */
+  retryAt: number;
+  isReplaced: boolean;
 }
 
 function isInRoom(one: SimMesh, other: SimMesh): boolean {
   return one.options.keys.clusterId === other.options.keys.clusterId;
 }
 
-function canReach(one: SimMesh, other: SimMesh): boolean {
-  const isRunning = ({ page, browser, isClosed }: SimMesh): boolean =>
-    page.isAlive && !isClosed && !browser.isAsleep;
-  const isBlocked = one.browser.blocked.has(other.browser) || other.browser.blocked.has(one.browser);
-  return (
-    isRunning(one) &&
-    isRunning(other) &&
-    (one.browser === other.browser || (isOnline(one) && isOnline(other) && !isBlocked))
-  );
-}
-
 /** The connections between all pages. They are reliable and ordered until they close, as data channels are. */
 export class SimLinks {
+  readonly paths = new Paths();
   /** The extra delay of each copy of a goodbye. An empty list loses it. */
   goodbyeDelays: () => readonly number[] = () => [0];
+  /** Called for each link that opens. `former`: the path of the link that it replaces. */
+  onOpen: (path: SimPath, former: SimPath | null) => void = () => undefined;
   #meshes: SimMesh[] = [];
   readonly #links = new Set<Link>();
+  /** When two pages first tried to connect, by their ids. */
+  readonly #metAt = new Map<string, number>();
   /** The carriers that no worker has taken yet, by link and page. */
   readonly #carriers = new Map<string, SimCarrier>();
 
@@ -110,12 +56,14 @@ export class SimLinks {
 
   add(mesh: SimMesh): SimMesh {
     this.#meshes.push(mesh);
+    mesh.onBlocksChanged = () => this.#applyBlocks(mesh);
     return mesh;
   }
 
-  /** Closes the connections of a page, with the data in flight. They are dialled again. */
-  reset(page: Thread): void {
-    for (const link of this.#links) if (link.ends.some((end) => end.page === page)) this.#close(link);
+  /** Closes the connections of a page, or those on one path, with the data in flight. They are dialled again. */
+  reset(page: Thread, only?: SimPath): void {
+    for (const link of this.#links)
+      if (link.ends.some((end) => end.page === page) && link.path === (only ?? link.path)) this.#close(link);
   }
 
   linksOf(worker: Thread): LocalLinks {
@@ -135,64 +83,111 @@ export class SimLinks {
     };
   }
 
-  #review(): void {
-    const { time } = this;
+  /** A page that is told of a change waits neither for silence nor for its next attempt. */
+  #applyBlocks(mesh: SimMesh): void {
     for (const link of this.#links) {
-      if (canReach(...link.ends)) link.upAt = time.now;
-      if (time.now - link.upAt > SILENCE_MS) this.#close(link);
+      if (!link.ends.includes(mesh)) continue;
+      if (refusesDirect(...link.ends) && link.path === 'direct') this.#close(link);
+      link.retryAt = this.time.now;
+    }
+  }
+
+  #review(): void {
+    const { time, paths } = this;
+    for (const link of this.#links) {
+      if (paths.carries(link.path, ...link.ends)) link.upAt = time.now;
+      const hasEnded = link.path === 'server' && !paths.keepsCircuit(...link.ends);
+      if (hasEnded || time.now - link.upAt > SILENCE_MS) this.#close(link);
       for (const pipe of link.pipes) pipe.flush();
     }
     this.#meshes = this.#meshes.filter(({ page, isClosed }) => page.isAlive && !isClosed);
-    const online = this.#meshes.filter(isOnline);
+    const online = this.#meshes.filter((mesh) => paths.reachesServer(mesh));
     for (const [at, one] of this.#meshes.entries()) {
       const listed = online.filter((other) => other !== one && !other.hasLeftRoom && isInRoom(one, other));
       if (one.options.signalingUrl !== null)
-        one.setListed(isOnline(one) ? listed.map(({ options }) => options.memberId) : null);
+        one.setListed(online.includes(one) ? listed.map(({ options }) => options.memberId) : null);
       for (const other of this.#meshes.slice(0, at)) {
         const isDismissed = one.dismissed.has(other.self) || other.dismissed.has(one.self);
-        const isWanted = isInRoom(one, other) && !isDismissed && canReach(one, other);
-        if (isWanted && ![...this.#links].some(({ ends }) => ends[0] === one && ends[1] === other))
-          this.#open(one, other);
+        if (isInRoom(one, other) && !isDismissed) this.#connect(one, other);
       }
     }
     time.after(REVIEW_MS, () => this.#review());
   }
 
-  #open(one: SimMesh, other: SimMesh): void {
+  #connect(one: SimMesh, other: SimMesh): void {
+    const { now } = this.time;
+    const path = this.paths.best(one, other);
+    if (path === null) return;
+    const pair = `${one.self} ${other.self}`;
+    const metAt = this.#metAt.get(pair) ?? now;
+    this.#metAt.set(pair, metAt);
+    const link = [...this.#links].find(
+      ({ ends, isReplaced }) => ends[0] === one && ends[1] === other && !isReplaced,
+    );
+    if (link === undefined) {
+      if (path !== 'server' || now - metAt >= HEAD_START_MS) this.#open(one, other, path, null);
+    } else if (link.path === 'server' && now >= link.retryAt) {
+      link.retryAt = now + RETRY_MS;
+      if (path === 'direct') this.#open(one, other, path, link);
+    }
+  }
+
+  #open(one: SimMesh, other: SimMesh, path: SimPath, former: Link | null): void {
     const { time } = this;
-    const link: Link = { id: time.createId(), ends: [one, other], pipes: [], upAt: time.now };
+    const times = { upAt: time.now, retryAt: time.now + RETRY_MS };
+    const link: Link = {
+      id: time.createId(),
+      path,
+      ends: [one, other],
+      pipes: [],
+      ...times,
+      isReplaced: false,
+    };
     this.#links.add(link);
-    const isLocal = one.browser === other.browser && this.delayMs[0] > LOCAL_MS[1];
-    const createPipe = (): Pipe => {
-      const pipe = new Pipe(
-        time,
-        isLocal ? LOCAL_MS : this.delayMs,
-        () => this.#links.has(link) && canReach(one, other),
-      );
-      link.pipes.push(pipe);
-      return pipe;
-    };
-    const openEnd = (from: SimMesh, to: SimMesh): SimCarrier => {
-      const [carrier, control] = [new SimCarrier(createPipe()), createPipe()];
-      control.receiver = to.page;
-      this.#carriers.set(`${link.id} ${from.self}`, carrier);
-      from.page.after(0, () =>
-        from.onOpen({
-          link: link.id,
-          other: to,
-          send: (task, message) => {
-            const isGoodbye = 'type' in message && message.type === 'goodbye';
-            for (const delayMs of isGoodbye ? this.goodbyeDelays() : [0])
-              control.send(delayMs === 0 ? task : () => to.page.after(delayMs, task));
-          },
-          close: () => this.#close(link),
-        }),
-      );
-      return carrier;
-    };
-    const [first, second] = [openEnd(one, other), openEnd(other, one)];
+    const [first, second] = [
+      this.#openEnd(link, one, other, former),
+      this.#openEnd(link, other, one, former),
+    ];
     first.peer = second;
     second.peer = first;
+    this.onOpen(path, former?.path ?? null);
+    if (former === null) return;
+    former.isReplaced = true;
+    time.after(OVERLAP_MS, () => this.#close(former));
+  }
+
+  #openEnd(link: Link, from: SimMesh, to: SimMesh, former: Link | null): SimCarrier {
+    const [carrier, control] = [new SimCarrier(this.#createPipe(link)), this.#createPipe(link)];
+    control.receiver = to.page;
+    this.#carriers.set(`${link.id} ${from.self}`, carrier);
+    from.page.after(0, () =>
+      from.onOpen({
+        link: link.id,
+        path: link.path,
+        replaces: former?.id ?? null,
+        other: to,
+        send: (task, message) => {
+          const isGoodbye = 'type' in message && message.type === 'goodbye';
+          for (const delayMs of isGoodbye ? this.goodbyeDelays() : [0])
+            control.send(delayMs === 0 ? task : () => to.page.after(delayMs, task));
+        },
+        close: () => this.#close(link),
+      }),
+    );
+    return carrier;
+  }
+
+  #createPipe(link: Link): Pipe {
+    const isUp = (): boolean => this.#links.has(link) && this.paths.carries(link.path, ...link.ends);
+    const pipe = new Pipe(this.time, this.#delayOn(link.path), isUp);
+    link.pipes.push(pipe);
+    return pipe;
+  }
+
+  #delayOn(path: SimPath): Span {
+    const [min, max] = this.delayMs;
+    if (path === 'server') return [2 * min, 2 * max];
+    return path === 'local' && min > LOCAL_MS[1] ? LOCAL_MS : this.delayMs;
   }
 
   #close(link: Link): void {

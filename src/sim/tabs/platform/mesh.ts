@@ -9,11 +9,17 @@ import {
 } from '../../../cluster/extend.ts';
 import type { LinkEvent } from '../../../node/contract.ts';
 import type { SimBrowser } from './browser.ts';
+import type { SimPath } from './paths.ts';
 import type { Thread } from './thread.ts';
+
+const CHANNELS = { direct: 'worker', server: 'relay', local: 'local' } as const;
 
 /** A connection, as one of its two pages sees it. */
 export interface Connection {
   readonly link: string;
+  readonly path: SimPath;
+  /** The link that carries nothing new from now on, and closes soon. */
+  readonly replaces: string | null;
   readonly other: SimMesh;
   /** Runs a task in the other page, after the network's delay. */
   send(task: () => void, message: object): void;
@@ -27,8 +33,14 @@ export class SimMesh implements PageMesh {
   hasLeftRoom = false;
   /** The pages to which this one no longer connects. */
   readonly dismissed = new Set<string>();
+  /** The pages to which this one must not connect directly. */
+  isBlocked: (page: string) => boolean = () => false;
+  onBlocksChanged: () => void = () => undefined;
   readonly #connections = new Map<string, Connection>();
+  readonly #replaced = new Map<string, Connection>();
   readonly #lock: Promise<(() => void) | null>;
+  /** The last message that each circuit carries when this page leaves the room. */
+  #lastWords: object | null = null;
   #listed: readonly string[] = [];
   #isOnline: boolean | null = null;
 
@@ -53,11 +65,18 @@ export class SimMesh implements PageMesh {
     this.page.after(0, () => this.handlers.onSignaling(isOnline ? { state: 'connected' } : lost));
   }
 
-  setLastWords(): void {
-    // Each message leaves within its task.
+  blockDirect(isBlocked: (page: string) => boolean): void {
+    this.isBlocked = isBlocked;
+    this.onBlocksChanged();
+  }
+
+  setLastWords(message: object): void {
+    this.#lastWords = message;
   }
 
   leaveRoom(): void {
+    for (const { path, other } of this.#connections.values())
+      if (path === 'server' && this.#lastWords !== null) this.send(other.self, this.#lastWords);
     this.hasLeftRoom = true;
   }
 
@@ -67,7 +86,12 @@ export class SimMesh implements PageMesh {
 
   onOpen(connection: Connection): void {
     if (this.isClosed) return;
-    const { link, other } = connection;
+    const { link, other, replaces } = connection;
+    const former = replaces === null ? undefined : this.#connections.get(replaces);
+    if (former !== undefined) {
+      this.#connections.delete(former.link);
+      this.#replaced.set(former.link, former);
+    }
     this.#connections.set(link, connection);
     this.host.addLocal(link, this.self, other.self);
     this.host.setReads(link, OWN_READS);
@@ -77,17 +101,17 @@ export class SimMesh implements PageMesh {
   }
 
   onClosed(link: string): void {
-    if (!this.#connections.delete(link)) return;
+    if (!this.#connections.delete(link) && !this.#replaced.delete(link)) return;
     this.host.removeLink(link);
     this.handlers.onChange();
   }
 
   peers(): PeerView[] {
-    return [...this.#connections.values()].map(({ link, other }) => ({
+    return [...this.#connections.values()].map(({ link, path, other }) => ({
       page: other.self,
       memberId: other.options.memberId,
       state: 'connected',
-      link: { id: link, channel: 'worker', path: 'direct' },
+      link: { id: link, channel: CHANNELS[path], path },
       isLocal: other.browser === this.browser,
       permission: null,
     }));
@@ -144,10 +168,11 @@ export class SimMesh implements PageMesh {
   close(): void {
     this.isClosed = true;
     void this.#lock.then((release) => release?.());
-    for (const connection of this.#connections.values()) {
+    for (const connection of [...this.#connections.values(), ...this.#replaced.values()]) {
       this.host.removeLink(connection.link);
       connection.close();
     }
     this.#connections.clear();
+    this.#replaced.clear();
   }
 }
