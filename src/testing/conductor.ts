@@ -73,6 +73,25 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     return this.#inject(`${name}(${names.join(', ')})`, rules);
   }
 
+  async blockDirect(...given: H[] | [T.Between<H>]): Promise<T.Fault> {
+    const { book } = this.session;
+    const [first] = given;
+    if (given.length === 1 && isBetween<H>(first)) {
+      checkOptions('blockDirect', first, ['between']);
+      const names = [...new Set(this.#namesOf(first.between))];
+      if (names.length < 2) throw new TypeError('blockDirect: between: expected at least two tabs');
+      return this.#start(
+        book.block(`blockDirect(between ${names.join(', ')})`, { one: names, other: names }),
+      );
+    }
+    // An array would read like a pair, but block more than that.
+    if (given.some((each) => Array.isArray(each)))
+      throw new TypeError('blockDirect: expected tabs, or { between: [a, b] } for one pair');
+    const names = this.#namesOf(given as H[]);
+    const ends = { one: names.length === 0 ? null : names, other: null };
+    return this.#start(book.block(`blockDirect(${names.join(', ')})`, ends));
+  }
+
   async heal(): Promise<void> {
     await this.stopNemeses();
     this.session.book.remove();
@@ -207,14 +226,17 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     return this.#inject(`${kind}(${JSON.stringify({ ...ends, ...rest })})`, [rule as Omit<FaultRule, 'id'>]);
   }
 
-  async #inject(what: string, rules: readonly Omit<FaultRule, 'id'>[]): Promise<T.Fault> {
+  #inject(what: string, rules: readonly Omit<FaultRule, 'id'>[]): Promise<T.Fault> {
+    return this.#start(this.session.book.add(what, rules));
+  }
+
+  async #start(fault: BookedFault): Promise<T.Fault> {
     const { session } = this;
-    const fault = session.book.add(what, rules);
     this.#faults.push(fault);
     await session.publish();
     return {
       heal: async () => {
-        session.book.remove(fault.rules.map(({ id }) => id));
+        session.book.remove(fault.ids);
         await session.publish();
       },
     };
@@ -253,6 +275,10 @@ function isFormed(own: OpeningStatus, all: readonly (OpeningStatus & { browser: 
   const most = Math.min(own.maxVoters, new Set(peers.map(({ browser }) => browser)).size);
   const hearsAll = peers.every(({ member }) => member !== null && !own.unreachable.includes(member));
   return own.isReady && hearsAll && own.voters >= most - ((most + 1) % 2);
+}
+
+function isBetween<H>(given: unknown): given is T.Between<H> {
+  return typeof given === 'object' && given !== null && 'between' in given;
 }
 
 export function checkOptions(call: string, options: unknown, names: readonly string[]): void {

@@ -9,6 +9,13 @@ import type { FaultRule } from '../faults/rule.ts';
 import type { ItemView } from '../node/item-view.ts';
 import type { TraceChunk } from '../trace/store.ts';
 
+/** No direct path joins a tab of `one` to a tab of `other`. Null stands for all tabs. */
+export interface DirectBlock {
+  readonly id: string;
+  readonly one: readonly string[] | null;
+  readonly other: readonly string[] | null;
+}
+
 /** The faults in force. Their rules name tabs, because a member gets its name only once it has joined. */
 export interface FaultView {
   /** A later view has a higher one. */
@@ -16,7 +23,12 @@ export interface FaultView {
   readonly rules: readonly FaultRule[];
   /** The name of the tab that runs each member, by the member's id. */
   readonly tabs: Readonly<Record<string, string>>;
+  readonly blocks: readonly DirectBlock[];
+  /** The name of the tab of each page, by the id under which the page connects. */
+  readonly pages: Readonly<Record<string, string>>;
 }
+
+export const NO_FAULTS: FaultView = { version: 0, rules: [], tabs: {}, blocks: [], pages: {} };
 
 /** What a node learns before it starts. `run` numbers the runs of its member, for the trace. */
 export interface Registration {
@@ -48,7 +60,7 @@ export interface InitialItem extends ItemView {
 }
 
 export type NodeReport =
-  /** The rule has applied to a message for the first time. */
+  /** The rule has applied to a message for the first time, or the block to a pair of pages. */
   | { readonly type: 'hit'; readonly rule: string }
   | { readonly type: 'founded'; readonly cluster: string; readonly items: readonly InitialItem[] }
   | { readonly type: 'trace'; readonly member: string; readonly chunk: TraceChunk };
@@ -59,6 +71,8 @@ export type Report = CallReport | NodeReport;
 export interface Uplink {
   /** Resolves once all other nodes know which tab runs this member. */
   register(member: string): Promise<Registration>;
+  /** Says that this tab connects under the id `page`. */
+  introduce(page: string): Promise<unknown>;
   report(report: Report): void;
 }
 

@@ -1,16 +1,16 @@
 import { parseFaultRule } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { FaultView } from './contract.ts';
+import { NO_FAULTS, type DirectBlock, type FaultView } from './contract.ts';
 
-/** The rules that one call has set. */
+/** The rules or the block that one call has set. */
 export interface BookedFault {
   readonly what: string;
-  readonly rules: readonly FaultRule[];
+  readonly ids: readonly string[];
 }
 
 /** The fault rules of a test, and which of them have hit a message. */
 export class FaultBook {
-  view: FaultView = { version: 0, rules: [], tabs: {} };
+  view: FaultView = NO_FAULTS;
   readonly #hits = new Set<string>();
   #lastId = 0;
 
@@ -25,24 +25,35 @@ export class FaultBook {
       return { ...parsed.rule, ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
     });
     this.#change({ rules: [...this.view.rules, ...rules] });
-    return { what, rules };
+    return { what, ids: rules.map(({ id }) => id) };
   }
 
-  /** Absent: all rules. */
+  block(what: string, ends: Omit<DirectBlock, 'id'>): BookedFault {
+    const id = `block:${(this.#lastId += 1)}`;
+    this.#change({ blocks: [...this.view.blocks, { ...ends, id }] });
+    return { what, ids: [id] };
+  }
+
+  /** Absent: all rules and blocks. */
   remove(ids?: readonly string[]): void {
-    this.#change({ rules: this.view.rules.filter(({ id }) => ids?.includes(id) === false) });
+    const stays = ({ id }: { readonly id: string }): boolean => ids?.includes(id) === false;
+    this.#change({ rules: this.view.rules.filter(stays), blocks: this.view.blocks.filter(stays) });
   }
 
   setTab(member: string, tab: string): void {
     this.#change({ tabs: { ...this.view.tabs, [member]: tab } });
   }
 
+  setPage(page: string, tab: string): void {
+    this.#change({ pages: { ...this.view.pages, [page]: tab } });
+  }
+
   onHit(rule: string): void {
     this.#hits.add(rule);
   }
 
-  hasHit({ rules }: BookedFault): boolean {
-    return rules.some(({ id }) => this.#hits.has(id));
+  hasHit({ ids }: BookedFault): boolean {
+    return ids.some((id) => this.#hits.has(id));
   }
 
   #change(change: Partial<FaultView>): void {

@@ -3,22 +3,37 @@ import { COMMON_FAULTS, type FaultKind, type MemberAction, type Undo } from '../
 import { runNemesis, type NemesisTarget } from '../faults/nemesis.ts';
 import { presetRules } from '../faults/presets.ts';
 import type { FaultRule } from '../faults/rule.ts';
+import type { DirectBlock } from './contract.ts';
 import type { BookedFault } from './fault-book.ts';
 import type { Session } from './session.ts';
 
-/** These faults stop the app's own code, so a test must ask for them. */
-const ON_REQUEST = ['freeze', 'reload'];
+/** A test must ask for these faults. Two stop the app's own code, and one would change what existing seeds do. */
+const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
 /** How soon a waiting nemesis notices that it must stop. */
 const POLL_MS = 100;
 
+type TabFaultKind = FaultKind<TabNemesis>;
+
+/** Blocks the victim's direct paths: to all others, or to one. */
+const BLOCK_DIRECT: TabFaultKind = {
+  name: 'block-direct',
+  needs: [],
+  async inject(run, victim) {
+    const other = run.pick([true, false]) ? null : run.pick(run.members.filter((name) => name !== victim));
+    const ids = await run.block({ one: [victim], other: other === null ? null : [other] });
+    const what = other === null ? `of ${victim}` : `between ${victim} and ${other}`;
+    return { what: `block-direct ${what}`, undo: () => run.clearRules(ids) };
+  },
+};
+
 /** The kinds with these names. Absent: the default ones. `actions`: what the kit can do to a tab. */
 export function faultKindsOf(
   names: readonly string[] | undefined,
   actions: readonly MemberAction[],
-): FaultKind[] {
-  const possible = COMMON_FAULTS.filter(({ needs }) =>
+): TabFaultKind[] {
+  const possible = [...COMMON_FAULTS, BLOCK_DIRECT].filter(({ needs }) =>
     needs.every((action) => OF_NODES.includes(action) || actions.includes(action)),
   );
   if (names === undefined) return possible.filter(({ name }) => !ON_REQUEST.includes(name));
@@ -45,7 +60,7 @@ export class TabNemesis implements NemesisTarget {
 
   constructor(
     private readonly session: Session,
-    private readonly kinds: readonly FaultKind[],
+    private readonly kinds: readonly TabFaultKind[],
     readonly seed: number,
   ) {
     this.random = createRandom(seed);
@@ -69,7 +84,7 @@ export class TabNemesis implements NemesisTarget {
     if (this.#possibleKinds().length === 0)
       throw new Error(`The nemesis needs more tabs with an open cluster: there are ${this.members.length}.`);
     await new Promise<void>((resolve, reject) => {
-      this.#running = runNemesis(this, {
+      this.#running = runNemesis<TabNemesis>(this, {
         isOver: () => this.isStopped,
         nextKinds: () => this.#possibleKinds(),
         onInjected: (_, what) => {
@@ -99,10 +114,12 @@ export class TabNemesis implements NemesisTarget {
   }
 
   async setRules(rules: readonly FaultRule[]): Promise<string[]> {
-    const fault = this.session.book.add('nemesis', rules);
-    this.#booked.push(fault);
-    await this.session.publish();
-    return fault.rules.map(({ id }) => id);
+    return this.#book(this.session.book.add('nemesis', rules));
+  }
+
+  /** Returns the ids that `clearRules` takes. */
+  async block(ends: Omit<DirectBlock, 'id'>): Promise<string[]> {
+    return this.#book(this.session.book.block('nemesis', ends));
   }
 
   async clearRules(ids: readonly string[]): Promise<void> {
@@ -141,6 +158,12 @@ export class TabNemesis implements NemesisTarget {
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
   }
 
+  async #book(fault: BookedFault): Promise<string[]> {
+    this.#booked.push(fault);
+    await this.session.publish();
+    return [...fault.ids];
+  }
+
   /** Closed tabs stay in the list if it would get too short for the kinds that were chosen already. */
   async #findMembers(): Promise<void> {
     const { session } = this;
@@ -150,8 +173,8 @@ export class TabNemesis implements NemesisTarget {
     if (found.flat().length >= Math.min(3, this.members.length)) this.members = found.flat();
   }
 
-  #possibleKinds(): FaultKind[] {
-    const least = ({ name, needs }: FaultKind): number =>
+  #possibleKinds(): TabFaultKind[] {
+    const least = ({ name, needs }: TabFaultKind): number =>
       NEED_THREE.includes(name) ? 3 : needs.length === 0 ? 2 : 1;
     return this.kinds.filter((kind) => least(kind) <= this.members.length);
   }

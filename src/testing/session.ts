@@ -74,6 +74,10 @@ export class Session {
         await this.publish();
         return { run: trace.run, view: this.book.view };
       },
+      introduce: async (id) => {
+        this.book.setPage(id, tab);
+        if (this.book.view.blocks.length > 0) await this.publish();
+      },
       report: (report) => {
         if (report.type === 'hit') this.book.onHit(report.rule);
         else if (report.type === 'founded') this.log.onFounded(report.cluster, report.items);

@@ -12,6 +12,11 @@ export interface MessageFilter<T> {
   readonly probability?: number;
 }
 
+/** The pairs that these tabs form with each other. */
+export interface Between<T> {
+  readonly between: readonly T[];
+}
+
 /** A fixed time, or the bounds of a random one. */
 export type Milliseconds = number | readonly [min: number, max: number];
 
@@ -27,7 +32,7 @@ export type PresetName =
 
 /** `freeze` exists only in simulated tabs, and `reload` only in real ones. */
 export type NemesisFault =
-  PresetName | 'hold' | 'pause' | 'crash' | 'restart' | 'campaign' | 'freeze' | 'reload';
+  PresetName | 'hold' | 'pause' | 'crash' | 'restart' | 'campaign' | 'block-direct' | 'freeze' | 'reload';
 
 /** A fault in force. */
 export interface Fault {
@@ -36,7 +41,7 @@ export interface Fault {
 }
 
 export interface NemesisOptions {
-  /** Absent: all kinds except `freeze` and `reload`, which also stop the app's own code. */
+  /** Absent: all kinds except `block-direct`, `freeze` and `reload`. */
   readonly faults?: readonly NemesisFault[];
   /** The work is repeated until this time is over. Absent: it runs once. */
   readonly durationMs?: number;
@@ -64,7 +69,12 @@ export interface Faults<T> {
   reorder(filter?: MessageFilter<T>): Promise<Fault>;
   /** One of the lab's presets. */
   preset(name: PresetName, ...tabs: T[]): Promise<Fault>;
-  /** Ends all faults of messages, and the nemesis. */
+  /**
+   * Blocks WebRTC between each of these tabs and all others, so that they use the signaling server's relay. Without tabs, it
+   * blocks all pairs. It also applies to tabs that are opened or reloaded later.
+   */
+  blockDirect(...tabs: T[] | [Between<T>]): Promise<Fault>;
+  /** Ends all faults of messages and paths, and the nemesis. */
   heal(): Promise<void>;
   /** Ends the tab's worker in the middle of its work. The library starts another one. */
   crashWorker(tab: T): Promise<void>;

@@ -1,6 +1,7 @@
 import type { AppSetup } from '../../cluster/extend.ts';
 import type { Cluster } from '../../cluster/index.ts';
 import type { AgentCalls, FaultView, NodeControl, OpeningStatus, TabAction, Uplink } from '../contract.ts';
+import { DirectBlocks } from './direct-blocks.ts';
 import { recordCalls } from './record-calls.ts';
 
 export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
@@ -15,6 +16,7 @@ interface Opening {
 export class PageAgent implements AgentCalls {
   /** The workers that run, stand-ins included. */
   readonly workers = new Set<NodeControl>();
+  readonly blocks: DirectBlocks;
   #openings: Opening[] = [];
   #lastCall = 0;
 
@@ -22,7 +24,9 @@ export class PageAgent implements AgentCalls {
   constructor(
     private readonly uplink: Uplink,
     private readonly now: () => number,
-  ) {}
+  ) {
+    this.blocks = new DirectBlocks(uplink);
+  }
 
   /** Records the calls of a cluster that is about to start. */
   attach<V>(cluster: Cluster<V>, tab: OpenedTab<V>): void {
@@ -40,6 +44,7 @@ export class PageAgent implements AgentCalls {
   }
 
   async setView(view: FaultView): Promise<void> {
+    this.blocks.setView(view);
     await Promise.all([...this.workers].map((worker) => worker.setView(view)));
   }
 

@@ -9,20 +9,27 @@ import { NetworkedReplica } from '../../node/networked-replica.ts';
 import type { Replica } from '../../node/replica.ts';
 import type { HostedParts } from '../../node/worker-main.ts';
 import { Tracer } from '../../trace/tracer.ts';
-import type { FaultView, InitialItem, NodeAction, NodeControl, Uplink } from '../contract.ts';
+import {
+  NO_FAULTS,
+  type FaultView,
+  type InitialItem,
+  type NodeAction,
+  type NodeControl,
+  type Uplink,
+} from '../contract.ts';
 
 const ALL_KEYS = { from: '', to: null, limit: Number.MAX_SAFE_INTEGER, isReversed: false };
 
 /** An app's node with the lab's fault proxy and trace. One object serves one worker. */
 export class TestedNode implements NodeControl {
   readonly kind: AppKind = { ...APP_NODE, start: (parts) => this.#start(parts) };
-  #view: FaultView = { version: -1, rules: [], tabs: {} };
+  #view: FaultView = NO_FAULTS;
   #running: { readonly core: Replica; readonly plug: InstrumentPlug; readonly tracer: Tracer } | null = null;
   readonly #hits = new Set<string>();
 
   /** `now` is the clock of the trace, in milliseconds since 1970. */
   constructor(
-    private readonly uplink: Uplink,
+    private readonly uplink: Pick<Uplink, 'register' | 'report'>,
     private readonly now: () => number,
   ) {}
 

@@ -11,7 +11,7 @@ export const WORKER_PATH = '/__tabraft__/worker.js';
 
 /** `document` differs for each load of each frame. A message with a `member` gets a `Registration`. */
 export type PageMessage = { readonly document: string } & (
-  { readonly reports: readonly Report[] } | { readonly member: string }
+  { readonly reports: readonly Report[] } | { readonly member: string } | { readonly page: string }
 );
 
 export interface Bridge {

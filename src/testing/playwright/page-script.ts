@@ -14,6 +14,7 @@ const now = Date.now.bind(Date);
 const outbox = new Outbox((reports) => bridge[BINDING]({ document: documentId, reports }));
 const uplink: Uplink = {
   register: (member) => bridge[BINDING]({ document: documentId, member }),
+  introduce: (page) => bridge[BINDING]({ document: documentId, page }),
   report: (report) => outbox.add(report),
 };
 const agent = new PageAgent(uplink, now);
@@ -50,7 +51,11 @@ function startWorker(): NodeWorker {
 const hook: TestHook = {
   adjust: (setup) => ({
     ...setup,
-    platform: { ...setup.platform, startWorker, createChannel: () => outbox.createChannel() },
+    platform: {
+      ...agent.blocks.wrap(setup.platform),
+      startWorker,
+      createChannel: () => outbox.createChannel(),
+    },
     onCreated: (cluster, tab) => agent.attach(cluster, tab),
   }),
 };

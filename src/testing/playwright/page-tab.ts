@@ -1,5 +1,5 @@
 import type { Frame, Page } from '@playwright/test';
-import type { AgentCalls, Registration, Uplink } from '../contract.ts';
+import type { AgentCalls, Uplink } from '../contract.ts';
 import type { Session, SessionTab } from '../session.ts';
 import { AGENT, type Bridge, type PageMessage } from './bridge.ts';
 
@@ -46,11 +46,12 @@ export class PageTab implements SessionTab {
     }));
   }
 
-  onMessage(frame: Frame, message: PageMessage): Promise<Registration> | undefined {
+  onMessage(frame: Frame, message: PageMessage): Promise<unknown> | undefined {
     const uplink = this.#uplinks.get(message.document) ?? this.session.connect(this.name);
     this.#uplinks.set(message.document, uplink);
     this.#frames.add(frame);
     if ('member' in message) return uplink.register(message.member);
+    if ('page' in message) return uplink.introduce(message.page);
     for (const report of message.reports) uplink.report(report);
     return undefined;
   }

@@ -40,6 +40,7 @@ export class InstrumentedTab extends SimTab {
     const { page, agent } = this.#load();
     return {
       ...super.adjust(setup, options),
+      platform: agent.blocks.wrap(setup.platform),
       onCreated: (cluster, tab) => {
         agent.attach(cluster, tab);
         this.#guard(page, cluster, tab);

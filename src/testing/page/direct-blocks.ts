@@ -1,0 +1,66 @@
+import type { PageMesh, Platform } from '../../cluster/extend.ts';
+import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../contract.ts';
+
+/** Tells the meshes of one page, those of its stand-ins included, which direct paths the test has blocked. */
+export class DirectBlocks {
+  #view = NO_FAULTS;
+  readonly #meshes = new Set<PageMesh>();
+  readonly #hits = new Set<string>();
+
+  constructor(private readonly uplink: Uplink) {}
+
+  /** Returns a platform whose meshes obey the blocks. */
+  wrap(platform: Platform): Platform {
+    return { ...platform, openMesh: (...parts) => this.#add(platform.openMesh(...parts)) };
+  }
+
+  setView(view: FaultView): void {
+    const former = this.#view;
+    if (view.version < former.version) return;
+    this.#view = view;
+    // A mesh that is told dials again, so a change of other faults must not reach it.
+    if (answersOf(view) !== answersOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
+  }
+
+  #add(mesh: PageMesh): PageMesh {
+    const close = mesh.close.bind(mesh);
+    mesh.close = () => {
+      this.#meshes.delete(mesh);
+      close();
+    };
+    this.#meshes.add(mesh);
+    if (this.#view.blocks.length > 0) this.#tell(mesh);
+    void this.uplink.introduce(mesh.self);
+    return mesh;
+  }
+
+  #tell(mesh: PageMesh): void {
+    mesh.blockDirect((page) => this.#isBlocked(mesh.self, page));
+  }
+
+  /** A page that is not introduced yet may belong to any tab. It is blocked until it is known not to be. */
+  #isBlocked(self: string, page: string): boolean {
+    const { blocks, pages } = this.#view;
+    const [own, theirs] = [pages[self], pages[page]];
+    if (own !== undefined && own === theirs) return false;
+    const found = blocks.filter((block) => joins(block, own, theirs) || joins(block, theirs, own));
+    if (own !== undefined && theirs !== undefined) for (const { id } of found) this.#onHit(id);
+    return found.length > 0;
+  }
+
+  #onHit(id: string): void {
+    if (!this.#hits.has(id)) this.uplink.report({ type: 'hit', rule: id });
+    this.#hits.add(id);
+  }
+}
+
+function joins({ one, other }: DirectBlock, from: string | undefined, to: string | undefined): boolean {
+  const has = (names: readonly string[] | null, name: string | undefined): boolean =>
+    names === null || name === undefined || names.includes(name);
+  return has(one, from) && has(other, to);
+}
+
+/** Equal for views that block the same pages. */
+function answersOf({ blocks, pages }: FaultView): string {
+  return blocks.length === 0 ? '' : JSON.stringify([blocks, pages]);
+}
