@@ -194,12 +194,14 @@ function drawTabFaults(seed: number, random: Random): Fault[] {
   }));
 }
 
-/** Two in five of the other runs also switch paths. They begin early, so that tabs can return to a direct path while busy. */
+/** Some runs also switch paths. These faults begin early, so that tabs can return to a direct path while they are busy. */
 function drawPathFaults(seed: number): Fault[] {
   const random = createRandom(seed ^ 0x9a75);
-  if (hasLastingFaults(seed) || isCalm(seed) || nextFraction(random) >= 0.4) return [];
-  return Array.from({ length: nextInteger(random, 2, 5) }, () => ({
-    kind: drawOne(random, PATH_FAULT_KINDS) ?? 'direct-blocked',
+  if (hasLastingFaults(seed) || isCalm(seed) || ![3, 4, 5, 6].includes(seed % 11)) return [];
+  // With all kinds in one run, few circuits would last until a direct link replaces them.
+  const own = PATH_FAULT_KINDS[Math.floor(seed / 11) % PATH_FAULT_KINDS.length] ?? 'direct-broken';
+  return Array.from({ length: nextInteger(random, 2, 5) }, (_, at) => ({
+    kind: at % 2 === 0 ? own : 'direct-broken',
     atMs: nextInteger(random, 0, TABS_BUSY_MS / 2),
     forMs: nextInteger(random, 500, 12_000),
     pick: nextInteger(random, 0, 1000),

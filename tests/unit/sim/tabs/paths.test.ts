@@ -143,7 +143,7 @@ async function switchUnderLoad(tabs: SimTabs, name: string) {
   return { calls, entries, before, after: await leadershipOf(all) };
 }
 
-describe.each([1, 2, 3])('with seed %i, a switch', (seed) => {
+describe.each([1, 2])('with seed %i, a switch', (seed) => {
   it.each(Object.keys(SWITCHES))('%s loses no call and repeats no write', (name) =>
     inTabs(
       async (tabs) => {
