@@ -58,6 +58,7 @@ export type PageMesh = Pick<
   | 'dismiss'
   | 'whenGone'
   | 'setLastWords'
+  | 'blockDirect'
   | 'leaveRoom'
   | 'listedMembers'
   | 'connectedPages'

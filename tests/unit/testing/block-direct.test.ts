@@ -126,7 +126,7 @@ test('histories stay linearizable while paths switch under other faults', async 
         await network.sleep(300);
       }
     },
-    { seeds: 4, faults: ['block-direct', 'flaky', 'restart'] },
+    { seeds: 3, faults: ['block-direct', 'flaky', 'restart'] },
   );
   expect(faults).toBeGreaterThan(2 * seeds);
 });

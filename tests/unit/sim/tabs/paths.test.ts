@@ -84,34 +84,35 @@ const RELAYED = 'B server, C server';
 const DIRECT = 'B direct, C direct';
 
 /** Each switch concerns the links of the leader, A. `prepare` returns what starts the switch. */
-const SWITCHES: Record<string, { to: string; prepare(tabs: SimTabs, a: OpenTab): Promise<() => void> }> = {
-  'from a direct path that breaks': {
-    to: RELAYED,
-    prepare: (tabs, a) => Promise.resolve(() => void breakDirect(tabs, a)),
-  },
-  'from a direct path that falls silent': {
-    to: RELAYED,
-    prepare: (tabs, a) => Promise.resolve(() => void tabs.links.paths.blockDirect(a.tab.browser)),
-  },
-  'from a circuit that closes': {
-    to: RELAYED,
-    async prepare(tabs, a) {
-      breakDirect(tabs, a);
-      await untilPaths(tabs, a, RELAYED);
-      return () => tabs.links.reset(a.tab.page, 'server');
+const SWITCHES: Record<string, { to: string; prepare: (tabs: SimTabs, a: OpenTab) => Promise<() => void> }> =
+  {
+    'from a direct path that breaks': {
+      to: RELAYED,
+      prepare: (tabs, a) => Promise.resolve(() => void breakDirect(tabs, a)),
     },
-  },
-  'from the relay to a direct path': {
-    to: DIRECT,
-    async prepare(tabs, a) {
-      const restore = breakDirect(tabs, a);
-      await untilPaths(tabs, a, RELAYED);
-      // The next attempt at WebRTC comes 15 s after the circuit has opened.
-      await tabs.sleep(13_000);
-      return restore;
+    'from a direct path that falls silent': {
+      to: RELAYED,
+      prepare: (tabs, a) => Promise.resolve(() => void tabs.links.paths.blockDirect(a.tab.browser)),
     },
-  },
-};
+    'from a circuit that closes': {
+      to: RELAYED,
+      async prepare(tabs, a) {
+        breakDirect(tabs, a);
+        await untilPaths(tabs, a, RELAYED);
+        return () => tabs.links.reset(a.tab.page, 'server');
+      },
+    },
+    'from the relay to a direct path': {
+      to: DIRECT,
+      async prepare(tabs, a) {
+        const restore = breakDirect(tabs, a);
+        await untilPaths(tabs, a, RELAYED);
+        // The next attempt at WebRTC comes 15 s after the circuit has opened.
+        await tabs.sleep(13_000);
+        return restore;
+      },
+    },
+  };
 
 /** Both tabs write without awaiting, so calls are in flight in both directions at any time. */
 async function switchUnderLoad(tabs: SimTabs, name: string) {
