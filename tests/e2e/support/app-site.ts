@@ -73,6 +73,21 @@ export class AppTab<D extends Driven = Driven> {
     await expect.poll(() => this.voters(), { intervals: [50], timeout: PATIENCE_MS }).toMatch(pattern);
   }
 
+  /** The path of each link, by the name of the other member. */
+  async paths(): Promise<Record<string, string | null>> {
+    const { links } = await this.page.evaluate(() => appCluster.diagnose(), null);
+    return Object.fromEntries(links.map(({ name, peer, path }) => [name ?? peer, path]));
+  }
+
+  async untilPaths(expected: Record<string, string>): Promise<void> {
+    await expect.poll(() => this.paths(), { intervals: [100], timeout: PATIENCE_MS }).toEqual(expected);
+  }
+
+  async leadership(): Promise<{ leader: string | null; term: number | undefined }> {
+    const { leader, node } = await this.page.evaluate(() => appCluster.diagnose(), null);
+    return { leader, term: node?.term };
+  }
+
   async put(key: string): Promise<void> {
     await this.page.evaluate(({ name, timeoutMs }) => appCluster.put(name, 'yes', { timeoutMs }), {
       ...{ name: key, timeoutMs: PATIENCE_MS },

@@ -1,0 +1,105 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from '@playwright/test';
+import { RealBrowser } from '../../src/tools/drive/browser.ts';
+import { gather, test, type Driven } from './support/app-site.ts';
+import { expect } from './support/fixtures.ts';
+import { LAUNCH } from './support/launch.ts';
+
+// Real tabs whose links go through the signaling server. nat.e2e.ts shows when tabs choose that path by themselves.
+
+test('blockDirect moves a pair or a tab to the relay, where faults of messages still act', async ({
+  newPage,
+  tabraft,
+}) => {
+  const [a, b, c] = await gather([await newPage(), await newPage(), await newPage()]);
+  const pair = await tabraft.blockDirect({ between: [a.page, c.page] });
+  await a.untilPaths({ B: 'direct', C: 'server' });
+  await b.untilPaths({ A: 'direct', C: 'direct' });
+
+  await tabraft.blockDirect(c.page);
+  await pair.heal();
+  await c.page.reload();
+  await c.open({ invitation: await tabraft.invitation(a.page) });
+  await c.untilPaths({ A: 'server', B: 'server' });
+  await tabraft.ready();
+
+  const local = () => c.page.evaluate(() => appCluster.get('held', { consistency: 'local' }));
+  const hold = await tabraft.hold({ to: c.page, messages: ['appendRequest'] });
+  await b.put('held');
+  await expect.poll(() => tabraft.trace()).toMatch(/ to C is held/);
+  expect(await local()).toBeNull();
+  await hold.heal();
+  await expect.poll(local).toMatchObject({ value: 'yes' });
+  await c.untilPaths({ A: 'server', B: 'server' });
+
+  await tabraft.heal();
+  await c.untilPaths({ A: 'direct', B: 'direct' });
+});
+
+test('relayed tabs stay linearizable under the nemesis', async ({ newPage, tabraft }) => {
+  await tabraft.blockDirect();
+  const tabs = await gather([await newPage(), await newPage(), await newPage()]);
+  const count = ({ page }: (typeof tabs)[number]) =>
+    page.evaluate(async () => {
+      const options = { timeoutMs: 1000 };
+      await Promise.allSettled([
+        appCluster.update('count', (now = '0') => `${Number(now) + 1}`, options),
+        appCluster.entries({}, options),
+      ]);
+    });
+  const faults = ['isolate', 'flaky', 'hold', 'restart'] as const;
+  await tabraft.nemesis(() => Promise.all(tabs.map(count)), { faults, durationMs: 15_000 });
+  await tabraft.ready();
+  await tabs[0].untilPaths({ B: 'server', C: 'server' });
+  for (const tab of tabs) await tab.put('after');
+  expect((await tabraft.verify()).operations).toBeGreaterThan(15);
+});
+
+/** Runs in the page. Without a TURN server, its connections find no candidate. */
+function withoutDirectPaths(): void {
+  window.RTCPeerConnection = class extends RTCPeerConnection {
+    constructor(configuration?: RTCConfiguration) {
+      super({ ...configuration, iceTransportPolicy: 'relay' });
+    }
+  };
+}
+
+test('hidden tabs keep their circuits and their leader, and write over the relay', async ({
+  profile,
+  site,
+}) => {
+  const browser = await RealBrowser.launch(LAUNCH.executablePath, profile);
+  try {
+    const pages: (Page & Driven)[] = [];
+    // Tabs of one window hide each other. Pages of different origins have no local link.
+    for (const name of ['a', 'b', 'c']) {
+      const page = await browser.newPage('about:blank');
+      await page.goto(site.url.replace('localhost', `${name}.localhost`));
+      await page.evaluate(withoutDirectPaths);
+      pages.push(page);
+    }
+    await browser.newPage('about:blank');
+    const tabs = await gather(pages);
+    await tabs[1]?.untilPaths({ A: 'server', C: 'server' });
+    const state = () =>
+      Promise.all(
+        tabs.map(async (tab) => ({
+          visibility: await tab.page.evaluate(() => document.visibilityState),
+          paths: Object.values(await tab.paths()),
+          ...(await tab.leadership()),
+        })),
+      );
+    await tabs[0]?.untilPaths({ B: 'server', C: 'server' });
+    await tabs[2]?.untilPaths({ A: 'server', B: 'server' });
+    const before = await state();
+    expect(before.map(({ visibility }) => visibility)).toEqual(['hidden', 'hidden', 'hidden']);
+    // This outlasts the 15 s after which a silent circuit closes.
+    for (let round = 0; round < 36; round += 1) {
+      await sleep(500);
+      await tabs[round % tabs.length]?.put(`key-${round}`);
+      expect(await state()).toEqual(before);
+    }
+  } finally {
+    await browser.close();
+  }
+});
