@@ -132,6 +132,13 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#remotes?.reportOf(memberId)?.state ?? null;
   }
 
+  /** The paths of the member's links that are not direct, as far as its tab has told. */
+  pathsOf(memberId: string): NodeReport['paths'] {
+    return memberId === this.status?.memberId
+      ? this.#paths
+      : (this.#remotes?.reportOf(memberId)?.paths ?? {});
+  }
+
   /** The member's tab sleeps, as far as this page can know. */
   isAsleep(memberId: string): boolean {
     return this.#remotes?.isAsleep(memberId) ?? false;
@@ -373,7 +380,15 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const traffic = [...(this.status?.traffic ?? [])];
     const device = describeDevice(navigator);
     const [test, sight] = [this.handlers.testUnderWay(), this.handlers.sight()];
-    return { type: 'report', state: this.#state, traffic, test, device, sight };
+    return { type: 'report', state: this.#state, traffic, test, device, sight, paths: this.#paths };
+  }
+
+  get #paths(): NodeReport['paths'] {
+    return Object.fromEntries(
+      this.peers().flatMap(({ memberId, link }) =>
+        memberId === null || link === null || link.path === 'direct' ? [] : [[memberId, link.path]],
+      ),
+    );
   }
 
   get #state(): NodeReport['state'] {

@@ -111,7 +111,7 @@ function nodesOf(member: LabHandle | null): PageView['nodes'] {
   return members.map(({ id, name, reachable }) => {
     if (!reachable && member?.isAsleep(id) === true) return { name, state: 'asleep' };
     const told = member?.stateOf(id) ?? null;
-    return { name, state: told ?? (reachable ? 'running' : 'gone') };
+    return { name, state: told ?? (reachable ? 'running' : 'gone'), paths: member?.pathsOf(id) ?? {} };
   });
 }
 

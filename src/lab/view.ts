@@ -157,6 +157,8 @@ export interface LiveNode {
  */
 export type NodeState = 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
 
+export type IndirectPath = 'turn' | 'server' | 'local';
+
 export function stateOf(nodes: PageView['nodes'], name: string): NodeState {
   return nodes.find((node) => node.name === name)?.state ?? 'gone';
 }
@@ -211,8 +213,8 @@ export interface PageView {
   rules: FaultRule[];
   /** Every directed link between members. */
   links: LinkCounters[];
-  /** The state of each member's node. */
-  nodes: { name: string; state: NodeState }[];
+  /** The state of each member's node. `paths` has those of its links that are not direct, by member. */
+  nodes: { name: string; state: NodeState; paths?: Readonly<Record<string, IndirectPath>> }[];
   /** The device of each member's page. `text` is what the page says itself; null: it has not said. */
   devices: { memberId: string; text: string | null; isThisBrowser: boolean }[];
   /** The page's address with the cluster's secret in its fragment. */

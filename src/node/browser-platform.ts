@@ -33,7 +33,8 @@ async function acquireLock(name: string, timeoutMs: number): Promise<(() => void
         return new Promise<void>((release) => resolve(() => release()));
       })
       .catch((error: unknown) => {
-        if (error instanceof DOMException && error.name === 'TimeoutError') resolve(null);
+        // The error's name differs between browsers.
+        if (options.signal?.aborted === true) resolve(null);
         else reject(error instanceof Error ? error : new Error(String(error)));
       });
   });

@@ -53,6 +53,17 @@ function boxesOf(name: string): HTMLElement[] {
 }
 const textOf = (box: Element): string => [...box.children].map(({ textContent }) => textContent).join(' ');
 
+test('a link that is not direct says its path, whichever end has told it', async () => {
+  const view = { ...readyView(), ...clusterOf(3) };
+  const [a = '', , c = ''] = view.status.members.map(({ id }) => id);
+  const paths = [{ [c]: 'turn' }, { [a]: 'server' }, {}] as const;
+  await show({ ...view, nodes: view.nodes.map((each, at) => ({ ...each, paths: paths[at] ?? {} })) });
+  await expect.element(link('A', 'B')).toHaveAccessibleName(/works\. It runs through the signaling server$/);
+  await expect.element(link('B', 'C')).toHaveAccessibleName(/works$/);
+  expect(all('.link .path').map(({ textContent }) => textContent)).toEqual(['server', 'TURN']);
+  expect(all('line.indirect')).toHaveLength(2);
+});
+
 describe('the layout', () => {
   const ROUND = '.node, .link';
   const PARTS = [

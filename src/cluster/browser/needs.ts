@@ -13,6 +13,9 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
   ['crypto.subtle', () => 'subtle' in crypto],
   ['navigator.locks', () => 'locks' in navigator],
   ['indexedDB', () => typeof indexedDB !== 'undefined'],
+  // The newest of what the library needs. They set the minimum versions in the README.
+  ['indexedDB.databases', () => typeof indexedDB === 'undefined' || 'databases' in indexedDB],
+  ['Array.toSorted', () => 'toSorted' in []],
 ];
 
 /** Asked once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
@@ -47,7 +50,7 @@ function isBrowserPage(): boolean {
   return isSecureContext && FEATURES.every(([, isThere]) => isThere());
 }
 
-/** Without it, a page reaches the other tabs of its browser, but no other device. */
+/** Without it, a page reaches other browsers only through the signaling server. */
 export function hasWebRtc(): boolean {
   return typeof RTCPeerConnection !== 'undefined';
 }

@@ -4,13 +4,21 @@ import { PartJoiner } from './parts.ts';
 import type { Path } from './path.ts';
 import type { RemoteContext } from './remote-context.ts';
 
-/** The control messages between this page and another one, over whichever path is in use. */
+/** A page that is not heard yet may send so many messages. Further ones are lost. */
+const MAX_HELD = 1000;
+
+/**
+ * The control messages between this page and another one. They keep their order when a path replaces another: those of the
+ * new path are held until the old one has carried its last message, or has closed.
+ */
 export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
   readonly #sender: ControlSender;
-  /** The path over which the other page greeted last. */
-  #greeted: Path | null = null;
+  /** The path whose messages are delivered. Null: that of the next message. */
+  #heard: Path | null = null;
+  readonly #held: (readonly [Path, string])[] = [];
+  #joiner = new PartJoiner();
 
   constructor(
     private readonly page: string,
@@ -27,42 +35,56 @@ export class ControlChannel {
     return this.#sender.send(path, JSON.stringify(message));
   }
 
-  /** Sends the first message over a new path. */
-  greet(path: Path): void {
+  /** Sends the last message over `former`, and the first one over `path`. */
+  greet(path: Path, former: Path | null): void {
+    if (former !== null && this.reads('moved')) this.send(former, { type: 'moved' });
     this.#sender.onOpen();
     this.send(path, { type: 'hello', memberId: this.context.memberId, reads: READS, node: OWN_READS });
   }
 
-  /**
-   * Returns the function that takes the messages of a path. A page repeats its state after each greeting. Older state must
-   * not follow that, so a replaced path is heard only until the page has greeted over the next one.
-   */
-  listenerOf(path: Path, isReplaced: () => boolean): (text: string) => void {
+  onText(path: Path, text: string): void {
+    if (path === (this.#heard ??= path)) this.#deliver(path, text);
+    else if (this.#held.length < MAX_HELD) this.#held.push([path, text]);
+  }
+
+  /** The path carries no more messages. */
+  onEnd(path: Path): void {
+    if (path === this.#heard) {
+      this.#heard = null;
+      this.#joiner = new PartJoiner();
+    }
+    for (const [other, text] of this.#held.splice(0)) if (other !== path) this.onText(other, text);
+  }
+
+  #deliver(path: Path, text: string): void {
     const { page, context } = this;
-    const joiner = new PartJoiner();
-    const refuse = (): void => context.onRefused('control', `a control message of ${page} does not parse`);
-    const onText = (text: string): void => {
-      if (isReplaced() && this.#greeted !== path) return;
-      const parsed = parseControl(text);
-      if (parsed === null) {
-        refuse();
-      } else if (parsed.kind === 'other') {
-        context.onOther(page, parsed.message, path.link);
-      } else if (parsed.message.type === 'part') {
-        const whole = joiner.add(parsed.message);
-        if (whole === 'too-long') refuse();
-        else if (whole !== null) onText(whole.text);
-      } else {
-        const { message } = parsed;
-        if (message.type === 'hello') {
-          this.memberId = message.memberId;
-          this.#greeted = path;
-          context.host.setReads(path.link, message.node ?? FIRST_READS);
-          this.#sender.onGreeted(path, message.reads ?? []);
-        }
-        context.onControl(page, message);
+    const parsed = parseControl(text);
+    if (parsed === null) {
+      this.#refuse();
+      return;
+    }
+    if (parsed.kind === 'other') {
+      context.onOther(page, parsed.message, path.link);
+      return;
+    }
+    const { message } = parsed;
+    if (message.type === 'moved') {
+      this.onEnd(path);
+    } else if (message.type === 'part') {
+      const whole = this.#joiner.add(message);
+      if (whole === 'too-long') this.#refuse();
+      else if (whole !== null) this.#deliver(path, whole.text);
+    } else {
+      if (message.type === 'hello') {
+        this.memberId = message.memberId;
+        context.host.setReads(path.link, message.node ?? FIRST_READS);
+        this.#sender.onGreeted(path, message.reads ?? []);
       }
-    };
-    return onText;
+      context.onControl(page, message);
+    }
+  }
+
+  #refuse(): void {
+    this.context.onRefused('control', `a control message of ${this.page} does not parse`);
   }
 }

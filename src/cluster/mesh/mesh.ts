@@ -504,7 +504,7 @@ export class Mesh {
     await work().catch((error: unknown) => this.handlers.onRefused('signal', messageOf(error)));
   }
 
-  #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' }>): void {
+  #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' }>): void {
     switch (message.type) {
       case 'relay':
         this.#onRelay(page, message);

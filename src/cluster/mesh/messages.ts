@@ -61,6 +61,8 @@ const ControlSchema = v.variant('type', [
   }),
   /** A message between two pages that are connected only through a third one. */
   v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
+  /** The last message over a path that another one has replaced. */
+  v.object({ type: v.literal('moved') }),
   /** Whether the sender does without this connection. It is closed once both pages do. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
 ]);
@@ -78,6 +80,7 @@ export const READS: readonly Readable[] = [
   'spare',
   'departures',
   'fork',
+  'moved',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */

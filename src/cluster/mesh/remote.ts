@@ -401,7 +401,7 @@ export class Remote {
 
   #own(path: Path): void {
     path.onOpen = () => this.#onOpen(path);
-    path.onControl = this.#control.listenerOf(path, () => path === this.#replaced);
+    path.onControl = (text) => this.#control.onText(path, text);
     path.onClose = () => this.#onClose(path);
   }
 
@@ -416,22 +416,20 @@ export class Remote {
     this.#replaced?.close();
     this.#path = path;
     this.#fallbacks = 0;
-    if (isConnection && this.#hasFallenBack) {
-      this.#replaced = former;
-      this.#setTimer('overlap', OVERLAP_MS, () => former?.close());
-    } else {
-      former?.close();
-    }
+    this.#replaced = isConnection && this.#hasFallenBack ? former : null;
+    this.#control.greet(path, this.#replaced);
+    if (this.#replaced === null) former?.close();
+    else this.#setTimer('overlap', OVERLAP_MS, () => former?.close());
     this.#hasFallenBack = !isConnection;
     if (isConnection) this.#onConnectionOpen(path);
     else if (this.#attempt === null) this.#plan();
-    this.#control.greet(path);
     this.context.onConnected(this.page);
     this.context.onChange();
   }
 
   #onClose(path: Path): void {
     this.context.host.removeLink(path.link);
+    if (!this.#isClosed) this.#control.onEnd(path);
     if (path === this.#replaced) this.#replaced = null;
     if (path === this.#circuit) {
       this.#circuit = null;

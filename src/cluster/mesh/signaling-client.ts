@@ -96,6 +96,7 @@ export class SignalingClient {
     removeEventListener('online', this.#dialNow);
     this.#setTimer(null);
     if (this.#isJoined) this.#send({ type: 'leave' });
+    this.#isJoined = false;
     this.#socket?.close();
   }
 

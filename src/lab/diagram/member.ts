@@ -187,9 +187,15 @@ function linkText(peer: PeerStatus | null): unknown {
   return html`<span>${text.link(peer.state)}</span> ${
       peer.channel === null
         ? nothing
-        : html`<span>${text.channels[peer.channel]}</span
+        : html`<span>${wayOf(peer.channel, peer.path)}</span
             ><span class="number round-trip" title=${text.roundTrip}>${roundTrip}</span>`
     }`;
+}
+
+/** The frames of a circuit always pass through the page. */
+function wayOf(channel: NonNullable<PeerStatus['channel']>, path: PeerStatus['path']): string {
+  if (path === null || path === 'local') return text.channels[channel];
+  return path === 'server' ? text.paths.server : `${text.paths[path]}, ${text.channels[channel]}`;
 }
 
 declare global {

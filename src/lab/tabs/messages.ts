@@ -167,6 +167,8 @@ const LabMessageSchema = v.variant('type', [
     device: v.optional(v.nullable(DeviceSchema), null),
     /** Null: the page does not say, because it runs an earlier version. */
     sight: v.optional(v.nullable(v.picklist(SIGHTS)), null),
+    /** The paths of the sender's links that are not direct, by member. */
+    paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
   }),
   /** The sender wants to see for a while what the receiver's node does. */
   v.object({

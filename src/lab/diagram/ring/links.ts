@@ -1,6 +1,6 @@
 import type { FaultRule } from '../../api.ts';
 import { linkState } from '../../../faults/rules.ts';
-import { isAway, stateOf } from '../../view.ts';
+import { isAway, stateOf, type IndirectPath } from '../../view.ts';
 import type { Moment } from '../../common/playback/moments.ts';
 import type { Place } from './places.ts';
 
@@ -10,6 +10,8 @@ export interface DrawnLink {
   readonly a: Place;
   readonly b: Place;
   readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
+  /** Null: the link is direct, or absent. */
+  readonly path: IndirectPath | null;
 }
 
 /** So many members have all their links drawn. */
@@ -24,6 +26,7 @@ export function drawnLinks(
   places: readonly Place[],
 ): readonly DrawnLink[] {
   const away = new Set(members.filter(({ name }) => isAway(stateOf(states, name))).map(({ name }) => name));
+  const paths = new Map(states.map((node) => [node.name, node.paths]));
   return members.flatMap((one, at) =>
     members.slice(at + 1).flatMap((other, offset): DrawnLink[] => {
       const [a, b] = [places[at], places[at + 1 + offset]];
@@ -33,7 +36,9 @@ export function drawnLinks(
       const ends = [one.name, other.name] as const;
       const state = ends.some((name) => away.has(name)) ? 'absent' : stateBetween(rules, ...ends);
       const isLess = learners === 1 && (state === 'open' || state === 'absent');
-      return isLess && !ends.some((name) => name === leader) ? [] : [{ ends, a, b, state }];
+      const told = paths.get(one.name)?.[other.id] ?? paths.get(other.name)?.[one.id] ?? null;
+      const path = state === 'absent' ? null : told;
+      return isLess && !ends.some((name) => name === leader) ? [] : [{ ends, a, b, state, path }];
     }),
   );
 }

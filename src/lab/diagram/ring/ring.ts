@@ -126,7 +126,8 @@ export class Ring extends LitElement {
       <div class="stage">
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           ${links.map(
-            ({ state, a, b }) => svg`<line class=${state} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
+            ({ state, path, a, b }) =>
+              svg`<line class="${state} ${path === null ? '' : 'indirect'}" x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
           )}
         </svg>
         <canvas aria-hidden="true"></canvas>

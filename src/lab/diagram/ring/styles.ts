@@ -68,6 +68,9 @@ export const styles = css`
   .many line {
     stroke-width: 1;
   }
+  line.indirect {
+    stroke: var(--accent);
+  }
   line.absent {
     stroke: var(--line);
     stroke-dasharray: 2 6;

@@ -17,6 +17,12 @@ export const noLink = 'no link';
 export const roundTrip = 'Round trip';
 
 /** How messages reach a member. */
+export const paths = {
+  direct: 'direct',
+  turn: 'through a TURN server',
+  server: 'through the signaling server',
+} as const;
+
 export const channels = {
   worker: 'worker channel',
   relay: 'relayed by the page',

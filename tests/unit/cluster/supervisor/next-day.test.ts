@@ -121,14 +121,15 @@ describe('the outage', () => {
   );
 
   it(
-    'is an election for six timeouts, and then stalled, if the tab reaches a majority but not its leader',
+    'is an election for six timeouts, and then names the leader’s path, if the tab has lost only that',
     inTabs(async (tabs) => {
       const [leader, , { tab, cluster }] = await tabs.gather('abc');
       tab.browser.blocked.add(leader.tab.browser);
       await tabs.until(() => cluster.status.outage?.cause === 'election');
-      const stalled = tabs.until(() => cluster.status.outage?.cause !== 'election');
-      expect(Math.round((await timeOf(tabs, stalled)) / 100)).toBe(60);
-      expect(cluster.status.outage).toEqual({ cause: 'stalled', missing: ['A'], needed: 0 });
+      const overdue = tabs.until(() => cluster.status.outage?.cause !== 'election');
+      expect(Math.round((await timeOf(tabs, overdue)) / 100)).toBe(60);
+      expect(cluster.status.outage).toEqual({ cause: 'leader-unreachable', missing: ['A'], needed: 0 });
+      expect(cluster.status.message).toMatch(/^The other tabs have a leader, but this tab cannot reach it/);
       tab.browser.blocked.clear();
       await cluster.ready();
     }),

@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 const RUNNING: NodeReport = {
-  ...{ type: 'report', state: 'running', traffic: [], test: null, device: null },
+  ...{ type: 'report', state: 'running', traffic: [], test: null, device: null, paths: {} },
   sight: 'visible',
 };
 const B = { id: 'B', name: 'B' };

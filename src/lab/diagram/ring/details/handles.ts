@@ -1,10 +1,10 @@
-import { html, svg } from 'lit';
+import { html, nothing, svg } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { FaultRule } from '../../../api.ts';
 import { icon } from '../../../common/icons.ts';
 import type { DrawnLink } from '../links.ts';
 import type { Chosen } from './below.ts';
-import { linkText } from '../../texts/ring/link.ts';
+import { linkText, paths, withPath } from '../../texts/ring/link.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
 
@@ -32,9 +32,9 @@ export function handles(links: readonly DrawnLink[], options: HandleOptions): un
   return repeat(
     shown,
     ({ ends }) => String(ends),
-    ({ ends, a, b, state }) => {
+    ({ ends, a, b, state, path }) => {
       const part = partOfWay(ends, names, hub);
-      const label = linkText(rules, ...ends);
+      const label = path === null ? linkText(rules, ...ends) : withPath(linkText(rules, ...ends), path);
       return html`<button
         class="link ${state}"
         data-name=${String(ends)}
@@ -45,6 +45,7 @@ export function handles(links: readonly DrawnLink[], options: HandleOptions): un
         @click=${() => onChoose(ends)}
       >
         ${state === 'cut' ? icon('failed') : state === 'disturbed' ? icon('slow') : SCISSORS}
+        ${path === null ? nothing : html`<span class="path">${paths[path]}</span>`}
       </button>`;
     },
   );

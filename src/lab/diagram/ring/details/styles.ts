@@ -23,6 +23,17 @@ const handleStyles = css`
     position: absolute;
     inset: calc(50% - var(--control) / 2);
   }
+  .link .path {
+    position: absolute;
+    inset-block-start: calc(100% + 3px);
+    padding-inline: 3px;
+    border-radius: 3px;
+    background: var(--surface);
+    color: var(--ink-soft);
+    font-size: 0.7rem;
+    line-height: 1.2;
+    white-space: nowrap;
+  }
   .link .icon {
     stroke-width: 1.5;
   }

@@ -10,6 +10,20 @@ const STATES: Readonly<Record<LinkState, string>> = {
   shuffled: 'mixes messages up',
 };
 
+/** The caption of a link that is not direct. */
+export const paths = { turn: 'TURN', server: 'server', local: 'local' } as const;
+
+const WAYS = {
+  turn: 'through a TURN server',
+  server: 'through the signaling server',
+  local: 'within one browser',
+} as const;
+
+/** `link` is a sentence of `linkText`. */
+export function withPath(link: string, path: keyof typeof WAYS): string {
+  return `${link}. It runs ${WAYS[path]}`;
+}
+
 /** What the rules do to a link, in one sentence for both directions. */
 export function linkText(rules: readonly FaultRule[], one: string, other: string): string {
   const [there, back] = [linkState(rules, one, other).state, linkState(rules, other, one).state];

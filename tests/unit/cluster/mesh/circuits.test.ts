@@ -1,0 +1,484 @@
+import { randomBytes } from 'node:crypto';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { IceServers } from '../../../../src/cluster/mesh/ice-servers.ts';
+import { OWN_READS } from '../../../../src/cluster/mesh/messages.ts';
+import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
+import { MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
+
+// Paths through the signaling server, on a fake WebRTC and fake timers. The page with the later letter dials.
+
+let web: MeshPages;
+beforeEach(async () => {
+  web = await MeshPages.create();
+  web.hasRelay = true;
+  web.hasPath = () => false;
+});
+
+const KIB = 1024;
+const note = (number: number): object => ({ type: 'note', number });
+const numbersAt = ({ messages }: MeshPage): unknown[] =>
+  messages.map(({ message }) => Reflect.get(message, 'number') as unknown);
+const upTo = (count: number): number[] => Array.from({ length: count }, (_, number) => number);
+
+async function relayed(): Promise<[MeshPage, MeshPage]> {
+  const [a, b] = [web.open('a'), web.open('b')];
+  await web.pass(1400);
+  expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
+  return [a, b];
+}
+
+function sendFrame(from: MeshPage, to: MeshPage, frame: Uint8Array<ArrayBuffer>): boolean {
+  return from.carriers.get(from.linkTo(to))?.send(frame) === true;
+}
+
+/** The server takes this long to pass each payload on. */
+function delayRelay(delayMs: number): void {
+  web.forward = (from, to, payload) => void setTimeout(() => to.pass(from, payload), delayMs);
+}
+
+describe('WebRTC comes first', () => {
+  it('so pages that it connects send nothing through the server', async () => {
+    web.hasPath = () => true;
+    const [a] = [web.open('a'), web.open('b')];
+    await web.pass(20_000);
+    expect([a.peers, web.payloads]).toEqual([{ b: 'direct' }, []]);
+  });
+
+  it('and has a head start, after which a circuit carries greetings, messages and frames', async () => {
+    const [a, b] = [web.open('a'), web.open('b')];
+    await web.pass(1100);
+    expect([b.peers, web.payloads]).toEqual([{ a: 'connecting' }, []]);
+    await web.pass(300);
+    expect(b.mesh.peers()[0]?.link).toEqual({ id: b.linkTo(a), channel: 'relay', path: 'server' });
+    expect([a.greetings, a.links.get(a.linkTo(b))]).toEqual([['b connects', 'b runs member-b'], OWN_READS]);
+    const [large, frame] = [
+      { type: 'note', text: '€'.repeat(100_000) },
+      new Uint8Array(randomBytes(64 * KIB)),
+    ];
+    expect([a.mesh.send(pageOf('b'), large), sendFrame(a, b, frame)]).toEqual([true, true]);
+    await web.pass(200);
+    expect([b.messages, b.frames]).toEqual([[{ from: 'a', message: large, link: b.linkTo(a) }], [frame]]);
+    expect(Math.max(...web.payloads.map(({ payload }) => payload.length))).toBeLessThan(64 * KIB + 100);
+  });
+
+  it('and is retried every half minute, while the circuit stays', async () => {
+    const [a, b] = await relayed();
+    const link = a.linkTo(b);
+    await web.pass(70_000);
+    expect([a.linkTo(b), b.connections.length, a.refused, b.refused]).toEqual([link, 3, [], []]);
+  });
+
+  it('and replaces the circuit without a gap, a lost message or one out of order', async () => {
+    const [a, b] = await relayed();
+    const circuit = a.linkTo(b);
+    delayRelay(300);
+    web.hasPath = () => true;
+    for (const number of upTo(10)) {
+      if (number === 5) b.endTo(a).connect();
+      a.mesh.send(pageOf('b'), note(number));
+      await web.pass(20);
+    }
+    expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
+    await web.pass(400);
+    expect([numbersAt(b), [...a.links.keys()].toSorted()]).toEqual([
+      upTo(10),
+      [circuit, a.linkTo(b)].toSorted(),
+    ]);
+    await web.pass(2000);
+    expect([[...a.links.keys()], [...b.links.keys()]]).toEqual([[b.linkTo(a)], [a.linkTo(b)]]);
+    const sent = web.payloads.length;
+    await web.pass(20_000);
+    expect(web.payloads).toHaveLength(sent);
+  });
+
+  it('and stays if it opens while a circuit is opening', async () => {
+    delayRelay(300);
+    const [a, b] = [web.open('a'), web.open('b')];
+    await web.pass(1900);
+    web.hasPath = () => true;
+    b.endTo(a).connect();
+    await web.pass(5000);
+    expect([a.peers, b.peers, a.links.size, b.links.size, web.connections.length]).toEqual([
+      { b: 'direct' },
+      { a: 'direct' },
+      1,
+      1,
+      2,
+    ]);
+  });
+});
+
+describe('a circuit opens', () => {
+  it('once both pages doubt their connection', async () => {
+    web.hasPath = () => true;
+    const [a, b] = [web.open('a'), web.open('b')];
+    await web.pass(3000);
+    web.hasPath = () => false;
+    const doubt = (page: MeshPage, other: MeshPage): void => {
+      page.connections[0]?.setIceState('disconnected');
+      page.mesh.onLink({ type: 'silent', link: page.linkTo(other) });
+    };
+    doubt(b, a);
+    await web.pass(1500);
+    expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
+    doubt(a, b);
+    await web.pass(2000);
+    expect([a.peers, b.peers, a.connections[0]?.isClosed]).toEqual([{ b: 'server' }, { a: 'server' }, true]);
+  });
+
+  it('at once in browsers without WebRTC', async () => {
+    vi.stubGlobal('RTCPeerConnection', undefined);
+    const [a] = [web.open('a'), web.open('b')];
+    await web.pass(200);
+    expect([a.peers, a.refused]).toEqual([{ b: 'server' }, []]);
+  });
+
+  it('while a test blocks the direct path, and closes when it is restored', async () => {
+    web.hasPath = () => true;
+    const [a, b, c] = [web.open('a'), web.open('b'), web.open('c')];
+    await web.pass(200);
+    a.mesh.blockDirect((page) => page === pageOf('c'));
+    c.mesh.blockDirect((page) => page === pageOf('a'));
+    await web.pass(1000);
+    expect([a.peers, b.peers]).toEqual([
+      { b: 'direct', c: 'server' },
+      { a: 'direct', c: 'direct' },
+    ]);
+    for (const { mesh } of [a, c]) mesh.blockDirect(() => false);
+    await web.pass(200);
+    expect(a.peers).toEqual({ b: 'direct', c: 'direct' });
+  });
+
+  it('again without a head start after a restart of the server', async () => {
+    const [a, b] = await relayed();
+    web.stopServer();
+    await web.pass(50);
+    expect([a.mesh.connectedPages(), b.mesh.connectedPages()]).toEqual([[], []]);
+    web.server = 'up';
+    await web.pass(400);
+    expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
+  });
+
+  it('never between pages of one browser', async () => {
+    const [a] = [web.open('a'), web.open('b', { browser: 'a' })];
+    await web.pass(1400);
+    expect([a.peers, web.payloads]).toEqual([{ b: 'local' }, []]);
+  });
+
+  it.each([
+    ['the server has no relay', false, true, true],
+    ['the page that dials has none', true, true, false],
+    ['the other page has none', true, false, true],
+  ])('never if %s', async (_, ofServer, ofA, ofB) => {
+    web.hasRelay = ofServer;
+    const [a, b] = [web.open('a', { relay: ofA }), web.open('b', { relay: ofB })];
+    await web.pass(40_000);
+    expect([a.greetings, b.greetings, a.refused, b.refused]).toEqual([[], [], [], []]);
+    expect(web.payloads.filter(({ from }) => from === pageOf('a'))).toEqual([]);
+    // The page that dials learns from the server that the other one takes no circuit, and backs off.
+    expect(web.payloads.length).toBeLessThanOrEqual(ofServer && ofB ? 9 : 0);
+  });
+
+  it('never to a page that knows the room but not the secret', async () => {
+    const keys = { ...(await deriveKeys('B'.repeat(21) + 'A')), clusterId: web.keys.clusterId };
+    const pages = [web.open('a'), web.open('b', { keys }), web.open('c')];
+    await web.pass(5000);
+    expect(pages.map(({ mesh }) => mesh.connectedPages())).toEqual([[pageOf('c')], [], [pageOf('a')]]);
+    expect(pages[1]?.greetings).toEqual([]);
+  });
+});
+
+describe('the server', () => {
+  it('sees no text, and no payload twice', async () => {
+    const [a, b] = await relayed();
+    const secret = 'the same secret text';
+    for (const [from, to] of [
+      [a, b],
+      [a, b],
+      [b, a],
+    ] as const) {
+      from.mesh.send(to.mesh.self, { type: 'note', secret });
+      sendFrame(from, to, new TextEncoder().encode(secret));
+    }
+    await web.pass(50);
+    expect([b.messages.length, b.frames.length]).toEqual([2, 2]);
+    const seen = web.payloads.map(({ payload }) => Buffer.from(payload).toString('latin1'));
+    expect(seen.filter((text) => /secret|member|hello/.test(text))).toEqual([]);
+    expect(new Set(seen).size).toBe(seen.length);
+  });
+
+  type Pass = (to: string, payload: Uint8Array, from?: string) => void;
+  const flip = (payload: Uint8Array, at: number): Uint8Array =>
+    payload.map((byte, place) => (place === at ? byte ^ 1 : byte));
+  /** Each gets the payloads with the messages 2 and 3 from `a` to `b`, and returns how many messages may arrive. */
+  const TRICKS: Record<string, [arrived: number, (pass: Pass, two: Uint8Array, three: Uint8Array) => void]> =
+    {
+      drops: [2, (pass, _, three) => pass('b', three)],
+      repeats: [3, (pass, two, three) => [two, two, three].forEach((each) => pass('b', each))],
+      reorders: [2, (pass, two, three) => [three, two].forEach((each) => pass('b', each))],
+      'alters the text of': [
+        2,
+        (pass, two, three) => [flip(two, 5), three].forEach((each) => pass('b', each)),
+      ],
+      'alters the type of': [
+        2,
+        (pass, two, three) => [flip(two, 0), three].forEach((each) => pass('b', each)),
+      ],
+      shortens: [2, (pass, two) => pass('b', two.subarray(0, 3))],
+      'sends back': [2, (pass, two) => pass('a', two, 'b')],
+      misdirects: [2, (pass, two, three) => [pass('c', two), pass('b', three)].length],
+      'names another sender for': [2, (pass, two, three) => [pass('b', two, 'c'), pass('b', three)].length],
+    };
+
+  it.each(Object.entries(TRICKS))(
+    '%s a payload: the circuit closes, and another one opens',
+    async (_, [arrived, trick]) => {
+      const pages = [web.open('a'), web.open('b'), web.open('c')] as const;
+      const [a, b, c] = pages;
+      await web.pass(3000);
+      const link = b.linkTo(a);
+      for (const number of [0, 1]) a.mesh.send(pageOf('b'), note(number));
+      await web.pass(50);
+      const { forward } = web;
+      const kept: Uint8Array[] = [];
+      web.forward = (_from, _to, payload) => void kept.push(payload);
+      for (const number of [2, 3]) a.mesh.send(pageOf('b'), note(number));
+      await web.pass(10);
+      web.forward = forward;
+      expect(kept).toHaveLength(2);
+      trick(
+        (to, payload, from = 'a') => web.room.get(pageOf(to))?.pass(pageOf(from), payload),
+        ...(kept as [Uint8Array, Uint8Array]),
+      );
+      await web.pass(100);
+      expect([b.links.has(link), a.mesh.connectedPages().includes(pageOf('b'))]).toEqual([false, false]);
+      await web.pass(1000);
+      expect([numbersAt(b), a.messages, c.messages]).toEqual([upTo(arrived), [], []]);
+      expect(pages.map(({ peers, refused }) => [Object.values(peers), refused])).toEqual(
+        pages.map(() => [['server', 'server'], []]),
+      );
+    },
+  );
+
+  it('cannot play an earlier circuit again', async () => {
+    const [a, b] = await relayed();
+    b.mesh.send(pageOf('a'), note(0));
+    await web.pass(50);
+    const recording = web.payloads.filter(({ to }) => to === pageOf('a'));
+    web.forward = () => undefined;
+    for (const { from, payload } of recording) web.room.get(pageOf('a'))?.pass(from, payload);
+    await web.pass(100);
+    expect([numbersAt(a), a.greetings.length, a.mesh.connectedPages()]).toEqual([[0], 2, []]);
+  });
+
+  it('cannot replace a direct path by playing an opening again', async () => {
+    const [a, b] = await relayed();
+    const [opening] = web.payloads;
+    web.hasPath = () => true;
+    b.endTo(a).connect();
+    await web.pass(3000);
+    const sent = web.payloads.length;
+    web.room.get(pageOf('a'))?.pass(pageOf('b'), opening?.payload ?? new Uint8Array());
+    await web.pass(100);
+    expect([a.peers, web.payloads.length]).toEqual([{ b: 'direct' }, sent]);
+  });
+
+  it('passes nothing on in one direction: both ends close within 15 seconds', async () => {
+    const [a, b] = await relayed();
+    const links = [a.linkTo(b), b.linkTo(a)] as const;
+    web.forward = (from, to, payload) => from === pageOf('a') && to.pass(from, payload);
+    await web.pass(9000);
+    expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([true, true]);
+    await web.pass(6100);
+    expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([false, false]);
+  });
+
+  it('names each limit that a page has reached', async () => {
+    const [a] = await relayed();
+    web.room.get(pageOf('a'))?.tell({ type: 'refused', code: 'relay-room-rate', reason: 'so many bytes' });
+    await web.pass(10);
+    expect([a.refused, a.peers]).toEqual([['relay-room-rate: so many bytes'], { b: 'server' }]);
+  });
+});
+
+describe('the credit window', () => {
+  const frames = upTo(200).map((number) => new Uint8Array(16 * KIB).fill(number));
+  const bytesFrom = (name: string): number =>
+    web.payloads.reduce((sum, { from, payload }) => sum + (from === pageOf(name) ? payload.length : 0), 0);
+
+  it('holds frames back from a page that does not read, and tells the worker so', async () => {
+    const [a, b] = await relayed();
+    const held: (() => void)[] = [];
+    const { forward } = web;
+    web.forward = (...given) => void held.push(() => forward(...given));
+    for (const frame of frames) sendFrame(a, b, frame);
+    await web.pass(1000);
+    expect(bytesFrom('a')).toBeLessThan(50 * KIB);
+    expect(a.carriers.get(a.linkTo(b))?.bufferedBytes).toBe(198 * 16 * KIB);
+    web.forward = forward;
+    for (const pass of held) pass();
+    await web.pass(1000);
+    expect([b.frames.map(([first]) => first), a.carriers.get(a.linkTo(b))?.bufferedBytes]).toEqual([
+      upTo(200),
+      0,
+    ]);
+  });
+
+  it('grows on a long path, up to 512 KiB in flight', async () => {
+    delayRelay(100);
+    const [a, b] = [web.open('a'), web.open('b')];
+    await web.pass(3000);
+    for (const frame of frames) sendFrame(a, b, frame);
+    let mostKib = 0;
+    for (let passedMs = 0; passedMs < 2200; passedMs += 20) {
+      await web.pass(20);
+      mostKib = Math.max(mostKib, Math.round(bytesFrom('a') / KIB) - 16 * b.frames.length);
+    }
+    expect(b.frames).toHaveLength(200);
+    expect(Math.round(mostKib / 16)).toBe(32);
+  });
+
+  it('keeps the queue of a slow uplink short, so that messages to other pages pass', async () => {
+    const [a, b, c] = [web.open('a'), web.open('b'), web.open('c')];
+    await web.pass(1500);
+    // 2 Mbit/s
+    let freeAt = 0;
+    web.forward = (from, to, payload) => {
+      if (from === pageOf('a')) freeAt = Math.max(freeAt, performance.now()) + payload.length / 250;
+      setTimeout(() => to.pass(from, payload), from === pageOf('a') ? freeAt - performance.now() : 0);
+    };
+    for (const frame of frames) sendFrame(a, b, frame);
+    await web.pass(5000);
+    a.mesh.send(pageOf('c'), note(0));
+    await web.pass(300);
+    expect([numbersAt(c), b.frames.length > 75, b.frames.length < 200]).toEqual([[0], true, true]);
+  });
+
+  it('bounds the control messages that wait', async () => {
+    const [a] = await relayed();
+    web.forward = () => undefined;
+    const message = { type: 'note', text: 'x'.repeat(16_000) };
+    const sent = upTo(600).filter(() => a.mesh.send(pageOf('b'), message));
+    expect(Math.round((sent.length * 16_000) / KIB / KIB)).toBe(8);
+  });
+});
+
+describe('a page that leaves', () => {
+  it('says its newest last words within the task, over old and new circuits', async () => {
+    const [a, b] = await relayed();
+    a.mesh.setLastWords(note(0));
+    a.mesh.setLastWords(note(1));
+    const c = web.open('c');
+    await web.pass(1400);
+    expect([b.messages, c.messages]).toEqual([[], []]);
+    a.mesh.leaveRoom();
+    // The page is gone.
+    web.forward = (from, to, payload) => from !== pageOf('a') && to.pass(from, payload);
+    await web.pass(50);
+    expect([numbersAt(b), numbersAt(c), b.peers, c.peers]).toEqual([
+      [1],
+      [1],
+      { c: 'server' },
+      { b: 'server' },
+    ]);
+  });
+
+  it('leaves no timer or link, and the other page forgets it at once', async () => {
+    const [a, b] = await relayed();
+    await web.pass(1000); // simple-peer leaves its timer for candidates running
+    a.mesh.close();
+    await web.pass(50);
+    expect([b.peers, b.links.size, a.links.size]).toEqual([{}, 0, 0]);
+    b.mesh.close();
+    await web.pass(50);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+});
+
+describe('the ICE servers of the signaling server', () => {
+  const TURN = { urls: 'turn:turn.test', username: '1', credential: 'first' };
+  const open = (name: string, own: RTCIceServer[] | null): MeshPage => {
+    const renewer = new IceServers(own, null, () => undefined);
+    return web.open(name, { renewer, iceServers: renewer.list });
+  };
+  const usedBy = ({ connections }: MeshPage): unknown => connections.at(-1)?.configuration.iceServers;
+
+  it('are used, with its own STUN port, and are renewed', async () => {
+    web.ice = { servers: [TURN], stunPort: 3479 };
+    const [a, b] = [open('a', null), open('b', null)];
+    await web.pass(200);
+    expect([usedBy(a), usedBy(b)]).toEqual([a, b].map(() => [{ urls: 'stun:signaling.test:3479' }, TURN]));
+    web.ice = { servers: [{ ...TURN, credential: 'second' }] };
+    await web.pass(31_000);
+    expect(usedBy(b)).toEqual([{ ...TURN, credential: 'second' }]);
+  });
+
+  it('give way to those of the page, even to none', async () => {
+    web.ice = { servers: [TURN] };
+    const [a, b] = [open('a', []), open('b', [{ urls: 'stun:own.test' }])];
+    await web.pass(200);
+    expect([usedBy(a), usedBy(b)]).toEqual([[], [{ urls: 'stun:own.test' }]]);
+  });
+
+  it('are reported and left out if the browser refuses them', async () => {
+    web.ice = { servers: [{ urls: 'nonsense' }] };
+    web.refusal = 'no such scheme';
+    const b = open('b', null);
+    await web.pass(50);
+    web.refusal = null;
+    web.open('a');
+    await web.pass(50);
+    expect([b.refused, usedBy(b)]).toEqual([['signaling: the server’s iceServers: no such scheme'], []]);
+  });
+});
+
+describe('a page tells why WebRTC does not open', () => {
+  const [STUN, TURN] = [{ urls: 'stun:ice.test' }, { urls: ['stun:ice.test', 'turn:ice.test'] }];
+  const errorOf = (errorCode: number) => ({ url: 'turn:ice.test', errorCode, errorText: 'text' });
+
+  it.each<[string, RTCIceServer[], string[], number[]]>([
+    ['no-ice-servers', [], ['host'], []],
+    ['udp-blocked', [TURN], ['host'], [701]],
+    ['turn-credentials', [TURN], ['host', 'srflx'], [401, 401]],
+    ['turn-unreachable', [TURN], ['host', 'srflx'], []],
+    ['no-path', [STUN], ['host', 'srflx', 'srflx'], []],
+    ['no-path', [TURN], ['host', 'relay'], [701]],
+  ])('%s', async (problem, iceServers, types, codes) => {
+    web.candidateTypes = types;
+    web.iceErrors = codes.map(errorOf);
+    const [, b] = [web.open('a', { iceServers }), web.open('b', { iceServers })];
+    await web.pass(2000);
+    expect(b.mesh.peers()[0]?.ice).toBeNull();
+    const errors = [...new Set(codes)].map((code) => ({ url: 'turn:ice.test', code, text: 'text' }));
+    const report = { own: [...new Set(types)], other: [...new Set(types)], errors, problem };
+    await web.pass(2000);
+    expect(b.mesh.peers()[0]?.ice).toEqual(report);
+    expect(b.refused).toEqual(codes.includes(401) ? ['turn: turn:ice.test rejects the credentials'] : []);
+    // The attempt has failed.
+    await web.pass(15_000);
+    expect(b.mesh.peers()[0]?.ice).toEqual(report);
+  });
+
+  it('local-network-permission, and talks through the server meanwhile', async () => {
+    web.location.hostname = 'app.example.com';
+    web.permission.state = 'prompt';
+    const [, b] = await relayed();
+    await web.pass(2000);
+    expect(b.mesh.peers()[0]?.ice?.problem).toBe('local-network-permission');
+  });
+});
+
+it.each([
+  ['turn', { candidateType: 'relay' }, { candidateType: 'host' }],
+  ['turn', { candidateType: 'srflx' }, { candidateType: 'relay' }],
+  ['turn', { candidateType: 'prflx', relayProtocol: 'tcp' }, { candidateType: 'host' }],
+  ['direct', { candidateType: 'srflx' }, { candidateType: 'prflx' }],
+])('a connection’s path is %s for the candidates %j and %j', async (path, own, other) => {
+  web.hasPath = () => true;
+  const pair = { type: 'candidate-pair', localCandidateId: 'own', remoteCandidateId: 'other' };
+  const unused = { relay: { candidateType: 'relay' }, spare: { ...pair, localCandidateId: 'relay' } };
+  web.stats = { own, other, ...unused, pair: { ...pair, selected: true } };
+  const [a] = [web.open('a'), web.open('b')];
+  await web.pass(200);
+  expect(a.peers).toEqual({ b: path });
+});
