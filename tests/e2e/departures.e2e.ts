@@ -195,8 +195,8 @@ test('both sides say so if the server shows a peer and no connection opens', asy
     });
   });
   const advice = guest.page.waitForEvent('console', (message) => message.type() === 'warning');
-  await guest.open({ invitation: await host.page.evaluate(() => appCluster.invitation) });
-  expect((await advice).text()).toMatch(/STUN.*TURN.*iceServers/);
+  await guest.open({ invitation: await host.page.evaluate(() => appCluster.invitation), relay: false });
+  expect((await advice).text()).toMatch(/relay: false.*iceServers/);
   const message = expect.stringContaining('no connection to it comes about') as unknown as string;
   await guest.until({ phase: 'joining', failedConnections: 1, message });
   await host.until({ phase: 'ready', failedConnections: 1, message });

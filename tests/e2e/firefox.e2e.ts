@@ -1,6 +1,13 @@
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { parseTrace } from '../../src/trace/lines.ts';
-import { agreedLeader, connectedTo, expect, openCluster, type ScriptedTab } from './support/fixtures.ts';
+import {
+  agreedLeader,
+  connectedTo,
+  directTo,
+  expect,
+  openCluster,
+  type ScriptedTab,
+} from './support/fixtures.ts';
 import { firefoxPath, FirefoxTab, openFirefoxCluster, test } from './support/firefox.ts';
 import { missingWrites, Writer } from './support/writer.ts';
 
@@ -8,7 +15,7 @@ test.skip(firefoxPath === undefined, 'No Firefox is installed.');
 
 async function expectWorkerChannels(tabs: readonly ScriptedTab[]): Promise<void> {
   for (const tab of tabs) {
-    await connectedTo(tab, tabs.length - 1);
+    await directTo(tab, tabs.length - 1);
     const channels = (await tab.status()).peers.map(({ channel }) => channel);
     expect(channels).toEqual(Array(tabs.length - 1).fill('worker'));
   }

@@ -1,5 +1,5 @@
 import { untilLoaded } from '../../src/tools/drive/browser.ts';
-import { agreedLeader, expect, openCluster, Tab, MAIN, test } from './support/fixtures.ts';
+import { agreedLeader, directTo, expect, openCluster, Tab, MAIN, test } from './support/fixtures.ts';
 
 test('three tabs of one profile form one cluster over WebRTC', MAIN, async ({ context, server }) => {
   await context.addInitScript(() => {
@@ -15,6 +15,8 @@ test('three tabs of one profile form one cluster over WebRTC', MAIN, async ({ co
   // How long it takes is for "npm run bench -- form" to say.
   const tabs = await Promise.all([1, 2, 3].map(() => Tab.openBehind(context, server.url)));
   await Promise.all(tabs.map((tab) => tab.ready(120_000)));
+
+  for (const tab of tabs) await directTo(tab, 2);
 
   const statuses = await Promise.all(tabs.map((tab) => tab.status()));
   expect(new Set(statuses.map((status) => status.clusterId)).size).toBe(1);
@@ -137,6 +139,7 @@ test(
 test('the relay stands in where channels cannot be transferred', MAIN, async ({ context, server }) => {
   const tabs = await openCluster(context, `${server.url}?channel=relay`, 3);
   for (const tab of tabs) {
+    await directTo(tab, 2);
     expect((await tab.status()).peers.map(({ channel }) => channel)).toEqual(['relay', 'relay']);
     expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
   }

@@ -160,6 +160,13 @@ export async function connectedTo(tab: ScriptedTab, others: number): Promise<voi
     .toEqual(Array(others).fill('connected'));
 }
 
+/** Waits for direct links to so many tabs. On a slow machine, a fallback opens first. */
+export async function directTo(tab: ScriptedTab, others: number): Promise<void> {
+  await expect
+    .poll(async () => (await tab.status()).peers.map(({ path }) => path))
+    .toEqual(Array(others).fill('direct'));
+}
+
 /**
  * Opens tabs one after the other and waits until each is a settled member. A single one shows. Several are hidden until the
  * test calls `show`.

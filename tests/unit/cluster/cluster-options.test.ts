@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterError } from '../../../src/cluster/cluster-error.ts';
 import { parseOptions } from '../../../src/cluster/options.ts';
 
@@ -76,7 +76,7 @@ describe('options', () => {
   it('need no more than the name of an app, and values are texts then', () => {
     const { codec, ...others } = parse({ app: 'seats' });
     expect(others).toEqual({
-      ...{ app: 'seats', signalingUrl: null, secret: null, iceServers: [], worker: null },
+      ...{ app: 'seats', signalingUrl: null, secret: null, iceServers: null, worker: null },
       voting: { quorum: 'fixed', voters: 3 },
     });
     expect([codec.encode('Ada'), codec.decode('Ada')]).toEqual(['Ada', 'Ada']);
@@ -91,6 +91,16 @@ describe('options', () => {
     expect(parse({ app: 'seats', iceServers, worker, codec })).toMatchObject({ iceServers, worker, codec });
     const ask = () => iceServers;
     expect(parse({ app: 'seats', iceServers: ask }).iceServers).toBe(ask);
+  });
+
+  it('keep an empty list of ICE servers and `relay: false`', () => {
+    expect(parse({ app: 'x', iceServers: [], relay: false })).toMatchObject({ iceServers: [], relay: false });
+  });
+
+  it('take an address in browsers without `URL.canParse`', () => {
+    vi.stubGlobal('URL', Object.assign(class extends URL {}, { canParse: undefined }));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(parse({ app: 'x', signaling: 'https://x.test/s' }).signalingUrl).toBe('wss://x.test/s');
   });
 
   it.each<[string, unknown, string]>([
@@ -116,6 +126,11 @@ describe('options', () => {
       'iceServers: expected a list',
     ],
     ['ICE servers as texts', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
+    [
+      'a relay that is no boolean',
+      { app: 'x', relay: 'off' },
+      'relay: expected true or false, received "off"',
+    ],
     ['a worker that is none', { app: 'x', worker: {} }, 'worker: expected the address'],
     [
       'an unknown quorum',

@@ -62,6 +62,32 @@ describe('the status of a cluster', () => {
     expect(told(null, { signaling: LOST })).toEqual(expected);
   });
 
+  it('explains the permission for the local network, and does not blame the network', () => {
+    const messages = (['prompt', 'denied', null] as const).map(
+      (permission) => told(JOINING, { permission, failedConnections: 1 }).message,
+    );
+    expect(messages).toEqual([
+      expect.stringMatching(/^The browser asks whether this page may use the local network/),
+      expect.stringMatching(/^The browser keeps this page from the local network/),
+      'Another tab is there, but no connection to it comes about. The network may block connections between devices.',
+    ]);
+  });
+
+  it.each([
+    ['A B! C', false, true, 'election'],
+    ['A B! C', true, false, 'stalled'],
+    ['A B! C', true, true, 'leader-unreachable'],
+    ['A B! C D! E!', true, true, 'leader-unreachable'],
+    ['A B! C D! E!', false, true, 'others-left'],
+  ])(
+    'of %s (overdue: %s, another has a leader: %s) has the cause %s',
+    (text, isElectionOverdue, hearsOfLeader, cause) => {
+      expect(
+        clusterStatus(sources(leaderless(text), { isElectionOverdue, hearsOfLeader })).outage?.cause,
+      ).toBe(cause);
+    },
+  );
+
   it('warns when the browser has little space left, or none', () => {
     expect(told(node({ room: 'ample' })).message).toBeNull();
     expect(told(node({ room: 'low' })).message).toMatch(/most of the space .* Delete data/);

@@ -48,3 +48,10 @@ it.each([
   stub({ ...BROWSER, isSecureContext });
   await expect(openCluster({ app: 'seats' })).rejects.toThrow(message);
 });
+
+it('a browser that is too old is not said to block storage', async () => {
+  stub({ ...BROWSER, isSecureContext: true, indexedDB: {} });
+  await expect(openCluster({ app: 'seats' })).rejects.toThrow(
+    /lacks .*indexedDB.databases: it may be too old/,
+  );
+});

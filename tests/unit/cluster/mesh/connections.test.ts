@@ -354,6 +354,18 @@ describe('two pages of one browser', () => {
     expect([a.peers, a.links.size, onGone.mock.calls.length]).toEqual([{}, 0, 1]);
   });
 
+  it('leave no rejection unhandled if the browser aborts their locks, as WebKit does for a cached page', async () => {
+    const onUnhandled = vi.fn();
+    process.once('unhandledRejection', onUnhandled);
+    const request = vi.fn(() => Promise.reject(new DOMException('The page is going away.', 'AbortError')));
+    // A plain function, because a mock handles the promises that it returns.
+    vi.stubGlobal('navigator', { locks: { request: async () => await request() } });
+    web.open('a').mesh.whenGone(pageOf('b'), () => undefined);
+    await web.pass(10);
+    process.off('unhandledRejection', onUnhandled);
+    expect([request.mock.calls.length, onUnhandled.mock.calls]).toEqual([2, []]);
+  });
+
   it('leave it to the page that dials to open the link', async () => {
     web.browser = 'one';
     const openers: string[] = [];

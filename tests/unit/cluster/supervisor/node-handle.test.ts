@@ -306,6 +306,17 @@ describe('the connections of a run', () => {
     },
   );
 
+  it('give a circuit a port to the worker, while there is one', async () => {
+    const { handle, host, commands } = await started();
+    expect(host.addPort('link')).not.toBeNull();
+    expect(commands).toEqual([
+      { type: 'add', link: 'link', carrier: expect.any(MessagePort) as unknown },
+      { type: 'use', link: 'link' },
+    ]);
+    handle.terminate();
+    expect(host.addPort('later')).toBeNull();
+  });
+
   it('keep a channel alive that no worker takes', async () => {
     const { handle, host, commands } = await started();
     handle.terminate();

@@ -57,7 +57,7 @@ describe('what a page says about its device', () => {
 });
 
 describe('what another page says about its device', () => {
-  const REPORT = { type: 'report', state: 'running', traffic: [], test: null, sight: null };
+  const REPORT = { type: 'report', state: 'running', traffic: [], test: null, sight: null, paths: {} };
   const parse = (report: object) => parseLabMessage({ ...REPORT, ...report });
 
   test('is short and plain, or the report is refused', () => {
