@@ -13,11 +13,16 @@ const STAMP_FILE = join(ROOT, 'node_modules', '.tabraft-stamp');
 /** npm writes this file last. If it is missing, an installation was interrupted. */
 const NPM_LOCK_FILE = join(ROOT, 'node_modules', '.package-lock.json');
 
+/** The same range as `engines` in package.json. */
+export function isSupportedNode(version) {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  return (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
+}
+
 /** Checks the version of Node. Installs node_modules if it is missing or older than the lock file. */
 export function setUp() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 19)) {
-    exit(`tabraft needs Node 20.19 or newer. This is ${process.versions.node}`);
+  if (!isSupportedNode(process.versions.node)) {
+    exit(`tabraft needs Node 20 from 20.19 on, or 22.12 or newer. This is ${process.versions.node}`);
   }
   const wanted = createHash('sha256').update(readFileSync(LOCK_FILE)).digest('hex');
   if (readIfPresent(STAMP_FILE) === wanted) return;
