@@ -12,6 +12,12 @@ export interface StartOptions {
   turnSecret: string | null;
   /** Where several servers share their rooms. Null: what the configuration says. */
   redis: string | null;
+  /** The folder given with `--serve`. Null: the server serves the lab. */
+  appDir: string | null;
+  /** False: the relay is off, whatever the configuration says. */
+  relay: boolean;
+  /** Where the server answers STUN. Null: nowhere. A `host` of null means all addresses. */
+  stun: { port: number; host: string | null } | null;
   log: 'text' | 'json';
 }
 export type CommandName = 'start' | 'npx' | 'tabraft';

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { reportUsageError, USAGE_STATUS, UsageError } from './usage-error.mjs';
 
 const DEFAULT_PORT = 5173;
+const STUN_PORT = 3478;
 
 /** The ways to start the server. Each describes the same options in its own words. */
 const COMMANDS = {
@@ -59,15 +60,20 @@ function helpOf(command, subcommands) {
 ${aboutSubcommands(command, subcommands)}
 ${does}
 
+  --serve FOLDER  serve this build of your app, such as dist, in place of the page (docs/deploying.md)
   --https         use HTTPS, with this machine's own certificate from .certificates/
   --host ADDRESS  listen on this address; 0.0.0.0 for the whole network (default: only this machine)
   --port N        the port; 0 for any free one (default: 5173)
   --origin URL    let pages of this site use the server, such as https://example.org; needed behind a
                   reverse proxy, and for pages of a static host; may be repeated
   --config FILE   ${config}
+  --stun [[ADDRESS:]PORT]
+                  answer STUN on this UDP port, so that more tabs connect directly (default: 3478, on all
+                  addresses, whatever --host says)
+  --no-relay      do not carry the traffic of tabs that cannot connect directly
   --turn-secret SECRET
                   make credentials that expire for the TURN servers of the configuration, which must
-                  know the same secret (docs/joining.md)
+                  know the same secret (docs/deploying.md)
   --redis URL     share clusters with other servers over this Redis, such as redis://10.0.0.5
                   (docs/configuration.md)
   --log json      write one JSON object a line, for programs that read logs (default: text)
@@ -75,6 +81,7 @@ ${does}
 
 The environment variables HOST, PORT and TURN_SECRET do the same as --host, --port and --turn-secret.
 The options take precedence. Other users of this machine can read its command lines, but no variables.
+With --serve, a port from PORT is open to the whole network, as hosting platforms expect.
 Browsers run the page only at http://localhost or over HTTPS. For other devices, use
 ${commandLine(command, '--https --host 0.0.0.0')} (docs/joining.md).
 ${aboutConfig}
@@ -99,30 +106,38 @@ export async function runCommand(command, start, subcommands = []) {
 /** Reads the options from the command line, or else from the environment. Throws if one is invalid. */
 export function readStartOptions(args, env) {
   const { help = false, https = false, host, port, origin = [], config = null, ...rest } = parse(args);
-  const { redis = null, log = 'text' } = rest;
+  const { redis = null, log = 'text', serve: appDir = null, stun } = rest;
   // It may hold a password, so the message does not repeat it.
   if (redis !== null && !(/^rediss?:\/\/[^/]/.test(redis) && URL.canParse(redis)))
     throw new UsageError('--redis: expected an address such as redis://10.0.0.5:6379');
   if (log !== 'text' && log !== 'json') throw new UsageError(`--log is "${log}": expected text or json`);
   if (config === '') throw new UsageError('--config is "": expected a file');
+  if (appDir === '') throw new UsageError('--serve is "": expected a folder, such as dist');
+  // A hosting platform sets PORT, and connects from outside the app's container.
+  const defaultHost = appDir !== null && port === undefined && env.PORT ? '0.0.0.0' : undefined;
   const turnSecret = rest['turn-secret'] ?? (env.TURN_SECRET || null);
   if (turnSecret === '') throw new UsageError('--turn-secret is "": expected the secret of the TURN servers');
   return {
     help,
     https,
-    host: host === undefined ? readHost('HOST', env.HOST || undefined) : readHost('--host', host),
+    host: host === undefined ? readHost('HOST', env.HOST || defaultHost) : readHost('--host', host),
     port: port === undefined ? readPort('PORT', env.PORT || undefined) : readPort('--port', port),
     origins: origin.map(readOrigin),
     config,
     turnSecret,
     redis,
+    appDir,
+    relay: rest['no-relay'] !== true,
+    stun: stun === undefined ? null : readStun(stun),
     log,
   };
 }
 
 function parse(args) {
+  // parseArgs knows no option whose value may be left out.
+  const isBare = (arg, at) => arg === '--stun' && (args[at + 1] ?? '-').startsWith('-');
   const { values } = parseArgs({
-    args,
+    args: args.map((arg, at) => (isBare(arg, at) ? `--stun=${STUN_PORT}` : arg)),
     options: {
       help: { type: 'boolean', short: 'h' },
       https: { type: 'boolean' },
@@ -132,6 +147,9 @@ function parse(args) {
       config: { type: 'string' },
       'turn-secret': { type: 'string' },
       redis: { type: 'string' },
+      serve: { type: 'string' },
+      'no-relay': { type: 'boolean' },
+      stun: { type: 'string' },
       log: { type: 'string' },
     },
   });
@@ -151,6 +169,13 @@ function readHost(name, text) {
   const host = text.replace(/^\[(.*)\]$/, '$1');
   if (/^[A-Za-z0-9.:_-]{1,253}$/.test(host)) return host;
   throw new UsageError(`${name} is "${text}": expected an address or a name, such as 0.0.0.0`);
+}
+
+function readStun(text) {
+  const [, host, port] = /^(?:([\w.-]+|\[[\da-f:.]+\]):)?(\d+)$/i.exec(text) ?? [];
+  if (port === undefined)
+    throw new UsageError(`--stun is "${text}": expected a port such as 3478, or 192.0.2.7:3478`);
+  return { port: readPort('--stun', port), host: readHost('--stun', host) };
 }
 
 function readOrigin(text) {

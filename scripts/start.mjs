@@ -6,7 +6,7 @@ import { runCommand } from './start-options.mjs';
 
 await runCommand('start', async (options) => {
   setUp();
-  await build();
+  if (options.appDir === null) await build();
   const { register } = await import('tsx/esm/api');
   register();
   const { serve } = await import('../signaling/main.ts');

@@ -14,12 +14,14 @@ interface AdmissionOptions {
   /** The pages that may use the server besides its own: origins, or `*` for all. Read for each request. */
   readonly origins: () => readonly string[];
   /**
-   * The names under which the server is known, besides those of this machine and of `origins`. Null: any, because an
-   * app's server cannot know its public names.
+   * The names under which the server is known, besides those of this machine and of `origins`. `.example.org` includes the
+   * subdomains. Null: any, because an app's server cannot know its public names.
    */
   readonly names: readonly string[] | null;
   /** What the server's operator does to add an origin to the list, as the end of a sentence. */
   readonly advice: (origin: string) => string;
+  /** The same for a name of the server. Absent: the operator adds the origin with that name. */
+  readonly nameAdvice?: (name: string) => string;
   readonly log: Log;
 }
 
@@ -58,16 +60,18 @@ export class Admission {
    * and then read what the server answers (DNS rebinding). It cannot do so with an address. Null: the name is known.
    */
   judgeHost({ headers: { host } }: IncomingMessage): Refusal | null {
-    const { names, origins, advice } = this.options;
+    const { names, origins, advice, nameAdvice } = this.options;
     if (names === null || host === undefined) return null;
     const name = nameIn(`http://${host}`);
     if (name !== null) {
       if (isIP(name) !== 0 || isOfThisMachine(name)) return null;
       const listed = origins();
-      if (listed.includes('*') || [...names, ...listed.map(nameIn)].includes(name)) return null;
+      if (listed.includes('*') || listed.map(nameIn).includes(name)) return null;
+      if (names.some((own) => (own.startsWith('.') ? `.${name}`.endsWith(own) : own === name))) return null;
     }
     const shown = host.slice(0, MAX_SHOWN);
-    const reason = `this server does not know the name ${shown}; if the name is its own, ${advice(`https://${shown}`)}`;
+    const remedy = nameAdvice?.(shown.replace(/:\d+$/, '')) ?? advice(`https://${shown}`);
+    const reason = `this server does not know the name ${shown}; if the name is its own, ${remedy}`;
     return this.#log({ code: 'unknown-host', reason });
   }
 

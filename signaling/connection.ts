@@ -4,6 +4,7 @@ import type { Counts } from './counts.ts';
 import type { PeerPlace } from './fleet-messages.ts';
 import type { SignalingLimits } from './options.ts';
 import type { RefusalCode, ServerMessage } from './protocol.ts';
+import { Throttle } from './throttle.ts';
 
 /** WebSocket close codes (RFC 6455, section 7.4). 4001 is in the range for private use. */
 const CLOSE_CODES: Partial<Record<RefusalCode, number>> = {
@@ -13,18 +14,24 @@ const CLOSE_CODES: Partial<Record<RefusalCode, number>> = {
   replaced: 4001,
 };
 const POLICY_VIOLATION = 1008;
+/** The least time between two notices with the same code. */
+const NOTICE_MS = 5000;
 
 /** The connection of one page, with what the page has used of its limits. */
 export class Connection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
-  /** The page has joined with circuits, and the relay is on. No other page sends or gets a binary frame. */
-  hasCircuits = false;
+  /** The cost of the relay's frames that wait for this page. Only `RelayQueues` sets it. */
+  relayQueueBytes = 0;
+  readonly throttle: Throttle;
+  /** When the page last got the ICE servers, by the clock that their credentials use. Infinity: never. */
+  iceAtMs = Infinity;
   /** Messages that a correct client never sends. */
   violations = 0;
   #isDismissed = false;
   /** Pings since the last message from the client. */
   #unansweredPings = 0;
+  readonly #noticedAtMs: Partial<Record<RefusalCode, number>> = {};
   #tokens: number;
   #tokensAtMs = performance.now();
   /** The join timeout. After dismissal, the time until the connection is terminated. */
@@ -38,8 +45,21 @@ export class Connection {
     private readonly counts: Counts,
   ) {
     this.#tokens = limits.messagesBurst;
+    // Neither end may take a pause for a dead connection. The page's ping may be unread, so this answers it in advance.
+    this.throttle = new Throttle(socket, () => {
+      this.hear();
+      this.send({ type: 'pong' });
+    });
     socket.on('pong', () => this.hear());
-    socket.once('close', () => clearTimeout(this.#timer));
+    socket.once('close', () => {
+      clearTimeout(this.#timer);
+      this.throttle.release();
+    });
+  }
+
+  /** The page has joined with circuits, and the relay is on. No other page sends or gets a binary frame. */
+  get hasCircuits(): boolean {
+    return this.place?.circuits === true;
   }
 
   /** The server has told the client to close. It ignores further messages. */
@@ -83,15 +103,19 @@ export class Connection {
     clearTimeout(this.#timer);
   }
 
-  /** Whether a message of this length fits into what waits for the client. */
+  /** Whether a message of this length fits into what waits for the client. The relay's frames have their own bound. */
   hasRoomFor(length: number): boolean {
-    return this.socket.bufferedAmount + length <= this.limits.sendBufferBytes;
+    return (
+      Math.max(0, this.socket.bufferedAmount - this.relayQueueBytes) + length <= this.limits.sendBufferBytes
+    );
   }
 
-  send(message: ServerMessage): void {
+  /** Sends what the server itself says: a message, or the frame that closes a circuit. */
+  send(message: ServerMessage | Uint8Array): void {
     if (this.#isDismissed) return;
     // The queue is full although relays were refused, so the client does not read at all.
-    if (this.hasRoomFor(0)) this.socket.send(JSON.stringify(message));
+    if (this.hasRoomFor(0))
+      this.socket.send(message instanceof Uint8Array ? message : JSON.stringify(message));
     else this.socket.terminate();
   }
 
@@ -100,12 +124,21 @@ export class Connection {
     this.send({ type: 'refused', code, reason });
   }
 
+  /** Sends a refusal that many frames in a row may cause, unless the page has just had it. */
+  notify(refusal: Refusal): void {
+    const nowMs = performance.now();
+    if (nowMs - (this.#noticedAtMs[refusal.code] ?? -Infinity) < NOTICE_MS) return;
+    this.#noticedAtMs[refusal.code] = nowMs;
+    this.refuse(refusal);
+  }
+
   /** Sends a refusal and closes the connection. Terminates it if it does not close in time. */
   dismiss(refusal: Refusal): void {
     if (this.#isDismissed) return;
     this.refuse(refusal);
     this.#isDismissed = true;
     clearTimeout(this.#timer);
+    this.throttle.release();
     this.socket.close(CLOSE_CODES[refusal.code] ?? POLICY_VIOLATION, refusal.code);
     this.#timer = setTimeout(() => this.socket.terminate(), this.limits.closeGraceMs);
   }

@@ -1,3 +1,4 @@
+import type { DropReason } from './fleet-messages.ts';
 import { type ClientMessage, REFUSAL_CODES, type RefusalCode } from './protocol.ts';
 
 /** The state of a signaling server, for a health check. */
@@ -10,10 +11,45 @@ export interface SignalingHealth {
   peers: number;
   /** Refusals since the start, by code. */
   refused: Partial<Record<RefusalCode, number>>;
+  relay: RelayCounts;
+  stun: StunCounts;
+}
+
+/** The three byte rates of the relay. */
+export type RelayRate = 'room' | 'address' | 'server';
+
+/** What the relay has done since the start. */
+export interface RelayCounts {
+  /** The frames that pages have sent to this server. */
+  frames: number;
+  /** The bytes of those frames. */
+  bytes: number;
+  /** Dropped frames: the receiver takes none, its queue is full, or Redis has not taken the frame. */
+  drops: Record<DropReason, number>;
+  /** How often a sender was paused, by the rate that it was over. */
+  pauses: Record<RelayRate, number>;
+  /** Connections that were closed for having the longest queue when all queues together were full. */
+  closedReaders: number;
+  /** What waits for receivers now. */
+  queuedBytes: number;
+}
+
+/** The packets at the STUN port since the start. */
+export interface StunCounts {
+  answered: number;
+  /** Requests over a rate. */
+  limited: number;
+  /** Packets other than Binding requests. */
+  ignored: number;
 }
 
 /** What a server has done since its start. */
 export class Counts {
+  readonly relay: RelayCounts = {
+    ...{ frames: 0, bytes: 0, drops: { absent: 0, busy: 0, redis: 0 } },
+    ...{ pauses: { room: 0, address: 0, server: 0 }, closedReaders: 0, queuedBytes: 0 },
+  };
+  readonly stun: StunCounts = { answered: 0, limited: 0, ignored: 0 };
   readonly #refused = new Map<RefusalCode, number>();
   readonly #messages: Record<ClientMessage['type'], number> = { join: 0, relay: 0, leave: 0, ping: 0 };
 
@@ -30,7 +66,7 @@ export class Counts {
   }
 
   /** The counts and the state of a server in the text format of Prometheus. */
-  toMetrics({ connections, rooms, peers }: SignalingHealth, otherServers: number): string {
+  toMetrics({ connections, rooms, peers, relay, stun }: SignalingHealth, otherServers: number): string {
     const refused = REFUSAL_CODES.map((code) => [code, this.#refused.get(code) ?? 0] as const);
     return [
       ...gauge('tabraft_connections', 'Open connections of pages.', connections),
@@ -44,6 +80,18 @@ export class Counts {
         Object.entries(this.#messages),
       ),
       ...counter('tabraft_refusals_total', 'Refused messages and connections.', 'code', refused),
+      ...total('tabraft_relay_frames_total', 'Frames that pages have sent to the relay.', relay.frames),
+      ...total('tabraft_relay_bytes_total', 'Bytes that pages have sent to the relay.', relay.bytes),
+      ...counter('tabraft_relay_drops_total', 'Dropped frames.', 'reason', Object.entries(relay.drops)),
+      ...counter('tabraft_relay_pauses_total', 'Pauses of senders.', 'rate', Object.entries(relay.pauses)),
+      ...total('tabraft_relay_closed_readers_total', 'Closed slow readers.', relay.closedReaders),
+      ...gauge('tabraft_relay_queued_bytes', 'What waits for receivers.', relay.queuedBytes),
+      ...counter(
+        'tabraft_stun_packets_total',
+        'Packets at the STUN port.',
+        'outcome',
+        Object.entries({ ...stun }),
+      ),
       '',
     ].join('\n');
   }
@@ -51,6 +99,10 @@ export class Counts {
 
 function gauge(name: string, help: string, value: number): string[] {
   return [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, `${name} ${value}`];
+}
+
+function total(name: string, help: string, value: number): string[] {
+  return [`# HELP ${name} ${help}`, `# TYPE ${name} counter`, `${name} ${value}`];
 }
 
 /** The values of `label` are words of the protocol, so none needs to be escaped. */

@@ -1,21 +1,9 @@
 import { open } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { extname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { mediaTypeOf } from './media-types.ts';
 import { answer } from './services.ts';
-
-/** The types of the files in a build of the page. */
-const TYPES: Readonly<Record<string, string>> = {
-  '.css': 'text/css; charset=utf-8',
-  '.html': 'text/html; charset=utf-8',
-  '.js': 'text/javascript; charset=utf-8',
-  '.json': 'application/json; charset=utf-8',
-  '.map': 'application/json; charset=utf-8',
-  '.md': 'text/markdown; charset=utf-8',
-  '.png': 'image/png',
-  '.svg': 'image/svg+xml',
-  '.webmanifest': 'application/manifest+json; charset=utf-8',
-};
 
 /** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
 const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
@@ -70,7 +58,7 @@ export class PageFiles {
         return;
       }
       response.writeHead(200, {
-        'Content-Type': TYPES[extname(name)] ?? 'application/octet-stream',
+        'Content-Type': mediaTypeOf(name),
         'Content-Length': copy.content.length,
       });
       response.end(request.method === 'HEAD' ? undefined : copy.content);

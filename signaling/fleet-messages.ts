@@ -1,12 +1,29 @@
 import * as v from 'valibot';
+import { readCircuitFrame, writeCircuitFrame } from './circuit-frames.ts';
 import { Id, Payload, REFUSAL_CODES } from './protocol.ts';
 
 /** What the servers of one fleet tell each other. A server ignores types that it does not know. */
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-/** A page in a room, and the time at which it joined. */
-const PlaceSchema = v.object({ room: Id, peer: Id, joinedAt: Count });
+/** A page in a room, and the time at which it joined. `circuits`: it and its server take the relay's frames. */
+const PlaceSchema = v.object({
+  room: Id,
+  peer: Id,
+  joinedAt: Count,
+  circuits: v.optional(v.boolean(), false),
+});
 export type PeerPlace = v.InferOutput<typeof PlaceSchema>;
+
+/** The way of one frame of the relay. */
+export interface Route {
+  readonly room: string;
+  readonly sender: string;
+  readonly to: string;
+}
+
+/** Why the relay drops a frame: no such page takes frames, its queue is full, or Redis does not take the frame. */
+const DROP_REASONS = ['absent', 'busy', 'redis'] as const;
+export type DropReason = (typeof DROP_REASONS)[number];
 
 const FleetMessageSchema = v.variant('type', [
   /** Sent to all from time to time. `count`: how many changes the server has told. */
@@ -26,6 +43,11 @@ const FleetMessageSchema = v.variant('type', [
     ...{ type: v.literal('refused'), from: Id, room: Id, to: Id },
     ...{ code: v.picklist(REFUSAL_CODES), reason: v.string() },
   }),
+  /** A frame of the peer `sender` did not arrive. */
+  v.object({
+    ...{ type: v.literal('dropped'), from: Id },
+    ...{ room: Id, sender: Id, to: Id, reason: v.picklist(DROP_REASONS) },
+  }),
 ]);
 export type FleetMessage = v.InferOutput<typeof FleetMessageSchema>;
 
@@ -39,4 +61,21 @@ export function parseFleetMessage(text: string): FleetMessage | null {
   }
   const result = v.safeParse(FleetMessageSchema, json, { abortEarly: true });
   return result.success ? result.output : null;
+}
+
+/** Puts three more ids before a frame that names its sender: those of this server, the room and the receiver. */
+export function writeFleetFrame(from: string, { room, to }: Route, frame: Buffer): Buffer {
+  return Buffer.concat([...[from, room, to].map((id) => writeCircuitFrame(id, new Uint8Array())), frame]);
+}
+
+export function readFleetFrame(bytes: Buffer): { from: string; route: Route; frame: Buffer } {
+  const server = readCircuitFrame(bytes);
+  const room = readCircuitFrame(server.payload);
+  const to = readCircuitFrame(room.payload);
+  const frame = bytes.subarray(bytes.length - to.payload.length);
+  return {
+    from: server.peer,
+    route: { room: room.peer, sender: readCircuitFrame(frame).peer, to: to.peer },
+    frame,
+  };
 }

@@ -1,7 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import type { Refusal } from './admission.ts';
-import { type PeerPlace, type FleetMessage, parseFleetMessage } from './fleet-messages.ts';
-import type { Bus, BusHandlers } from './redis.ts';
+import {
+  type DropReason,
+  type FleetMessage,
+  parseFleetMessage,
+  type PeerPlace,
+  readFleetFrame,
+  type Route,
+  writeFleetFrame,
+} from './fleet-messages.ts';
+import type { Bus, BusChannels, BusHandlers } from './redis.ts';
 
 /** The rooms of this server, as the fleet uses them. */
 export interface OwnRooms {
@@ -14,19 +22,27 @@ export interface OwnRooms {
   onUndelivered(room: string, peer: string, refusal: Refusal): void;
 }
 
+/** The relay of this server, as the fleet uses it. */
+export interface OwnRelay {
+  /** Queues a frame that names its sender for a peer of this server. Returns what the sender must be told. */
+  deliver(route: Route, frame: Buffer): DropReason | null;
+  /** A frame of a peer of this server did not arrive. */
+  onDropped(route: Route, reason: DropReason): void;
+}
+
 /** Another server, with what it has told. */
 interface OtherServer {
   /** The number of changes that this picture contains. Null: the picture has a gap, or there is none yet. */
   count: number | null;
   /** How many times in a row this server has been silent. */
   silences: number;
-  /** By room: the peers, with the time at which they joined. */
-  rooms: Map<string, Map<string, number>>;
+  /** The places, by room and peer. */
+  rooms: Map<string, Map<string, PeerPlace>>;
   /** The parts of a new picture. */
   parts: PeerPlace[];
 }
 
-/** The channel that all servers hear. Each also has one of its own. */
+/** The channel that all servers hear. Each also has two of its own: for messages, and for the relay's frames. */
 const ALL = 'tabraft:all';
 const MAX_SILENCES = 3;
 const PLACES_IN_PART = 1000;
@@ -45,11 +61,15 @@ export class Fleet {
   #lastTime = 0;
 
   constructor(
-    open: (channels: readonly string[], handlers: BusHandlers) => Bus,
+    open: (channels: BusChannels, handlers: BusHandlers) => Bus,
     private readonly own: OwnRooms,
+    /** Null: the relay is off. */
+    private readonly ownRelay: OwnRelay | null,
     aliveMs: number,
   ) {
-    this.#bus = open([ALL, channelOf(this.#id)], {
+    const channels = { texts: [ALL, channelOf(this.#id)], frames: frameChannelOf(this.#id) };
+    this.#bus = open(channels, {
+      onFrame: (bytes) => this.#onFrame(bytes),
       onText: (text) => this.#onText(text),
       onReady: () => this.#send(ALL, { type: 'ask', from: this.#id }),
     });
@@ -66,7 +86,7 @@ export class Fleet {
   peersOf(room: string): ReadonlyMap<string, number> {
     const peers = new Map<string, number>();
     for (const { rooms } of this.#servers.values()) {
-      for (const [peer, joinedAt] of rooms.get(room) ?? [])
+      for (const [peer, { joinedAt }] of rooms.get(room) ?? [])
         peers.set(peer, Math.max(joinedAt, peers.get(peer) ?? 0));
     }
     return peers;
@@ -90,12 +110,8 @@ export class Fleet {
 
   /** Sends a message to a peer at another server. Returns false if none has the peer. */
   relay(room: string, sender: string, to: string, payload: string): boolean {
-    let [newest, server] = [-1, ''];
-    for (const [id, { rooms }] of this.#servers) {
-      const joinedAt = rooms.get(room)?.get(to) ?? -1;
-      if (joinedAt > newest) [newest, server] = [joinedAt, id];
-    }
-    if (newest < 0) return false;
+    const server = this.#find(room, to)?.server;
+    if (server === undefined) return false;
     const refuse = (): void => {
       const reason = `${to} is at another server, which cannot be reached now`;
       this.own.onUndelivered(room, sender, { code: 'no-such-peer', reason });
@@ -104,10 +120,31 @@ export class Fleet {
     return true;
   }
 
+  /** The other server that has the receiver, if that takes the relay's frames. */
+  circuitServerOf({ room, to }: Route): string | undefined {
+    const found = this.#find(room, to);
+    return found?.place.circuits === true ? found.server : undefined;
+  }
+
+  /** Sends a frame that names its sender. Rejects if the bus cannot be reached. */
+  async forward(server: string, route: Route, frame: Buffer): Promise<void> {
+    return this.#bus.publish(frameChannelOf(server), writeFleetFrame(this.#id, route, frame));
+  }
+
   /** Others keep the places of this server for a while, in which its pages connect to them. */
   close(): void {
     clearInterval(this.#timer);
     this.#bus.close();
+  }
+
+  /** The newest place of a peer at another server. */
+  #find(room: string, peer: string): { server: string; place: PeerPlace } | undefined {
+    let newest: { server: string; place: PeerPlace } | undefined;
+    for (const [server, { rooms }] of this.#servers) {
+      const place = rooms.get(room)?.get(peer);
+      if (place !== undefined && place.joinedAt > (newest?.place.joinedAt ?? -1)) newest = { server, place };
+    }
+    return newest;
   }
 
   async #publish(server: string, message: FleetMessage): Promise<void> {
@@ -130,11 +167,17 @@ export class Fleet {
     }
   }
 
+  #onFrame(bytes: Buffer): void {
+    const { from, route, frame } = readFleetFrame(bytes);
+    const reason = this.ownRelay?.deliver(route, frame) ?? null;
+    if (reason !== null) this.#send(from, { type: 'dropped', from: this.#id, ...route, reason });
+  }
+
   #onText(text: string): void {
     const message = parseFleetMessage(text);
     if (message === null || message.from === this.#id) return;
     const server = this.#servers.get(message.from) ?? {
-      ...{ count: null, silences: 0, rooms: new Map<string, Map<string, number>>(), parts: [] },
+      ...{ count: null, silences: 0, rooms: new Map<string, Map<string, PeerPlace>>(), parts: [] },
     };
     this.#servers.set(message.from, server);
     server.silences = 0;
@@ -168,6 +211,9 @@ export class Fleet {
           this.#send(message.from, { type: 'refused', from: this.#id, room, to: sender, ...refusal });
         return;
       }
+      case 'dropped':
+        this.ownRelay?.onDropped(message, message.reason);
+        return;
       case 'refused':
         this.own.onUndelivered(message.room, message.to, { code: message.code, reason: message.reason });
     }
@@ -212,13 +258,14 @@ export class Fleet {
     for (const { room, peer } of placesIn(former))
       if (server.rooms.get(room)?.has(peer) !== true) this.#onLeft(room, peer);
     for (const place of places)
-      if (former.get(place.room)?.get(place.peer) !== place.joinedAt) this.own.onJoinedElsewhere(place);
+      if (former.get(place.room)?.get(place.peer)?.joinedAt !== place.joinedAt)
+        this.own.onJoinedElsewhere(place);
   }
 
-  #add(rooms: OtherServer['rooms'], { room, peer, joinedAt }: PeerPlace): void {
-    this.#lastTime = Math.max(this.#lastTime, joinedAt);
-    const peers = rooms.get(room) ?? new Map<string, number>();
-    rooms.set(room, peers.set(peer, joinedAt));
+  #add(rooms: OtherServer['rooms'], place: PeerPlace): void {
+    this.#lastTime = Math.max(this.#lastTime, place.joinedAt);
+    const peers = rooms.get(place.room) ?? new Map<string, PeerPlace>();
+    rooms.set(place.room, peers.set(place.peer, place));
   }
 
   /** A page that has moved to another server has not left. */
@@ -231,8 +278,10 @@ function channelOf(server: string): string {
   return `tabraft:${server}`;
 }
 
+function frameChannelOf(server: string): string {
+  return `tabraft:${server}:frames`;
+}
+
 function placesIn(rooms: OtherServer['rooms']): PeerPlace[] {
-  return [...rooms].flatMap(([room, peers]) =>
-    [...peers].map(([peer, joinedAt]) => ({ room, peer, joinedAt })),
-  );
+  return [...rooms.values()].flatMap((peers) => [...peers.values()]);
 }

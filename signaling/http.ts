@@ -1,12 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
+import { AppFiles, isInside } from './app-files.ts';
 import { PageFiles } from './files.ts';
 import { type Log, textLog } from './log.ts';
-import type { SignalingLimits } from './options.ts';
+import type { SignalingLimits, StunAddress } from './options.ts';
 import { answer, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
 import { refuseUpgrade } from './upgrades.ts';
@@ -23,6 +24,8 @@ export interface ServerOptions {
   tls?: { readonly cert: string; readonly key: string; readonly authority?: string | null } | null;
   /** The directory with the output of `vite build`. */
   distDir: string;
+  /** The directory with an app's build, which is then served in place of the lab. */
+  appDir?: string | null;
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   configFile: string | null;
   /** Origins of pages that may use signaling, besides the server's own pages and those that the configuration lists. */
@@ -31,12 +34,18 @@ export interface ServerOptions {
   turnSecret?: string | null;
   /** Where several servers share their rooms. Null: what the configuration says. */
   redis?: string | null;
+  /** False: the relay is off, whatever the configuration says. */
+  relay?: boolean;
+  /** Where the server answers STUN. Null: nowhere. */
+  stun?: StunAddress | null;
   limits?: Partial<SignalingLimits>;
   log?: Log;
 }
 
 export interface RunningServer {
   port: number;
+  /** Null: it does not answer STUN. */
+  stunPort: number | null;
   close(): Promise<void>;
 }
 
@@ -63,8 +72,11 @@ const ANSWER_TIMEOUT_MS = 5000;
  */
 const KEEP_ALIVE_MS = 620_000;
 
-const SECURITY_HEADERS = {
-  'X-Content-Type-Options': 'nosniff',
+/** Only an app knows where its code and its data come from, so it gets no policy. */
+const APP_HEADERS = { 'X-Content-Type-Options': 'nosniff' };
+
+const LAB_HEADERS = {
+  ...APP_HEADERS,
   'Referrer-Policy': 'no-referrer',
   // The page may connect to any peer or signaling server, but runs code only from this server.
   'Content-Security-Policy': [
@@ -82,27 +94,28 @@ const SECURITY_HEADERS = {
 /** Serves the page, the configuration, health checks and signaling on one port. Throws a `StartProblem`. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { distDir, configFile, host, tls = null, origins = [], turnSecret = null, limits = {} } = options;
-  const { redis = null, log = textLog } = options;
+  const { appDir = null, redis = null, relay = true, stun = null, log = textLog } = options;
   const config = readConfig(configFile, turnSecret);
   if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
-  if (!existsSync(join(distDir, 'index.html'))) {
+  if (appDir !== null) {
+    checkApp(appDir, configFile);
+  } else if (!existsSync(join(distDir, 'index.html'))) {
     throw new StartProblem(`${distDir} contains no built page: run npm run build`);
   }
 
-  const { connectionsPerAddress, redis: configuredRedis } = config.config.signaling;
   const services = startServices({
     ...{ configFile, origins, host, turnSecret, log },
-    limits: { connectionsPerAddress, ...limits },
-    redis: redis ?? configuredRedis,
+    ...{ limits, redis, relay, isApp: appDir !== null },
   });
   const { signaling } = services;
-  const files = new PageFiles(distDir);
+  const files = appDir === null ? new PageFiles(distDir) : new AppFiles(appDir);
+  const headers = Object.entries(appDir === null ? LAB_HEADERS : APP_HEADERS);
   const authority = tls?.authority ?? null;
   const unanswered = new Unanswered();
   const makeServer = () => {
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
-      for (const [name, value] of Object.entries(SECURITY_HEADERS)) response.setHeader(name, value);
+      for (const [name, value] of headers) response.setHeader(name, value);
       if (request.method !== 'GET' && request.method !== 'HEAD') answer(response, 405, 'Only GET and HEAD\n');
       else if (request.url === AUTHORITY_PATH && authority !== null) answerAuthority(authority, response);
       else services.answerData(request, response, () => void answerPage(files, request, response, log));
@@ -115,12 +128,18 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     return server;
   };
 
-  const servers = await listenOnAll(makeServer, options.port, host).catch(async (error: unknown) => {
+  const startListening = async (): Promise<[Server, ...Server[]]> => {
+    if (stun !== null) await signaling.stun.listen(stun).catch(throwStunProblem);
+    return listenOnAll(makeServer, options.port, host);
+  };
+
+  const servers = await startListening().catch(async (error: unknown) => {
     await signaling.close();
     throw toStartProblem(error, options);
   });
   return {
     port: boundPort(servers[0]),
+    stunPort: signaling.stun.port,
     close: async () => {
       // Stops listening only. The same method of an HTTP server also cuts answers that are still being sent.
       const closed = servers.map(
@@ -134,6 +153,22 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   };
 }
 
+function checkApp(appDir: string, configFile: string | null): void {
+  if (!existsSync(appDir)) throw new StartProblem(`${appDir} does not exist: build the app first`);
+  if (!existsSync(join(appDir, 'index.html'))) {
+    throw new StartProblem(`${appDir} has no index.html: name the folder of the app's build`, '--serve dist');
+  }
+  if (configFile !== null && isInside(realpathSync(appDir), realpathSync(configFile))) {
+    throw new StartProblem(`${configFile} is in ${appDir}, where every visitor could read it: move it out`);
+  }
+}
+
+function throwStunProblem(error: unknown): never {
+  const isTaken = error instanceof Error && isCode(error.cause, 'EADDRINUSE');
+  if (!isTaken) throw new StartProblem(messageOf(error));
+  throw new StartProblem(`${messageOf(error)}. Stop what uses it, or choose another`, '--stun 3480');
+}
+
 function answerAuthority(authority: string, response: ServerResponse): void {
   const { raw } = new X509Certificate(authority);
   response.writeHead(200, {
@@ -145,7 +180,7 @@ function answerAuthority(authority: string, response: ServerResponse): void {
 }
 
 async function answerPage(
-  files: PageFiles,
+  files: PageFiles | AppFiles,
   request: IncomingMessage,
   response: ServerResponse,
   log: Log,

@@ -5,6 +5,7 @@ import { OWN_NAMES, type Reach, reachOf, urlOf } from './addresses.ts';
 import { type Certificate, certificateFor } from './certificate.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
 import { MissingClient } from './redis.ts';
+import { SIGNALING_PATH } from './protocol.ts';
 import { jsonLog, type Log, textLog } from './log.ts';
 
 /** The options of the command line, and the places of the command's files. */
@@ -30,17 +31,19 @@ export async function serve(options: ServeOptions): Promise<void> {
 
 async function start(options: ServeOptions, log: Log): Promise<void> {
   const { https, host, port, origins, config, turnSecret, redis, distDir, certificatesDir } = options;
+  const { appDir, relay, stun } = options;
   const reach = reachOf(host);
   const certificate = https ? await findCertificate(reach, certificatesDir) : null;
   const server = await startServer({
     ...{ port, host, origins, turnSecret, redis, distDir, log },
-    ...{ tls: certificate, configFile: config },
+    ...{ tls: certificate, configFile: config, appDir, relay, stun },
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stop(server, log));
   if (options.log === 'json') {
-    log.info('The server listens.', { port: server.port, fingerprint: certificate?.fingerprint });
+    const stunPort = server.stunPort ?? undefined;
+    log.info('The server listens.', { port: server.port, stunPort, fingerprint: certificate?.fingerprint });
   } else {
-    for (const line of greeting(reach, server.port, certificate)) log.info(line);
+    for (const line of greeting(reach, server, certificate, appDir)) log.info(line);
   }
 }
 
@@ -71,15 +74,23 @@ async function findCertificate({ here, elsewhere }: Reach, directory: string): P
 }
 
 /** Tells people where the page is and what they should know before they open it. */
-function greeting({ here, elsewhere }: Reach, port: number, certificate: Certificate | null): string[] {
+function greeting(
+  { here, elsewhere }: Reach,
+  { port, stunPort }: RunningServer,
+  certificate: Certificate | null,
+  appDir: string | null,
+): string[] {
   const scheme = certificate === null ? 'http' : 'https';
   const urls = (hosts: readonly string[]) => hosts.map((host) => urlOf(scheme, host, port));
   return [
     ...urls(here).map((url) => `tabraft: ${url}`),
     ...urls(elsewhere).map((url) => `tabraft: ${url} from any device in this network`),
+    ...(stunPort === null ? [] : [`STUN answers on UDP port ${stunPort}. The firewall must let it through.`]),
     ...(certificate === null ? [] : aboutCertificate(certificate)),
-    ...(elsewhere.length === 0 ? [] : aboutNetwork(certificate, urls(elsewhere))),
-    'Open it in three tabs: they form a cluster. Ctrl-C stops the server.',
+    ...(elsewhere.length === 0 ? [] : aboutNetwork(certificate, urls(elsewhere), appDir !== null)),
+    appDir === null
+      ? 'Open it in three tabs: they form a cluster. Ctrl-C stops the server.'
+      : `It serves ${appDir}, with signaling at ${SIGNALING_PATH}. Ctrl-C stops the server.`,
   ];
 }
 
@@ -99,9 +110,10 @@ function aboutAuthority(authority: string, url: string): string[] {
   ];
 }
 
-function aboutNetwork(certificate: Certificate | null, [url]: readonly string[]): string[] {
+function aboutNetwork(certificate: Certificate | null, [url]: readonly string[], isApp: boolean): string[] {
   if (certificate === null) {
-    return ['Browsers on other devices refuse to run the page without --https.'];
+    const https = isApp ? 'HTTPS: see docs/deploying.md' : '--https';
+    return [`Browsers on other devices refuse to run the page without ${https}.`];
   }
   const { authority } = certificate;
   return [

@@ -2,6 +2,9 @@ import { Server } from 'node:net';
 import { originOf } from './admission.ts';
 import { checkNames } from '../src/config/option-names.ts';
 import { isRedisUrl } from '../src/config/redis-url.ts';
+import { RELAY_RATES } from '../src/config/relay-rates.ts';
+import { parseIceServers } from '../src/config/schema.ts';
+import type { IceSettings } from './ice.ts';
 import { MAX_FRAME_BYTES, SIGNALING_PATH } from './protocol.ts';
 import type { HttpServer } from './upgrades.ts';
 
@@ -12,13 +15,19 @@ export interface SignalingOptions {
    * If there are none, the answer is 404. Without `server`, the app calls `handleUpgrade`.
    */
   server?: HttpServer;
-  /** The path at which clients connect, without a query. Default: `/signaling`. */
-  path?: string;
+  /** The path at which clients connect, without a query, or several. Default: `/signaling`. */
+  path?: string | readonly string[];
   /**
    * The sites whose pages may connect, such as `https://example.org`, besides the server's own: pages whose address has
    * the same host name, at any port, and pages from this machine. `*` admits all pages. Default: none besides its own.
    */
   origins?: readonly string[];
+  /**
+   * The host names under which the server's own pages reach it, besides IP addresses and the names of this machine.
+   * `.example.org` includes the subdomains. A list protects a server in a private network from DNS rebinding. Default:
+   * true, which admits any name.
+   */
+  allowedHosts?: true | readonly string[];
   /** Limits on what clients may use. A missing limit has its default. */
   limits?: Partial<SignalingLimits>;
   /**
@@ -28,11 +37,24 @@ export interface SignalingOptions {
   redis?: string | null;
   /** Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true. */
   relay?: boolean;
+  /** The STUN and TURN servers for pages that have none of their own. Every page that joins gets them. Default: none. */
+  iceServers?: readonly {
+    readonly urls: string | readonly string[];
+    readonly username?: string;
+    readonly credential?: string;
+  }[];
+  /** The secret from which the server makes credentials for the TURN servers in `iceServers` that have none. */
+  turnSecret?: string | null | undefined;
+  /**
+   * Answers STUN over UDP, and tells the pages so. True: on port 3478 of all addresses of this machine. If the port cannot
+   * be used, the server logs an error and runs without STUN. Default: false.
+   */
+  stun?: boolean | { readonly port?: number; readonly host?: string };
 }
 
 /** Limits on what the clients of a signaling server may use. */
 export interface SignalingLimits {
-  /** The largest frame. A larger one is refused as `too-large` and its connection is closed. Default: 65536. */
+  /** The largest text frame. A larger one is refused as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
   /** The number of clusters at the same time. One address can open `connectionsPerAddress` of them. Default: 10000. */
   rooms: number;
@@ -57,12 +79,31 @@ export interface SignalingLimits {
    * connection. Default: 20.
    */
   violations: number;
-  /** The number of bytes queued for one receiver. Further messages are refused as `peer-busy`. Default: 1048576. */
+  /** The number of bytes of messages queued for one receiver. Further ones are refused as `peer-busy`. Default: 1048576. */
   sendBufferBytes: number;
   /** The time between pings. A connection that leaves two in a row unanswered is closed. Default: 15000. */
   heartbeatMs: number;
   /** The time for a connection to close after it was told to. It is then terminated. Default: 1000. */
   closeGraceMs: number;
+  /**
+   * What the relay reads from the pages of one room. A frame counts 512 bytes more than its length. Senders over a rate
+   * are read more slowly. Default: 16777216.
+   */
+  relayRoomBytesPerSecond: number;
+  /** The same for the pages at one address. Behind a reverse proxy, that is all pages. Default: 33554432. */
+  relayAddressBytesPerSecond: number;
+  /** The same for all pages. Default: 67108864. */
+  relayServerBytesPerSecond: number;
+  /** The relay's frames that wait for one receiver. Further ones are dropped. Default: 8388608. */
+  relayReceiverBufferBytes: number;
+  /** Those that wait for all receivers. Beyond it, the connection with the longest queue is closed. Default: 134217728. */
+  relayServerBufferBytes: number;
+  /** Those that wait for Redis. Further ones are dropped. Default: 33554432. */
+  relayRedisBufferBytes: number;
+  /** The STUN requests of one address that get an answer. Default: 500. */
+  stunAddressRequestsPerSecond: number;
+  /** The same for all addresses. Default: 10000. */
+  stunServerRequestsPerSecond: number;
 }
 
 const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
@@ -77,19 +118,39 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
   sendBufferBytes: 1024 * 1024,
   heartbeatMs: 15_000,
   closeGraceMs: 1000,
+  ...RELAY_RATES,
+  relayReceiverBufferBytes: 8 * 1024 * 1024,
+  relayServerBufferBytes: 128 * 1024 * 1024,
+  relayRedisBufferBytes: 32 * 1024 * 1024,
+  stunAddressRequestsPerSecond: 500,
+  stunServerRequestsPerSecond: 10_000,
 };
 
 /** The longest time that Node's timers accept, in ms. It is also enough for all other limits. */
 const MAX_LIMIT = 2 ** 31 - 1;
-const OPTIONS = ['server', 'path', 'origins', 'limits', 'redis', 'relay'];
+const STUN_PORT = 3478;
+const OPTIONS = [
+  ...['server', 'path', 'origins', 'allowedHosts', 'limits', 'redis'],
+  ...['relay', 'iceServers', 'turnSecret', 'stun'],
+];
+
+export interface StunAddress {
+  readonly port: number;
+  /** Null: all addresses of this machine. */
+  readonly host: string | null;
+}
 
 export interface CheckedOptions {
   server: HttpServer | null;
-  path: string;
+  paths: readonly string[];
   origins: readonly string[];
+  /** Null: any. */
+  allowedHosts: readonly string[] | null;
   limits: Readonly<SignalingLimits>;
   redis: string | null;
   relay: boolean;
+  ice: IceSettings;
+  stun: StunAddress | null;
 }
 
 /**
@@ -98,30 +159,68 @@ export interface CheckedOptions {
  */
 export function checkOptions(options: SignalingOptions): CheckedOptions {
   const given = checkKeys(options, 'the options', OPTIONS);
-  const {
-    server = null,
-    path = SIGNALING_PATH,
-    origins = [],
-    limits = {},
-    redis = null,
-    relay = true,
-  } = given;
+  const { server = null, path = SIGNALING_PATH, origins = [], allowedHosts = true, limits = {} } = given;
+  const { redis = null, relay = true, iceServers = [], turnSecret = null, stun = false } = given;
   // An Express app accepts listeners too, but would never report an upgrade.
   if (server !== null && !(server instanceof Server)) {
     throw problem('server', 'expected a server of node:http or node:https, such as app.listen() returns');
   }
-  if (typeof path !== 'string' || !/^\/[^\s?#]*$/.test(path)) {
-    throw problem('path', `expected a path such as /live/signaling, received ${shown(path)}`);
-  }
   if (typeof relay !== 'boolean') throw problem('relay', `expected true or false, received ${shown(relay)}`);
   return {
     server: server as HttpServer | null,
-    path,
+    paths: (Array.isArray(path) && path.length > 0 ? path : [path]).map(checkPath),
     origins: checkOrigins(origins),
+    allowedHosts: checkAllowedHosts(allowedHosts),
     limits: checkLimits(limits),
     redis: checkRedis(redis),
     relay,
+    ice: checkIce(iceServers, turnSecret),
+    stun: checkStun(stun),
   };
+}
+
+function checkPath(path: unknown): string {
+  if (typeof path === 'string' && /^\/[^\s?#]*$/.test(path)) return path;
+  throw problem('path', `expected a path such as /live/signaling, received ${shown(path)}`);
+}
+
+function checkAllowedHosts(hosts: unknown): readonly string[] | null {
+  if (hosts === true) return null;
+  if (Array.isArray(hosts) && hosts.every((host) => typeof host === 'string')) {
+    return hosts.map((host) => host.toLowerCase());
+  }
+  throw problem(
+    'allowedHosts',
+    `expected true or a list of names such as example.org, received ${shown(hosts)}`,
+  );
+}
+
+/** No message repeats the secret or a credential. */
+function checkIce(iceServers: unknown, turnSecret: unknown): IceSettings {
+  if (turnSecret !== null && (typeof turnSecret !== 'string' || turnSecret === '')) {
+    throw problem('turnSecret', 'expected the secret of the TURN servers');
+  }
+  const checked = parseIceServers(iceServers, turnSecret !== null);
+  if (!checked.ok) throw new TypeError(`createSignalingServer: ${checked.problems.join('; ')}`);
+  return { iceServers: checked.config, turnSecret };
+}
+
+function checkStun(stun: unknown): StunAddress | null {
+  if (stun === false) return null;
+  if (stun !== true && typeof stun !== 'object') {
+    throw problem(
+      'stun',
+      `expected true, false or an object such as { port: 3478 }, received ${shown(stun)}`,
+    );
+  }
+  const { port = STUN_PORT, host = null } = stun === true ? {} : checkKeys(stun, 'stun', ['port', 'host']);
+  if (typeof port !== 'number' || !Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw problem('stun.port', `expected an integer from 0 to 65535, received ${shown(port)}`);
+  }
+  if (host !== null && (typeof host !== 'string' || host === '')) {
+    throw problem('stun.host', `expected an address of this machine, received ${shown(host)}`);
+  }
+  return { port, host };
 }
 
 /** The address may hold a password, so no message repeats it. */

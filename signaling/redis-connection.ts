@@ -6,8 +6,8 @@ const PING_MS = 5000;
 const MAX_PENDING_PINGS = 3;
 const SILENCE_MS = MAX_PENDING_PINGS * PING_MS;
 const RECONNECT_MS = { first: 100, most: 3000 };
-/** Commands that wait for a reply. Further ones fail. */
-const MAX_WAITING = 10_000;
+/** Commands that wait for a reply. Further ones fail. The relay's frames fill at most two thirds by default. */
+const MAX_WAITING = 100_000;
 
 type Client = ReturnType<typeof createClient>;
 
@@ -42,8 +42,8 @@ export class RedisConnection {
     return this.#isReady;
   }
 
-  async publish(channel: string, text: string): Promise<void> {
-    await this.#client.publish(channel, text);
+  async publish(channel: string, message: string | Buffer): Promise<void> {
+    await this.#client.publish(channel, message);
   }
 
   close(): void {

@@ -3,18 +3,25 @@ import type * as Redis from '@redis/client';
 import type { Log } from './log.ts';
 import { RedisConnection } from './redis-connection.ts';
 
-/** Passes texts between servers. */
+/** Passes texts and frames between servers. */
 export interface Bus {
   /**
    * Rejects if the bus cannot be reached. It does not report whether a server listens: in Redis Cluster, the reply to
    * `PUBLISH` counts only the subscribers of one node.
    */
-  publish(channel: string, text: string): Promise<void>;
+  publish(channel: string, message: string | Buffer): Promise<void>;
   close(): void;
+}
+
+/** The channels to which a server listens. */
+export interface BusChannels {
+  readonly texts: readonly string[];
+  readonly frames: string;
 }
 
 export interface BusHandlers {
   readonly onText: (text: string) => void;
+  readonly onFrame: (bytes: Buffer) => void;
   /** The bus can be reached, also again. What was sent meanwhile is lost. */
   readonly onReady: () => void;
 }
@@ -29,8 +36,8 @@ export class MissingClient extends Error {
 /** Listens to channels of Redis or Valkey, and connects again whenever the connection is lost. Throws `MissingClient`. */
 export function openRedis(
   url: string,
-  channels: readonly string[],
-  { onText, onReady }: BusHandlers,
+  channels: BusChannels,
+  { onText, onFrame, onReady }: BusHandlers,
   log: Log,
 ): Bus {
   const redis = loadClient();
@@ -52,12 +59,15 @@ export function openRedis(
   const publisher = new RedisConnection(redis, url, { onReady: onConnected, onError });
   // A connection that listens can do nothing else.
   const listener = new RedisConnection(redis, url, {
-    prepare: (client) => client.subscribe([...channels], onText),
+    prepare: async (client) => {
+      await client.subscribe(channels.frames, onFrame, true);
+      await client.subscribe([...channels.texts], onText);
+    },
     onReady: onConnected,
     onError,
   });
   return {
-    publish: async (channel, text) => publisher.publish(channel, text),
+    publish: async (channel, message) => publisher.publish(channel, message),
     close() {
       publisher.close();
       listener.close();

@@ -3,9 +3,14 @@ import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from './fleet.ts';
 import type { PeerPlace } from './fleet-messages.ts';
 import type { SignalingLimits } from './options.ts';
-import type { ServerMessage } from './protocol.ts';
+import type { Ice, ServerMessage } from './protocol.ts';
 
 type Room = Map<string, Connection>;
+
+interface Offer {
+  readonly circuits?: true;
+  readonly ice?: Ice;
+}
 
 const REPLACED: Refusal = { code: 'replaced', reason: 'the same peer connected again' };
 
@@ -33,7 +38,8 @@ export class Rooms implements OwnRooms {
     return this.#rooms.get(room)?.get(peer);
   }
 
-  join(connection: Connection, name: string, peer: string, circuits: boolean): Refusal | null {
+  /** `offer`: what the answer tells the page besides its peers. */
+  join(connection: Connection, name: string, peer: string, offer: Offer): Refusal | null {
     const { rooms, peersPerRoom } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
     const room: Room = this.#rooms.get(name) ?? new Map<string, Connection>();
@@ -51,13 +57,9 @@ export class Rooms implements OwnRooms {
     }
     room.set(peer, connection);
     this.#rooms.set(name, room);
-    connection.place = { room: name, peer, joinedAt: this.fleet?.now() ?? 0 };
-    connection.hasCircuits = circuits;
-    connection.send({
-      type: 'joined',
-      peers: peers.filter((id) => id !== peer),
-      ...(circuits && { circuits }),
-    });
+    const { circuits = false } = offer;
+    connection.place = { room: name, peer, joinedAt: this.fleet?.now() ?? 0, circuits };
+    connection.send({ type: 'joined', peers: peers.filter((id) => id !== peer), ...offer });
     this.#tell(name, peer, { type: 'peer-joined', peer });
     this.fleet?.tellJoined(connection.place);
     return null;

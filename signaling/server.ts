@@ -2,15 +2,24 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 import { Admission, type Refusal } from './admission.ts';
+import { MAX_CIRCUIT_FRAME_BYTES } from './circuit-frames.ts';
 import { Connection } from './connection.ts';
 import { Counts, type SignalingHealth } from './counts.ts';
 import { Fleet } from './fleet.ts';
+import { iceField, type IceSettings } from './ice.ts';
 import { type Log, textLog } from './log.ts';
-import { type CheckedOptions, checkOptions, type SignalingLimits, type SignalingOptions } from './options.ts';
-import { type ClientMessage, parseClientMessage, type RefusalCode } from './protocol.ts';
+import {
+  type CheckedOptions,
+  checkOptions,
+  type SignalingLimits,
+  type SignalingOptions,
+  type StunAddress,
+} from './options.ts';
+import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from './protocol.ts';
 import { openRedis } from './redis.ts';
 import { Relay } from './relay.ts';
 import { Rooms } from './rooms.ts';
+import { StunResponder } from './stun.ts';
 import { type HttpServer, offerUpgrades } from './upgrades.ts';
 
 /**
@@ -23,6 +32,9 @@ const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
   'not-joined',
   'already-joined',
 ]);
+
+/** Credentials for TURN last a day, so a page always has some that last for most of one. */
+const ICE_RENEWAL_MS = 60 * 60 * 1000;
 
 const SHUTTING_DOWN: Refusal = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
 
@@ -50,72 +62,89 @@ export interface SignalingServer {
  * option.
  */
 export function createSignalingServer(options: SignalingOptions = {}): SignalingServer {
-  const { origins, ...checked } = checkOptions(options);
+  const checked = checkOptions(options);
+  const { server, origins, allowedHosts, ice, stun } = checked;
   const admission = new Admission({
     origins: () => origins,
-    names: null,
+    names: allowedHosts,
     advice: (origin) => `add "${origin}" to the option origins of createSignalingServer`,
+    nameAdvice: (name) => `add "${name}" to allowedHosts`,
     log: textLog,
   });
-  return startSignaling(checked, admission, textLog);
-}
-
-/** As `createSignalingServer`, with checked options. Throws `MissingClient`. */
-export function startSignaling(
-  { server, path, limits, redis, relay }: Omit<CheckedOptions, 'origins'>,
-  admission: Admission,
-  log: Log,
-): Server {
-  const rooms = new Rooms(limits);
-  if (redis !== null) {
-    const aliveMs = Math.ceil(limits.heartbeatMs / 3);
-    rooms.fleet = new Fleet(
-      (channels, handlers) => openRedis(redis, channels, handlers, log),
-      rooms,
-      aliveMs,
-    );
-  }
-  const signaling = new Server(path, limits, admission, rooms, relay ? new Relay(rooms) : null);
-  if (server !== null) signaling.attachTo(server);
+  const signaling = new Server(checked, { admission, ice: () => ice, log: textLog });
+  if (stun !== null) signaling.startStunWith(server, stun);
   return signaling;
 }
 
-/** Takes connections, reads their messages and holds their limits. `Rooms` does the rest. */
-class Server implements SignalingServer {
+/** What differs between an app's server and the command, which reads its configuration again for each page. */
+interface Surroundings {
+  readonly admission: Admission;
+  readonly ice: () => IceSettings;
+  readonly log: Log;
+}
+
+/** Takes connections, reads their messages and holds their limits. `Rooms` and `Relay` do the rest. */
+export class Server implements SignalingServer {
   readonly counts = new Counts();
+  readonly stun: StunResponder;
+  readonly #paths: readonly string[];
+  readonly #limits: Readonly<SignalingLimits>;
+  readonly #rooms: Rooms;
+  /** Null: it is off. */
+  readonly #relay: Relay | null;
   readonly #sockets: WebSocketServer;
   readonly #connections = new Set<Connection>();
   readonly #perAddress = new Map<string, number>();
   readonly #heartbeat: NodeJS.Timeout;
-  #detach: (() => void) | null = null;
+  readonly #detach: (() => void) | null;
   #isClosing = false;
 
+  /** Throws `MissingClient`. */
   constructor(
-    private readonly path: string,
-    private readonly limits: Readonly<SignalingLimits>,
-    private readonly admission: Admission,
-    private readonly rooms: Rooms,
-    private readonly relay: Relay | null,
+    { server, paths, limits, redis, relay }: CheckedOptions,
+    private readonly surroundings: Surroundings,
   ) {
+    this.#paths = paths;
+    this.#limits = limits;
+    this.#rooms = new Rooms(limits);
+    this.#relay = relay ? new Relay(limits, this.#rooms, this.#connections, this.counts.relay) : null;
+    this.stun = new StunResponder(limits, this.counts.stun);
+    if (redis !== null) {
+      this.#rooms.fleet = new Fleet(
+        (channels, handlers) => openRedis(redis, channels, handlers, surroundings.log),
+        this.#rooms,
+        this.#relay,
+        Math.ceil(limits.heartbeatMs / 3),
+      );
+    }
     // Reads frames of up to twice the limit, so that the server can answer them. `ws` closes the connection on a
     // larger one.
-    this.#sockets = new WebSocketServer({ noServer: true, maxPayload: 2 * limits.frameBytes });
+    const maxPayload = 2 * Math.max(limits.frameBytes, relay ? MAX_CIRCUIT_FRAME_BYTES : 0);
+    this.#sockets = new WebSocketServer({ noServer: true, maxPayload });
     this.#heartbeat = setInterval(() => {
       for (const connection of this.#connections) connection.ping();
+      this.#relay?.sweep();
     }, limits.heartbeatMs);
     // Only connections keep the process alive, not this timer.
     this.#heartbeat.unref();
+    this.#detach = server && offerUpgrades(server, (...upgrade) => this.handleUpgrade(...upgrade));
   }
 
-  attachTo(server: HttpServer): void {
-    this.#detach = offerUpgrades(server, (request, socket, head) =>
-      this.handleUpgrade(request, socket, head),
-    );
+  /** Waits for the HTTP server to listen. Until then its predecessor may hold the port, as in a restart of Vite. */
+  startStunWith(server: HttpServer | null, address: StunAddress): void {
+    const start = (): void => {
+      if (this.#isClosing) return;
+      this.stun
+        .listen(address)
+        .catch((error: unknown) => this.surroundings.log.error(`tabraft: ${String(error)}`));
+    };
+    if (server === null || server.listening) start();
+    else server.once('listening', start);
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
-    if (request.url?.split('?')[0] !== this.path) return false;
-    const refusal = this.admission.judgePage(request);
+    if (!this.#paths.includes(request.url?.split('?')[0] ?? '')) return false;
+    const refusal = this.surroundings.admission.judgePage(request);
     // A refused page gets a connection all the same: browsers tell a page nothing about an upgrade that fails.
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
       if (refusal === null) this.#accept(webSocket, request.socket.remoteAddress ?? 'unknown');
@@ -125,30 +154,38 @@ class Server implements SignalingServer {
   }
 
   health(): SignalingHealth {
-    const { size: rooms, peers } = this.rooms;
-    return { connections: this.#connections.size, rooms, peers, refused: this.counts.refused };
+    const { size: rooms, peers } = this.#rooms;
+    const { refused, relay, stun } = this.counts;
+    return {
+      connections: this.#connections.size,
+      rooms,
+      peers,
+      refused,
+      ...structuredClone({ relay, stun }),
+    };
   }
 
   metrics(): string {
-    return this.counts.toMetrics(this.health(), this.rooms.fleet?.size ?? 0);
+    return this.counts.toMetrics(this.health(), this.#rooms.fleet?.size ?? 0);
   }
 
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#detach?.();
     clearInterval(this.#heartbeat);
+    this.stun.close();
     const gone = [...this.#connections].map(
       ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
     );
-    this.rooms.clear();
-    this.rooms.fleet?.close();
+    this.#rooms.clear();
+    this.#rooms.fleet?.close();
     for (const connection of this.#connections) connection.dismiss(SHUTTING_DOWN);
     await Promise.all(gone);
     this.#sockets.close();
   }
 
   #accept(socket: WebSocket, address: string): void {
-    const { connectionsPerAddress } = this.limits;
+    const { connectionsPerAddress } = this.#limits;
     const fromAddress = (this.#perAddress.get(address) ?? 0) + 1;
     this.#perAddress.set(address, fromAddress);
     const connection = this.#open(socket, address);
@@ -163,7 +200,7 @@ class Server implements SignalingServer {
   }
 
   #open(socket: WebSocket, address: string | null): Connection {
-    const connection = new Connection(socket, address, this.limits, this.counts);
+    const connection = new Connection(socket, address, this.#limits, this.counts);
     this.#connections.add(connection);
     socket.on('message', (data, isBinary) => this.#onFrame(connection, data, isBinary));
     socket.on('close', () => this.#onClose(connection));
@@ -173,7 +210,7 @@ class Server implements SignalingServer {
 
   #onClose(connection: Connection): void {
     this.#connections.delete(connection);
-    this.rooms.vacate(connection);
+    this.#rooms.vacate(connection);
     if (connection.address === null) return;
     const others = (this.#perAddress.get(connection.address) ?? 1) - 1;
     if (others === 0) this.#perAddress.delete(connection.address);
@@ -182,16 +219,12 @@ class Server implements SignalingServer {
 
   #dismiss(connection: Connection, refusal: Refusal): void {
     connection.dismiss(refusal);
-    this.rooms.vacate(connection);
+    this.#rooms.vacate(connection);
   }
 
   #onFrame(connection: Connection, data: RawData, isBinary: boolean): void {
     if (connection.isDismissed) return;
     connection.hear();
-    if (isBinary && connection.hasCircuits && Buffer.isBuffer(data)) {
-      this.relay?.forward(connection, data);
-      return;
-    }
     const refusal = this.#read(connection, data, isBinary);
     if (refusal === null) return;
     if (refusal.code === 'too-large') {
@@ -200,14 +233,19 @@ class Server implements SignalingServer {
     }
     connection.refuse(refusal);
     if (VIOLATIONS.has(refusal.code)) connection.violations += 1;
-    if (connection.violations > this.limits.violations) {
+    if (connection.violations > this.#limits.violations) {
       const reason = `${connection.violations} messages that a correct client never sends`;
       this.#dismiss(connection, { code: 'too-many-violations', reason });
     }
   }
 
   #read(connection: Connection, data: RawData, isBinary: boolean): Refusal | null {
-    const { messagesPerSecond, messagesBurst, frameBytes } = this.limits;
+    const { place } = connection;
+    // The relay has byte rates in place of the rate of messages.
+    if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
+      return this.#relay.forward(connection, place, data);
+    }
+    const { messagesPerSecond, messagesBurst, frameBytes } = this.#limits;
     if (!connection.takeToken()) {
       const reason = `at most ${messagesPerSecond} messages a second, ${messagesBurst} at once`;
       return { code: 'rate-limited', reason };
@@ -223,22 +261,27 @@ class Server implements SignalingServer {
 
   #onMessage(connection: Connection, message: ClientMessage): Refusal | null {
     switch (message.type) {
-      case 'ping':
-        connection.send({ type: 'pong' });
+      case 'ping': {
+        const isIceOld = Date.now() - connection.iceAtMs > ICE_RENEWAL_MS;
+        connection.send({ type: 'pong', ...(isIceOld && this.#iceFor(connection)) });
         return null;
-      case 'join':
-        return this.rooms.join(
-          connection,
-          message.room,
-          message.peer,
-          message.circuits === true && this.relay !== null,
-        );
+      }
+      case 'join': {
+        const hasCircuits = message.circuits === true && this.#relay !== null;
+        const offer = { ...(hasCircuits && { circuits: true as const }), ...this.#iceFor(connection) };
+        return this.#rooms.join(connection, message.room, message.peer, offer);
+      }
       case 'relay':
-        return this.rooms.relay(connection, message.to, message.payload);
+        return this.#rooms.relay(connection, message.to, message.payload);
       case 'leave':
-        if (!this.rooms.vacate(connection)) return { code: 'not-joined', reason: 'leave before join' };
+        if (!this.#rooms.vacate(connection)) return { code: 'not-joined', reason: 'leave before join' };
         connection.expectJoin();
         return null;
     }
+  }
+
+  #iceFor(connection: Connection): { ice?: Ice } {
+    connection.iceAtMs = Date.now();
+    return iceField(this.surroundings.ice(), this.stun.port);
   }
 }

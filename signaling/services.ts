@@ -2,17 +2,18 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import { NODE_DEFAULTS } from '../src/config/node-config.ts';
-import { type Checked, type Config, isTurnServer, parseConfig } from '../src/config/schema.ts';
+import { type Checked, type Config, parseConfig } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
 import { parseJson } from '../src/text/json.ts';
 import { TextError } from '../src/text/place.ts';
 import { Admission, originOf } from './admission.ts';
+import { type IceSettings, withCredentials } from './ice.ts';
 import { type Log, textLog } from './log.ts';
 import { checkOptions, type SignalingOptions } from './options.ts';
-import { type SignalingServer, startSignaling } from './server.ts';
-import { createTurnCredentials } from './turn.ts';
+import { Server } from './server.ts';
 
-export interface ServiceOptions extends Omit<SignalingOptions, 'origins'> {
+/** What is given here takes precedence over the configuration. */
+export interface ServiceOptions extends Pick<SignalingOptions, 'server' | 'path' | 'limits' | 'redis'> {
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   readonly configFile: string | null;
   /** The pages that may use the server, besides those that the configuration lists. */
@@ -21,32 +22,48 @@ export interface ServiceOptions extends Omit<SignalingOptions, 'origins'> {
   readonly host?: string | null;
   /** What the server shares with the TURN servers. Null: what the configuration says. */
   readonly turnSecret?: string | null;
+  /** False: the relay is off, whatever the configuration says. */
+  readonly relay?: boolean;
+  /** The page is an app's. It has no use for the lab's `/config.json`, and its host chooses the server's name. */
+  readonly isApp?: boolean;
   readonly log?: Log;
 }
 
 export interface Services {
-  readonly signaling: SignalingServer;
-  /** Answers `/config.json`, `/healthz` and `/metrics`, and passes all other requests to `next`. */
+  readonly signaling: Server;
+  /** Answers `/healthz`, `/metrics` and the lab's `/config.json`, and passes all other requests to `next`. */
   answerData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
 }
 
 /** Starts what a server offers beside the page: signaling, configuration and health. The dev server uses it too. */
 export function startServices(services: ServiceOptions): Services {
-  const { configFile, origins = [], host, turnSecret = null, log = textLog, ...options } = services;
-  let configured: readonly string[] = [];
+  const {
+    configFile,
+    origins = [],
+    host,
+    turnSecret = null,
+    isApp = false,
+    log = textLog,
+    ...options
+  } = services;
+  let lastValid: Config | null = null;
+  /** An edit that goes wrong must not take from the pages what they had before. */
+  const currentConfig = (): Config | null => {
+    const checked = readConfig(configFile, turnSecret);
+    if (checked.ok) lastValid = checked.config;
+    return lastValid;
+  };
+  const ownNames = typeof host === 'string' ? [host.toLowerCase()] : [];
   const admission = new Admission({
-    origins: () => {
-      const config = readConfig(configFile, turnSecret);
-      // An edit that goes wrong must not lock out the pages that were listed before.
-      if (config.ok) configured = config.config.signaling.origins;
-      return [...origins, ...configured].map((page) => originOf(page) ?? page);
-    },
-    names: typeof host === 'string' ? [host.toLowerCase()] : [],
+    origins: () =>
+      [...origins, ...(currentConfig()?.signaling.origins ?? [])].map((page) => originOf(page) ?? page),
+    names: isApp ? null : ownNames,
     advice: (origin) =>
       `start it with --origin ${origin}, or add "${origin}" to signaling.origins in its configuration`,
     log,
   });
-  const signaling = startSignaling(checkOptions(options), admission, log);
+  const ice = (): IceSettings => iceOf(currentConfig());
+  const signaling = new Server(checkOptions(withConfig(options, currentConfig())), { admission, ice, log });
   const startedAtMs = performance.now();
   /** Reads the file for each request, so that an edit needs no restart. */
   const answerConfig = (request: IncomingMessage, response: ServerResponse): void => {
@@ -68,7 +85,7 @@ export function startServices(services: ServiceOptions): Services {
     signaling,
     answerData(request, response, next) {
       const path = request.url?.split('?')[0];
-      if (path === '/config.json') {
+      if (path === '/config.json' && !isApp) {
         answerConfig(request, response);
       } else if (path === '/healthz') {
         const uptimeSeconds = Math.floor((performance.now() - startedAtMs) / 1000);
@@ -86,26 +103,37 @@ export function startServices(services: ServiceOptions): Services {
   };
 }
 
+/** Adds what the server reads from its configuration only at its start. */
+function withConfig(options: SignalingOptions, config: Config | null): SignalingOptions {
+  if (config === null) return options;
+  const { redis, relay, connectionsPerAddress } = config.signaling;
+  const { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond } = config.signaling;
+  const rates = { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond };
+  return {
+    ...options,
+    limits: { connectionsPerAddress, ...rates, ...options.limits },
+    redis: options.redis ?? redis,
+    relay: relay && options.relay !== false,
+  };
+}
+
 /**
  * Without what is for this server only. Pages refuse a key that they do not know, and a page of release 0.0.1 may
  * still come. So a newer key is sent only if it does not have its default.
  */
-function forPages({ signaling, timing, iceServers, ...rest }: Config): object {
-  const { url, reconnectMs, turnSecret } = signaling;
+function forPages(config: Config): object {
+  const { signaling, timing } = config;
+  const { url, reconnectMs } = signaling;
   const { removeLearnerMs, ...known } = timing;
   const hasDefault = removeLearnerMs === NODE_DEFAULTS.timing.removeLearnerMs;
   return {
-    ...{ ...rest, timing: hasDefault ? known : timing, signaling: { url, reconnectMs } },
-    iceServers: iceServers.map((server) =>
-      turnSecret === null ? server : withCredentials(server, turnSecret),
-    ),
+    ...{ ...config, timing: hasDefault ? known : timing, signaling: { url, reconnectMs } },
+    iceServers: withCredentials(iceOf(config)),
   };
 }
 
-/** A TURN server with credentials of its own keeps them. */
-function withCredentials(server: Config['iceServers'][number], turnSecret: string): object {
-  const isComplete = server.username !== undefined && server.credential !== undefined;
-  return isComplete || !isTurnServer(server) ? server : { ...server, ...createTurnCredentials(turnSecret) };
+function iceOf(config: Config | null): IceSettings {
+  return { iceServers: config?.iceServers ?? [], turnSecret: config?.signaling.turnSecret ?? null };
 }
 
 /** Reads and checks a configuration file. Null: the defaults. `turnSecret` takes precedence over the file's. */

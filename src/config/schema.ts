@@ -4,6 +4,7 @@ import { MESSAGE_TYPES } from '../core/message.ts';
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from './node-config.ts';
 import { parseUrl } from './parse-url.ts';
 import { isRedisUrl } from './redis-url.ts';
+import { RELAY_RATES } from './relay-rates.ts';
 import { ticksOf } from './ticks.ts';
 
 const { timing: TIMING, limits: LIMITS, storage: STORAGE, servers: SERVERS } = NODE_DEFAULTS;
@@ -82,6 +83,8 @@ const Names = v.union([Name, List(Name, 1, MAX_RULES)], 'expected a name or a li
 
 const ElectionTimeoutMs = Range(20, HOUR_MS);
 const HeartbeatMs = Integer(10, 60_000);
+const Switch = v.boolean('expected true or false');
+const ByteRate = Integer(1, 2 ** 31 - 1);
 const Seed = Integer(0, MAX_SEED);
 const StorageKind = OneOf(['indexeddb', 'opfs', 'memory']);
 const PageOrigin = Text('the address of a page, such as https://example.org, or *', isPageOrigin);
@@ -133,6 +136,8 @@ const IceServerSchema = Keys({
   credential: v.exactOptional(Text('a text', () => true)),
 });
 
+const IceServers = List(IceServerSchema, 0, 16);
+
 const ServerSchema = Keys({ name: Name, logLevel: v.optional(OneOf(LOG_LEVELS), 'info') });
 
 const Servers = v.pipe(
@@ -174,14 +179,19 @@ const ConfigSchema = Keys({
       turnSecret: v.optional(v.nullable(Text('a text', (text) => text !== '')), null),
       /** For the server only: where several servers share their rooms. */
       redis: v.optional(v.nullable(Text('a redis:// or rediss:// address', isRedisUrl)), null),
+      /** For the server only, like its three rates: whether it carries the traffic of tabs without a direct path. */
+      relay: v.optional(Switch, true),
+      relayRoomBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayRoomBytesPerSecond),
+      relayAddressBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayAddressBytesPerSecond),
+      relayServerBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayServerBytesPerSecond),
     }),
     {},
   ),
-  iceServers: v.optional(List(IceServerSchema, 0, 16), []),
+  iceServers: v.optional(IceServers, []),
   proxy: v.optional(Keys({ seed: v.optional(Seed, 1), rules: v.optional(Rules, []) }), {}),
   trace: v.optional(
     Keys({
-      enabled: v.optional(v.boolean('expected true or false'), true),
+      enabled: v.optional(Switch, true),
       /** What a node keeps of its events, over reloads too; the oldest go first. */
       bytes: v.optional(Integer(65_536, 1_073_741_824), 16_777_216),
       /** What a node keeps, in memory, of its inputs for a replay; 0: none. */
@@ -221,7 +231,8 @@ export function parseConfig(json: unknown, turnSecret: string | null = null): Ch
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'config.json')) };
   const { signaling, ...rest } = result.output;
   const config = { ...rest, signaling: { ...signaling, turnSecret: turnSecret ?? signaling.turnSecret } };
-  const problems = config.signaling.turnSecret === null ? missingCredentials(config) : [];
+  const problems =
+    config.signaling.turnSecret === null ? missingCredentials(config, 'signaling.turnSecret') : [];
   return problems.length === 0 ? withTimingChecked(config) : { ok: false, problems };
 }
 
@@ -229,8 +240,16 @@ export function isTurnServer({ urls }: Pick<Config['iceServers'][number], 'urls'
   return [urls].flat().some((url) => url.startsWith('turn'));
 }
 
-function missingCredentials({ iceServers }: Config): string[] {
-  const expected = 'expected username and credential beside a turn address, or signaling.turnSecret';
+/** The option `iceServers` of a signaling server, by the rules of the configuration. */
+export function parseIceServers(iceServers: unknown, hasTurnSecret: boolean): Checked<Config['iceServers']> {
+  const result = v.safeParse(v.object({ iceServers: IceServers }), { iceServers });
+  if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'iceServers')) };
+  const problems = hasTurnSecret ? [] : missingCredentials(result.output, 'turnSecret');
+  return problems.length === 0 ? { ok: true, config: result.output.iceServers } : { ok: false, problems };
+}
+
+function missingCredentials({ iceServers }: Pick<Config, 'iceServers'>, secretOption: string): string[] {
+  const expected = `expected username and credential beside a turn address, or ${secretOption}`;
   return iceServers.flatMap((server, index) =>
     isTurnServer(server) && (server.username === undefined || server.credential === undefined)
       ? [`iceServers.${index}: ${expected}`]

@@ -1,13 +1,17 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import WebSocket from 'ws';
+import { writeCircuitFrame } from '../../signaling/circuit-frames.ts';
+import { startServer } from '../../signaling/http.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { agreedLeader, expect, openCluster, ROOT, Tab } from './support/fixtures.ts';
 import { NGINX, startNginx } from './support/nginx.ts';
 import { startStaticHost, test } from './support/sites.ts';
 
-/** What docs/joining.md tells people to put into nginx's configuration, for a server on this port. */
-async function documentedLocation(port: number): Promise<string> {
-  const page = await readFile(join(ROOT, 'docs/joining.md'), 'utf8');
+/** What a page of the manual tells people to put into nginx's configuration, for a server on this port. */
+async function documentedLocation(name: string, port: number): Promise<string> {
+  const page = await readFile(join(ROOT, 'docs', name), 'utf8');
   const [, text = ''] = /```nginx\n([^]*?)```/.exec(page) ?? [];
   expect(text.split('127.0.0.1:5173')).toHaveLength(2);
   return text.replace('127.0.0.1:5173', `127.0.0.1:${port}`);
@@ -22,7 +26,7 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
   test.skip(NGINX === undefined, 'this machine has no nginx');
   const port = await findFreePort();
   const site = `https://tabs.test:${port}`;
-  const locations = await documentedLocation(await serve({ isSecure: false, origins: [site] }));
+  const locations = await documentedLocation('joining.md', await serve({ isSecure: false, origins: [site] }));
   const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
   try {
     const tabs = await openCluster(await visit(), `${site}/tabraft/`, 3);
@@ -34,6 +38,38 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
       await expect(tab.page.getByText(`wss://tabs.test:${port}/tabraft/signaling`)).toBeVisible();
     }
   } finally {
+    await stop();
+  }
+});
+
+test('an app’s server relays behind nginx under a name that it does not know', async ({
+  profile,
+  certificate,
+}) => {
+  test.skip(NGINX === undefined, 'this machine has no nginx');
+  const folder = join(ROOT, 'dist');
+  const server = await startServer({
+    port: 0,
+    host: null,
+    distDir: folder,
+    appDir: folder,
+    configFile: null,
+  });
+  const port = await findFreePort();
+  const locations = await documentedLocation('deploying.md', server.port);
+  const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
+  try {
+    const site = { origin: 'https://quiz.test', headers: { host: 'quiz.test' }, rejectUnauthorized: false };
+    const socket = new WebSocket(`wss://127.0.0.1:${port}/signaling`, site);
+    await once(socket, 'open');
+    const peer = 'p'.repeat(16);
+    socket.send(JSON.stringify({ type: 'join', room: 'r'.repeat(16), peer, circuits: true }));
+    expect(String((await once(socket, 'message'))[0])).toContain('"circuits":true');
+    const frame = Buffer.from(writeCircuitFrame(peer, new Uint8Array(65_536).fill(255)));
+    socket.send(frame);
+    expect(frame.equals((await once(socket, 'message'))[0] as Buffer)).toBe(true);
+  } finally {
+    await server.close();
     await stop();
   }
 });

@@ -99,6 +99,16 @@ test('npx tabraft takes the configuration that --config names, and no other', as
   expect(await heartbeatOf('--config', 'config.json')).toBe(70);
 });
 
+test('npx tabraft --serve serves an app’s build at the port of the environment', async ({ profile }) => {
+  await writeFile(join(profile, 'index.html'), '<title>My app</title>');
+  const { url } = await start(installed.fromTarball, ['npx', 'tabraft', '--serve', profile], LOCAL_URL);
+  const response = await fetch(`${url}rooms/42`);
+  expect([response.headers.get('content-type'), await response.text()]).toEqual([
+    'text/html; charset=utf-8',
+    '<title>My app</title>',
+  ]);
+});
+
 test.describe('the tools of the installed tarball', () => {
   /** Runs what `npx tabraft` runs, in `folder`. It leaves npx out, which would double the time. */
   function tabraft(folder: string, line: string, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {

@@ -1,9 +1,11 @@
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { certificateFor } from '../../signaling/certificate.ts';
 import { startServer } from '../../signaling/http.ts';
 import { connectedTo, expect, ROOT, Tab, test } from './support/fixtures.ts';
-import { isOwnNetwork, launchElsewhere, OWN_ADDRESS, repeatInOwnNetwork } from './support/own-network.ts';
+import { ip, isOwnNetwork, launchElsewhere, OWN_ADDRESS, repeatInOwnNetwork } from './support/own-network.ts';
+import { findProgram } from '../support/programs.ts';
 import { startTurnServer, TURN_SERVER, turnRecipe } from '../support/turn-server.ts';
 import { openWindow } from './support/window.ts';
 
@@ -12,6 +14,22 @@ declare global {
     rtcConnections: RTCPeerConnection[];
   }
 }
+
+const NFT = findProgram('nft');
+const PUBLIC_ADDRESS = '192.0.2.7';
+
+/** As in a cloud, a router translates the public address. The second machine reaches it only over TCP on port 443. */
+const RULES = `table ip cloud {
+  chain office {
+    type filter hook prerouting priority -200
+    ip saddr 10.78.2.2 tcp dport 443 accept
+    ip saddr 10.78.2.2 ip daddr ${PUBLIC_ADDRESS} drop
+  }
+  chain inbound {
+    type nat hook prerouting priority -100
+    ip daddr ${PUBLIC_ADDRESS} dnat to ${OWN_ADDRESS}
+  }
+}`;
 
 /** Runs in the page before all else. */
 function keepConnections(): void {
@@ -41,13 +59,18 @@ async function pathsOf({ page }: Tab): Promise<string[][]> {
   });
 }
 
-test('tabs on machines without a way to each other connect through coturn', async ({ profile }) => {
+test('tabs on machines without a way to each other connect through coturn in a cloud, one of them over TCP', async ({
+  profile,
+}) => {
   test.skip(!isOwnNetwork, 'the test below runs this one in a network of its own');
-  const stopTurnServer = await startTurnServer(profile, await turnRecipe('ini', OWN_ADDRESS));
+  ip('address', 'add', `${PUBLIC_ADDRESS}/32`, 'dev', 'lo');
+  execFileSync(NFT ?? 'nft', [RULES]);
+  const stopTurnServer = await startTurnServer(profile, await turnRecipe('ini', PUBLIC_ADDRESS, OWN_ADDRESS));
   const configFile = join(profile, 'config.json');
-  await writeFile(configFile, await turnRecipe('json', OWN_ADDRESS));
+  await writeFile(configFile, await turnRecipe('json', PUBLIC_ADDRESS));
   const server = await startServer({
     ...{ port: 0, host: OWN_ADDRESS, distDir: join(ROOT, 'dist'), configFile, turnSecret: 'SECRET' },
+    relay: false,
     tls: await certificateFor([OWN_ADDRESS], { directory: profile, nowMs: Date.now() }),
   });
   const tabs: Tab[] = [];
@@ -74,4 +97,7 @@ test('tabs on machines without a way to each other connect through coturn', asyn
   }
 });
 
-repeatInOwnNetwork('turn', TURN_SERVER === undefined ? 'this machine has no coturn' : null);
+repeatInOwnNetwork(
+  'turn',
+  TURN_SERVER === undefined || NFT === undefined ? 'this machine has no coturn or no nft' : null,
+);

@@ -19,8 +19,8 @@ export class SignalingPeer {
   private readonly inbox: Received[] = [];
   private wake = (): void => undefined;
 
-  constructor(port: number, options: WebSocket.ClientOptions = {}) {
-    this.socket = new WebSocket(`ws://127.0.0.1:${port}/signaling`, options);
+  constructor(port: number, options: WebSocket.ClientOptions = {}, path = '/signaling') {
+    this.socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, options);
     this.socket.on('message', (data: Buffer, isBinary) => {
       this.inbox.push(isBinary ? readFrame(data) : readMessage(data));
       this.wake();
@@ -46,6 +46,23 @@ export class SignalingPeer {
       if (message !== undefined) return message;
       await new Promise<void>((resolve) => (this.wake = resolve));
     }
+  }
+
+  /** The next message of this type. It skips all others. */
+  async nextOf<Type extends Received['type']>(type: Type): Promise<Extract<Received, { type: Type }>> {
+    for (;;) {
+      const message = await this.next();
+      if (message.type === type) return message as Extract<Received, { type: Type }>;
+    }
+  }
+
+  /** Sends a ping, and returns all that comes before the pong. */
+  async drain(): Promise<Received[]> {
+    this.send({ type: 'ping' });
+    const messages: Received[] = [];
+    for (let message = await this.next(); message.type !== 'pong'; message = await this.next())
+      messages.push(message);
+    return messages;
   }
 
   async refusal(): Promise<RefusalCode> {

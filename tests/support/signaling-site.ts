@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import type WebSocket from 'ws';
 import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../signaling/index.ts';
-import { SignalingPeer } from './signaling-peer.ts';
+import { type Received, SignalingPeer } from './signaling-peer.ts';
 
 export const ROOM = 'room-0123456789abcdef';
 
@@ -21,6 +21,7 @@ export async function startSite(options: SignalingOptions = {}): Promise<Signali
 }
 
 interface JoinOptions extends WebSocket.ClientOptions {
+  readonly path?: string;
   readonly room?: string;
   /** False: a page of a release without the relay. */
   readonly circuits?: boolean;
@@ -30,11 +31,29 @@ interface JoinOptions extends WebSocket.ClientOptions {
 export async function sendJoin(
   { port }: { readonly port: number },
   peer: string,
-  { room = ROOM, circuits = true, ...options }: JoinOptions = {},
+  { path, room = ROOM, circuits = true, ...options }: JoinOptions = {},
 ): Promise<SignalingPeer> {
-  const client = new SignalingPeer(port, options);
+  const client = new SignalingPeer(port, options, path);
   onTestFinished(() => client.socket.terminate());
   await once(client.socket, 'open');
   client.send({ type: 'join', room, peer, ...(circuits && { circuits }) });
   return client;
+}
+
+/** Joins a room, for one test, and reads the answer. */
+export async function joinRoom(...args: Parameters<typeof sendJoin>): Promise<SignalingPeer> {
+  const client = await sendJoin(...args);
+  expect(await client.next()).toMatchObject({ type: 'joined' });
+  return client;
+}
+
+/** Sends large frames to a peer that does not read, until `isFull`. The buffers of the kernel take some megabytes first. */
+export async function flood(sender: SignalingPeer, to: string, isFull: () => boolean): Promise<Received[]> {
+  const answers: Received[] = [];
+  for (let frames = 0; frames < 1000 && !isFull(); frames += 1) {
+    sender.sendFrame(to, 'x'.repeat(65_536));
+    answers.push(...(await sender.drain()));
+  }
+  expect(isFull()).toBe(true);
+  return answers;
 }

@@ -6,13 +6,17 @@ import { findProgram } from './programs.ts';
 
 export const TURN_SERVER = findProgram('turnserver');
 
-/** The file in this language that docs/joining.md tells people to write, for a server at `address`. */
-export async function turnRecipe(language: 'ini' | 'json', address: string): Promise<string> {
-  const page = await readFile(new URL('../../docs/joining.md', import.meta.url), 'utf8');
+/** The file in this language that docs/deploying.md tells people to write, for a machine with these addresses. */
+export async function turnRecipe(
+  language: 'ini' | 'json',
+  address: string,
+  privateAddress = address,
+): Promise<string> {
+  const page = await readFile(new URL('../../docs/deploying.md', import.meta.url), 'utf8');
   const [, section = ''] = page.split('\n## Through a TURN server\n');
   const [, text = ''] = new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(section) ?? [];
-  if (!text.includes('192.0.2.7')) throw new Error(`docs/joining.md has no recipe in ${language}.`);
-  return text.replaceAll('192.0.2.7', address);
+  if (!text.includes('192.0.2.7')) throw new Error(`docs/deploying.md has no recipe in ${language}.`);
+  return text.replaceAll('192.0.2.7', address).replaceAll('10.0.0.7', privateAddress);
 }
 
 /** Runs coturn with the content of a configuration file. Returns a function that stops it. */

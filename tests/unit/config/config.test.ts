@@ -41,6 +41,10 @@ describe('config.json', () => {
         connectionsPerAddress: 1000,
         turnSecret: 'shared',
         redis: 'redis://:secret@10.0.0.5:6379',
+        relay: false,
+        relayRoomBytesPerSecond: 1,
+        relayAddressBytesPerSecond: 2,
+        relayServerBytesPerSecond: 3,
       },
       iceServers: [
         { urls: 'stun:10.0.0.1' },

@@ -17,6 +17,9 @@ const DEFAULTS = {
   config: null,
   turnSecret: null,
   redis: null,
+  appDir: null,
+  relay: true,
+  stun: null,
   log: 'text',
 };
 
@@ -39,6 +42,16 @@ describe('the options of npm start', () => {
     ['a Redis', ['--redis', 'redis://10.0.0.5'], {}, { redis: 'redis://10.0.0.5' }],
     ['a secret', ['--turn-secret', 'a'], { TURN_SECRET: 'b' }, { turnSecret: 'a' }],
     ['a secret of the environment', [], { TURN_SECRET: 'b' }, { turnSecret: 'b' }],
+    ['no relay', ['--no-relay'], {}, { relay: false }],
+    ['STUN', ['--stun'], {}, { stun: { port: 3478, host: null } }],
+    ['STUN before an option', ['--stun', '--https'], {}, { stun: { port: 3478, host: null }, https: true }],
+    ['a port for STUN', ['--stun', '0'], {}, { stun: { port: 0, host: null } }],
+    ['an address for STUN', ['--stun=[::1]:5'], {}, { stun: { port: 5, host: '::1' } }],
+    ['an app', ['--serve', 'dist'], {}, { appDir: 'dist' }],
+    ['an app on a platform', ['--serve=a'], { PORT: '80' }, { appDir: 'a', port: 80, host: '0.0.0.0' }],
+    ['an app with a host', ['--serve=a'], { PORT: '80', HOST: 'b' }, { appDir: 'a', port: 80, host: 'b' }],
+    ['an app with a port', ['--serve=a', '--port=1'], { PORT: '80' }, { appDir: 'a', port: 1 }],
+    ['the lab with a port of the environment', [], { PORT: '80' }, { port: 80 }],
     ['help', ['-h'], {}, { help: true }],
   ])('%s', (_name, args, env, expected) => {
     expect(readStartOptions(args, env)).toEqual({ ...DEFAULTS, ...expected });
@@ -54,6 +67,9 @@ describe('the options of npm start', () => {
     [['--log', 'xml'], {}, '--log is "xml": expected text or json'],
     [['--turn-secret='], {}, '--turn-secret is "": expected the secret of the TURN servers'],
     [['--origin', 'a.example'], {}, '--origin is "a.example": expected the address of a site'],
+    [['--serve='], {}, '--serve is "": expected a folder'],
+    [['--stun', 'yes'], {}, '--stun is "yes": expected a port such as 3478'],
+    [['--stun', '70000'], {}, '--stun is "70000": expected a number from 0 to 65535'],
     [['--host'], {}, "Option '--host <value>' argument missing"],
     [['--htps'], {}, "Unknown option '--htps'"],
     [['0.0.0.0'], {}, "Unexpected argument '0.0.0.0'"],

@@ -9,6 +9,7 @@ import { createSignalingServer, type SignalingServer } from '../../../signaling/
 import { startRedisCluster } from '../../support/redis-cluster.ts';
 import { REDIS_SERVER, RedisServer } from '../../support/redis-server.ts';
 import { type Received, SignalingPeer } from '../../support/signaling-peer.ts';
+import { flood, joinRoom } from '../../support/signaling-site.ts';
 
 const ROOM = 'room-0123456789abcdef';
 const ALICE = 'alice-0123456789abcdef';
@@ -41,9 +42,13 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     vi.restoreAllMocks();
   });
 
-  async function start(limits: Partial<SignalingLimits> = {}, { url } = redis): Promise<Running> {
+  async function start(
+    limits: Partial<SignalingLimits> = {},
+    { url } = redis,
+    relay = true,
+  ): Promise<Running> {
     const http = createServer();
-    const signaling = createSignalingServer({ server: http, redis: url, limits });
+    const signaling = createSignalingServer({ server: http, redis: url, limits, relay });
     await once(http.listen(0, '127.0.0.1'), 'listening');
     const server = { http, signaling };
     running.push(server);
@@ -139,6 +144,65 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     await redis.stop();
     bob.send(relay(ALICE));
     expect(await bob.refusal()).toBe('no-such-peer');
+  });
+
+  describe('and their relays', () => {
+    const closing = { type: 'frame', peer: BOB, payload: '' };
+
+    /** Alice and Bob join with circuits, and Alice hears of Bob. */
+    async function meet([north, south]: readonly [Running, Running], circuits = true) {
+      await linked([north, south], 1);
+      const alice = await joinRoom(north.http.address() as AddressInfo, ALICE);
+      const bob = await joinRoom(south.http.address() as AddressInfo, BOB, { circuits });
+      await alice.nextOf('peer-joined');
+      // A message takes the same way as the news of Alice's join.
+      alice.send(relay(BOB));
+      await bob.nextOf('relayed');
+      return { alice, bob };
+    }
+
+    test('forward frames of any bytes in order, in both directions', async () => {
+      const { alice, bob } = await meet(await startTwo());
+      const payloads = ['\x00\xff\xfe{', 'x'.repeat(65_536), ''];
+      for (const payload of payloads) alice.sendFrame(BOB, payload);
+      for (const payload of payloads)
+        expect(await bob.next()).toEqual({ type: 'frame', peer: ALICE, payload });
+      bob.sendFrame(ALICE, 'back');
+      expect(await alice.next()).toEqual({ type: 'frame', peer: BOB, payload: 'back' });
+    });
+
+    test.each([
+      ['an old page', true, false],
+      ['a page of a server without the relay', false, true],
+    ])('close a circuit to %s', async (_name, hasRelay, circuits) => {
+      const { alice, bob } = await meet([await start(), await start({}, redis, hasRelay)], circuits);
+      alice.sendFrame(BOB, 'sealed');
+      expect([await alice.next(), await bob.drain()]).toEqual([closing, []]);
+    });
+
+    test('close a circuit to a receiver that does not read', async () => {
+      const [north, south] = await startTwo({ relayReceiverBufferBytes: 100_000 });
+      const { alice, bob } = await meet([north, south]);
+      bob.socket.pause();
+      const answers = await flood(alice, BOB, () => north.signaling.health().refused['peer-busy'] === 1);
+      answers.push(...(await alice.drain()));
+      expect(answers.slice(0, 2)).toMatchObject([closing, { code: 'peer-busy' }]);
+    });
+
+    test('drop what Redis does not take, and what exceeds the bound of its queue', async () => {
+      const [north, south] = await startTwo({ relayRedisBufferBytes: 2000 });
+      const { alice, bob } = await meet([north, south]);
+      for (let frames = 0; frames < 5; frames += 1) {
+        alice.sendFrame(BOB, 'x'.repeat(100));
+        await bob.nextOf('frame');
+      }
+      alice.sendFrame(BOB, 'x'.repeat(2000));
+      expect(await alice.next()).toEqual(closing);
+      await redis.stop();
+      alice.sendFrame(BOB, 'sealed');
+      expect(await alice.next()).toEqual(closing);
+      expect(north.signaling.health().relay.drops).toEqual({ absent: 0, busy: 0, redis: 2 });
+    });
   });
 
   test('tell a server that starts later who is there', async () => {

@@ -15,6 +15,7 @@ import {
   StartProblem,
 } from '../../../signaling/http.ts';
 import { saved, SAVED_AS } from '../../support/saved-text.ts';
+import { joinRoom, sendJoin } from '../../support/signaling-site.ts';
 
 let folder: string;
 let options: ServerOptions & { configFile: string };
@@ -76,7 +77,14 @@ describe('the server of npm start', () => {
     expect(await response.json()).toEqual({
       status: 'ok',
       uptimeSeconds: expect.any(Number) as number,
-      signaling: { connections: 1, rooms: 1, peers: 1, refused: {} },
+      signaling: {
+        connections: 1,
+        rooms: 1,
+        peers: 1,
+        refused: {},
+        relay: expect.objectContaining({ frames: 0 }) as object,
+        stun: { answered: 0, limited: 0, ignored: 0 },
+      },
     });
   });
 
@@ -296,6 +304,52 @@ describe('over HTTPS', () => {
       socket.on('error', () => undefined).on('close', () => resolve());
     });
     expect((await get(`https://${address}/healthz`, ca)).status).toBe(200);
+  });
+});
+
+describe('the relay and STUN', () => {
+  const ALICE = 'alice-0123456789abcdef';
+
+  async function startWith(config: object, changes: Partial<ServerOptions> = {}): Promise<RunningServer> {
+    await writeFile(options.configFile, JSON.stringify(config));
+    const server = await startServer({ ...options, ...changes });
+    running.push(server);
+    return server;
+  }
+
+  test.each([
+    ['the command line', {}, { relay: false }],
+    ['the configuration', { signaling: { relay: false } }, {}],
+  ])('%s switches the relay off', async (_name, config, changes) => {
+    const alice = await sendJoin(await startWith(config, changes), ALICE);
+    expect(await alice.next()).toEqual({ type: 'joined', peers: [] });
+  });
+
+  test.each(['Room', 'Address', 'Server'])('the configuration sets relay%sBytesPerSecond', async (rate) => {
+    const alice = await joinRoom(
+      await startWith({ signaling: { [`relay${rate}BytesPerSecond`]: 1 } }),
+      ALICE,
+    );
+    alice.sendFrame(ALICE, 'sealed');
+    expect(await alice.refusal()).toBe(`relay-${rate.toLowerCase()}-rate`);
+  });
+
+  test('a page gets the STUN port, and the ICE servers of the last valid configuration', async () => {
+    const server = await startWith({}, { stun: { port: 0, host: '127.0.0.1' } });
+    const servers = [{ urls: 'stun:192.0.2.7' }];
+    for (const text of [JSON.stringify({ iceServers: servers }), '{']) {
+      await writeFile(options.configFile, text);
+      const { ice } = await (await sendJoin(server, ALICE)).nextOf('joined');
+      expect(ice).toEqual({ servers, stunPort: server.stunPort });
+    }
+  });
+
+  test('the server does not start if its STUN port is taken', async () => {
+    const { stunPort } = await startWith({}, { stun: { port: 0, host: '127.0.0.1' } });
+    await expect(startWith({}, { stun: { port: stunPort ?? 0, host: '127.0.0.1' } })).rejects.toMatchObject({
+      message: expect.stringContaining(`STUN cannot listen on UDP port ${stunPort}`) as string,
+      wayOut: '--stun 3480',
+    });
   });
 });
 

@@ -26,8 +26,11 @@ class ObservedBus {
       this.#onEvent();
     };
     const write = (line: string): void => void this.logged.push(line);
-    const handlers = { onText: report, onReady: () => report('ready') };
-    this.bus = openRedis(url, [CHANNEL], handlers, { info: write, error: write });
+    const handlers = { onText: report, onFrame: () => report('frame'), onReady: () => report('ready') };
+    this.bus = openRedis(url, { texts: [CHANNEL], frames: 'frames' }, handlers, {
+      info: write,
+      error: write,
+    });
     onTestFinished(() => this.bus.close());
   }
 

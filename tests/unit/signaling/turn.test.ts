@@ -27,7 +27,7 @@ test.skipIf(TURN_SERVER === undefined)(
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     const port = await findFreePort();
-    const recipe = await turnRecipe('ini', '127.0.0.1');
+    const recipe = (await turnRecipe('ini', '127.0.0.1')).replace(':443', `:${await findFreePort()}`);
     onTestFinished(await startTurnServer(folder, `${recipe}\nlistening-port=${port}\n`));
     const credentials = createTurnCredentials('SECRET');
     // coturn reports its start before its threads listen.

@@ -1,0 +1,33 @@
+import { MAX_CIRCUIT_FRAME_BYTES } from './circuit-frames.ts';
+
+/** After a quiet time, the bytes of this many milliseconds pass at once. */
+const BURST_MS = 1000;
+/** A key is forgiven what it owes beyond this. Otherwise senders that keep reconnecting could run up any debt. */
+const MAX_DEBT_MS = 60_000;
+
+/**
+ * One byte rate for each key, such as a room. It is a token bucket that goes into debt.
+ *
+ * The sender of a largest frame waits until the whole debt is paid, and that of a smaller frame for its share of that
+ * time. The debt therefore settles at one frame for each heavy sender. Heavy senders get equal shares of the rate, and a
+ * light sender waits for almost nothing.
+ */
+export class ByteRate {
+  /** The time at which a key's bucket is full again. A key with a full bucket needs no entry. */
+  readonly #fullAtMs = new Map<string, number>();
+
+  constructor(readonly bytesPerSecond: number) {}
+
+  /** Counts the bytes. Returns how many milliseconds their sender must wait for them. */
+  take(key: string, bytes: number, nowMs: number): number {
+    const usedMs = Math.max(0, (this.#fullAtMs.get(key) ?? nowMs) - nowMs);
+    const debtMs = Math.min(usedMs + (1000 * bytes) / this.bytesPerSecond - BURST_MS, MAX_DEBT_MS);
+    this.#fullAtMs.set(key, nowMs + debtMs + BURST_MS);
+    return (Math.max(0, debtMs) * bytes) / MAX_CIRCUIT_FRAME_BYTES;
+  }
+
+  /** Forgets the keys whose buckets are full. */
+  sweep(nowMs: number): void {
+    for (const [key, fullAtMs] of this.#fullAtMs) if (fullAtMs <= nowMs) this.#fullAtMs.delete(key);
+  }
+}

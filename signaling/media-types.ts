@@ -1,0 +1,19 @@
+import { extname } from 'node:path';
+import { mimes } from 'mrmime';
+
+/** `mrmime` leaves out the types of vendors. */
+const TYPES = new Map(
+  Object.entries({
+    ...mimes,
+    eot: 'application/vnd.ms-fontobject',
+    flac: 'audio/flac',
+    ico: 'image/x-icon',
+    m3u8: 'application/vnd.apple.mpegurl',
+  }),
+);
+
+/** The `Content-Type` for a file's name. */
+export function mediaTypeOf(name: string): string {
+  const type = TYPES.get(extname(name).slice(1).toLowerCase()) ?? 'application/octet-stream';
+  return /^text\/|json$/.test(type) ? `${type}; charset=utf-8` : type;
+}

@@ -1,0 +1,50 @@
+import { isIPv4 } from 'node:net';
+
+/** The Binding method of STUN (RFC 8489), as far as a server without credentials needs it. */
+
+const HEADER_BYTES = 20;
+const BINDING_REQUEST = 0x0001;
+const BINDING_SUCCESS = 0x0101;
+const MAGIC_COOKIE = 0x2112a442;
+const XOR_MAPPED_ADDRESS = 0x0020;
+
+/** Checks the header (section 6.3). No attribute of a request changes the answer. */
+export function isBindingRequest(packet: Buffer): boolean {
+  return (
+    packet.length >= HEADER_BYTES &&
+    packet.length % 4 === 0 &&
+    packet.readUInt16BE(0) === BINDING_REQUEST &&
+    packet.readUInt16BE(2) === packet.length - HEADER_BYTES &&
+    packet.readUInt32BE(4) === MAGIC_COOKIE
+  );
+}
+
+/** The answer has only the address (section 14.2), so that a forged request gains its sender almost nothing. */
+export function bindingResponse(request: Buffer, address: string, port: number): Buffer {
+  const bytes = bytesOf(address);
+  const response = Buffer.alloc(HEADER_BYTES + 8 + bytes.length);
+  response.writeUInt16BE(BINDING_SUCCESS, 0);
+  response.writeUInt16BE(response.length - HEADER_BYTES, 2);
+  // The cookie and the transaction id. They are also the mask of the address.
+  request.copy(response, 4, 4, HEADER_BYTES);
+  response.writeUInt16BE(XOR_MAPPED_ADDRESS, 20);
+  response.writeUInt16BE(4 + bytes.length, 22);
+  response.writeUInt16BE(bytes.length === 4 ? 1 : 2, 24);
+  response.writeUInt16BE(port ^ (MAGIC_COOKIE >>> 16), 26);
+  for (const [at, byte] of bytes.entries()) response[28 + at] = byte ^ request.readUInt8(4 + at);
+  return response;
+}
+
+/** A socket for both families reports an IPv4 address as `::ffff:192.0.2.7`. A link-local address ends with `%eth0`. */
+function bytesOf(address: string): number[] {
+  const plain = address.replace(/^::ffff:(?=.*\.)|%.*$/g, '');
+  if (isIPv4(plain)) return plain.split('.').map(Number);
+  const [head = [], tail = []] = plain.split('::').map((half) => half.match(/[^:]+/g)?.flatMap(bytesOfGroup));
+  return [...head, ...new Array<number>(16 - head.length - tail.length).fill(0), ...tail];
+}
+
+function bytesOfGroup(group: string): number[] {
+  if (isIPv4(group)) return bytesOf(group);
+  const value = parseInt(group, 16);
+  return [value >> 8, value & 0xff];
+}

@@ -1,0 +1,85 @@
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { once } from 'node:events';
+import { isIPv6 } from 'node:net';
+import type { StunCounts } from './counts.ts';
+import type { SignalingLimits, StunAddress } from './options.ts';
+import { bindingResponse, isBindingRequest } from './stun-messages.ts';
+
+/** Tells pages the address at which the internet sees them, so that tabs in different networks can connect directly. */
+export class StunResponder {
+  /** Null: it does not listen. */
+  port: number | null = null;
+  #socket: Socket | null = null;
+  /** The answers in the current second, by source. Only an answer adds an entry, so the server's rate bounds the size. */
+  readonly #answers = new Map<string, number>();
+  #answersOfAll = 0;
+  #secondEndsAtMs = 0;
+
+  constructor(
+    private readonly limits: Readonly<SignalingLimits>,
+    private readonly counts: StunCounts,
+  ) {}
+
+  /** Rejects with an error that names the port and the cause. */
+  async listen({ port, host }: StunAddress): Promise<void> {
+    try {
+      await this.#bind(port, host ?? '::').catch(async (error: unknown) => {
+        // This machine may have no IPv6. Any other cause fails again.
+        if (host !== null) throw error;
+        await this.#bind(port, '0.0.0.0');
+      });
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new Error(`STUN cannot listen on UDP port ${port}: ${reason}`, { cause: error });
+    }
+  }
+
+  close(): void {
+    this.#socket?.close();
+    this.#socket = null;
+    this.port = null;
+  }
+
+  async #bind(port: number, address: string): Promise<void> {
+    const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4').unref();
+    this.#socket = socket;
+    socket.on('message', (packet, source) => this.#onPacket(socket, packet, source));
+    // An error of one packet must not end the process.
+    socket.on('error', () => undefined);
+    try {
+      const listening = once(socket, 'listening');
+      socket.bind({ port, address, exclusive: true });
+      await listening;
+      this.port = socket.address().port;
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  #onPacket(socket: Socket, packet: Buffer, { address, port }: RemoteInfo): void {
+    if (!isBindingRequest(packet) || port === 0) {
+      this.counts.ignored += 1;
+    } else if (this.#mayAnswer(address)) {
+      this.counts.answered += 1;
+      socket.send(bindingResponse(packet, address, port), port, address);
+    } else {
+      this.counts.limited += 1;
+    }
+  }
+
+  #mayAnswer(address: string): boolean {
+    const nowMs = performance.now();
+    if (nowMs >= this.#secondEndsAtMs) {
+      this.#secondEndsAtMs = nowMs + 1000;
+      this.#answers.clear();
+      this.#answersOfAll = 0;
+    }
+    const answers = this.#answers.get(address) ?? 0;
+    if (answers >= this.limits.stunAddressRequestsPerSecond) return false;
+    if (this.#answersOfAll >= this.limits.stunServerRequestsPerSecond) return false;
+    this.#answers.set(address, answers + 1);
+    this.#answersOfAll += 1;
+    return true;
+  }
+}

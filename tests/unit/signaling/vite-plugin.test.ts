@@ -1,0 +1,57 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createServer, type InlineConfig, preview } from 'vite';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
+import { sendJoin } from '../../support/signaling-site.ts';
+
+const ALICE = 'alice-0123456789abcdef';
+
+beforeEach(() => void vi.spyOn(console, 'error').mockImplementation(() => undefined));
+
+describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind) => {
+  async function start(base: string, allowedHosts: true | string[], options: PluginOptions = {}) {
+    const root = await mkdtemp(join(tmpdir(), 'tabraft-'));
+    await mkdir(join(root, 'dist'));
+    const config: InlineConfig = {
+      ...{ root, base, configFile: false, logLevel: 'silent', plugins: [tabraft(options)] },
+      [kind]: { port: 0, host: '127.0.0.1', allowedHosts },
+    };
+    const vite = await (kind === 'server' ? (await createServer(config)).listen() : preview(config));
+    // Hooks run in reverse order, so the pages have gone by then.
+    onTestFinished(() => vite.close().then(() => rm(root, { recursive: true })));
+    return vite.httpServer?.address() as AddressInfo;
+  }
+
+  test('serves signaling and the relay beneath the base, and at the root', async () => {
+    const site = await start('/quiz/', []);
+    for (const path of ['/quiz/signaling', '/signaling'])
+      expect(await (await sendJoin(site, ALICE, { path })).next()).toMatchObject({ circuits: true });
+  });
+
+  test('passes its options on', async () => {
+    const iceServers = [{ urls: 'stun:192.0.2.7' }];
+    const site = await start('./', [], { signaling: { relay: false, iceServers } });
+    expect(await (await sendJoin(site, ALICE)).next()).toEqual({
+      type: 'joined',
+      peers: [],
+      ice: { servers: iceServers },
+    });
+  });
+
+  test('admits only the host names that Vite allows', async () => {
+    const answerOf = async (site: AddressInfo, host: string) =>
+      (await sendJoin(site, ALICE, { origin: `http://${host}`, headers: { host } })).next();
+    const site = await start('/', ['one.example', '.all.example']);
+    for (const host of ['localhost', '192.0.2.7', 'one.example', 'all.example', 'sub.all.example'])
+      expect(await answerOf(site, host)).toMatchObject({ type: 'joined' });
+    for (const host of ['sub.one.example', 'small.example'])
+      expect(await answerOf(site, `${host}:5173`)).toMatchObject({
+        code: 'unknown-host',
+        reason: expect.stringContaining(`add "${host}" to allowedHosts`) as string,
+      });
+    expect(await answerOf(await start('/', true), 'any.example')).toMatchObject({ type: 'joined' });
+  });
+});
