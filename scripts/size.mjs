@@ -16,10 +16,10 @@ const KB = 1024;
  * commit.
  */
 const USUAL_KB = {
-  page: 101.3,
+  page: 105.1,
   worker: 92.2,
-  both: 193.4,
-  library: 55.6,
+  both: 197.3,
+  library: 59.5,
   'library worker': 74.2,
   'OPFS on demand': 11.1,
 };

@@ -280,11 +280,13 @@ export class Remote {
   #try(): void {
     if (!this.context.needs(this.page)) return;
     if (this.#connection !== null && !this.isDoubted) return;
-    // The other side dials already. While this side still has a connection, the attempt may be older than the trouble.
-    if (this.#connection === null && this.#attempt !== null && !this.#dials) return;
+    // The other side dials already. If this side's path has failed, that attempt may be older than the trouble.
+    const hasLostPath = this.#lacksPath && (this.isConnected || this.#hasFallenBack);
+    if (this.#attempt !== null && !this.#dials && !hasLostPath) return;
     const signalPath = this.context.signalPath(this.page);
     if (signalPath === 'pending') {
       this.#plan(PENDING_MS);
+      this.#fallBackSoon();
       return;
     }
     if (signalPath !== 'server') this.#fallBack();
@@ -310,7 +312,7 @@ export class Remote {
     if (mayUseWebRtc) this.#connect(true, createId());
     else this.#fail();
     if (!mayUseWebRtc || this.#hasFallenBack) this.#fallBack();
-    else if (!this.#timers.has('fallback')) this.#setTimer('fallback', HEAD_START_MS, () => this.#fallBack());
+    else this.#fallBackSoon();
   }
 
   #connect(initiator: boolean, link: string): void {
@@ -375,6 +377,10 @@ export class Remote {
     else if (this.context.hasRelay(this.page)) this.#openCircuit(null);
   }
 
+  #fallBackSoon(): void {
+    if (!this.#timers.has('fallback')) this.#setTimer('fallback', HEAD_START_MS, () => this.#fallBack());
+  }
+
   #fallBackAgain(): void {
     if (this.#circuit === null && this.context.needs(this.page)) this.#fallBack();
   }
@@ -422,7 +428,7 @@ export class Remote {
     else this.#setTimer('overlap', OVERLAP_MS, () => former?.close());
     this.#hasFallenBack = !isConnection;
     if (isConnection) this.#onConnectionOpen(path);
-    else if (this.#attempt === null) this.#plan();
+    else if (this.#attempt === null && !this.#timers.has('dial')) this.#plan();
     this.context.onConnected(this.page);
     this.context.onChange();
   }

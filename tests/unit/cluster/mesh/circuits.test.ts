@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { IceServers } from '../../../../src/cluster/mesh/ice-servers.ts';
 import { OWN_READS } from '../../../../src/cluster/mesh/messages.ts';
+import { Neighbourhood } from '../../../../src/cluster/mesh/neighbourhood.ts';
 import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
 import { MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
@@ -157,6 +158,26 @@ describe('a circuit opens', () => {
     web.server = 'up';
     await web.pass(400);
     expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
+  });
+
+  it('again if only the page that does not dial needs it', async () => {
+    const [a, b] = await relayed();
+    vi.spyOn(Neighbourhood.prototype, 'needs').mockImplementation((page) => page === pageOf('b'));
+    web.stopServer();
+    await web.pass(1000);
+    web.server = 'up';
+    await web.pass(3500);
+    expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
+  });
+
+  it('to pages that still wait for their turn at WebRTC, which they get nevertheless', async () => {
+    const isWanted = (page: string): boolean => page === pageOf('z');
+    for (const name of 'abcdefghij') web.open(name, { isWanted });
+    const z = web.open('z', { isWanted: () => true });
+    await web.pass(1400);
+    expect([z.mesh.connectedPages().length, z.connections.length]).toEqual([10, 8]);
+    await web.pass(2000);
+    expect(new Set(z.connections.map(({ other }) => other?.owner)).size).toBe(10);
   });
 
   it('never between pages of one browser', async () => {
