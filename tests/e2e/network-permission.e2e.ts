@@ -1,5 +1,5 @@
-import { chromium } from '@playwright/test';
-import { expect, Tab } from './support/fixtures.ts';
+import { chromium, type Browser } from '@playwright/test';
+import { directTo, expect, Tab } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
 import { test } from './support/sites.ts';
 import { openWindow } from './support/window.ts';
@@ -21,11 +21,8 @@ function keepQuestionOpen(): void {
   };
 }
 
-test('a page of the internet explains the browser’s question, and connects once it is allowed', async ({
-  serve,
-}) => {
-  const port = await serve({ isSecure: true, origins: [`https://${NAME}`] });
-  const browser = await chromium.launch({
+function launch(port: number): Promise<Browser> {
+  return chromium.launch({
     ...LAUNCH,
     args: [
       ...LAUNCH.args,
@@ -35,23 +32,38 @@ test('a page of the internet explains the browser’s question, and connects onc
       '--enable-features=LocalNetworkAccessChecks,LocalNetworkAccessChecksWebRTC',
     ],
   });
-  try {
-    const asked = await openWindow(browser, { ignoreHTTPSErrors: true });
-    await asked.addInitScript(keepQuestionOpen);
-    const refused = await openWindow(browser, { ignoreHTTPSErrors: true });
+}
 
-    const first = await Tab.open(asked, `https://${NAME}:${port}/`);
-    await first.ready();
-    const second = await Tab.open(refused, first.page.url());
-    await expect(first.page.getByText('Allow this page to connect')).toBeVisible();
-    await expect(second.page.getByText('Not allowed to connect')).toBeVisible();
+for (const relay of [false, true]) {
+  const meanwhile = relay ? 'uses the relay' : 'explains the browser’s question';
+  test(`a page of the internet ${meanwhile}, and connects directly once it is allowed`, async ({ serve }) => {
+    const port = await serve({ isSecure: true, origins: [`https://${NAME}`], relay });
+    const browser = await launch(port);
+    try {
+      const asked = await openWindow(browser, { ignoreHTTPSErrors: true });
+      await asked.addInitScript(keepQuestionOpen);
+      const refused = await openWindow(browser, { ignoreHTTPSErrors: true });
 
-    for (const context of [asked, refused]) await context.grantPermissions(['local-network-access']);
-    await second.ready();
-    expect(await second.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
-    await expect(first.page.getByText('Allow this page to connect')).toBeHidden();
-    await expect(second.page.getByText('Not allowed to connect')).toBeHidden();
-  } finally {
-    await browser.close();
-  }
-});
+      const first = await Tab.open(asked, `https://${NAME}:${port}/`);
+      await first.ready();
+      const second = await Tab.open(refused, first.page.url());
+      const banners = [
+        first.page.getByText('Allow this page to connect'),
+        second.page.getByText('Not allowed to connect'),
+      ];
+      if (relay) {
+        await second.ready();
+        await first.page.getByRole('button', { name: /It runs through the signaling server$/ }).waitFor();
+      }
+      for (const banner of banners) await expect(banner).toBeVisible({ visible: !relay });
+
+      for (const context of [asked, refused]) await context.grantPermissions(['local-network-access']);
+      await directTo(second, 1);
+      await second.ready();
+      expect(await second.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
+      for (const banner of banners) await expect(banner).toBeHidden();
+    } finally {
+      await browser.close();
+    }
+  });
+}

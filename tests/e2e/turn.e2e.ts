@@ -89,6 +89,7 @@ test('tabs on machines without a way to each other connect through coturn in a c
       const paths = await pathsOf(tab);
       expect(paths).not.toEqual([]);
       for (const ends of paths) expect(ends).toContain('relay');
+      await expect.poll(async () => (await tab.status()).peers).toMatchObject([{ path: 'turn' }]);
     }
   } finally {
     for (const { page } of tabs) await page.context().browser()?.close();

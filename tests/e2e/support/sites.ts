@@ -19,7 +19,7 @@ interface Fixtures {
   /** Opens another browser, with storage of its own. It knows the names, and takes any certificate. */
   visit: () => Promise<BrowserContext>;
   /** Starts tabraft's server over HTTPS or HTTP. Returns its port. */
-  serve: (options: { isSecure: boolean; origins: readonly string[] }) => Promise<number>;
+  serve: (options: { isSecure: boolean; origins: readonly string[]; relay?: boolean }) => Promise<number>;
 }
 
 export const test = base.extend<Fixtures>({
@@ -38,9 +38,9 @@ export const test = base.extend<Fixtures>({
   serve: async ({ certificate }, use) => {
     const running: { close(): Promise<void> }[] = [];
     const files = { distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') };
-    await use(async ({ isSecure, origins }) => {
+    await use(async ({ isSecure, ...options }) => {
       const tls = isSecure ? certificate : null;
-      const server = await startServer({ port: 0, host: '127.0.0.1', tls, origins, ...files });
+      const server = await startServer({ port: 0, host: '127.0.0.1', tls, ...options, ...files });
       running.push(server);
       return server.port;
     });
