@@ -50,7 +50,7 @@ export async function openFirefoxCluster(
   return tabs;
 }
 
-async function start(preferences: typeof FIREFOX_PREFS = {}): Promise<Browser> {
+export async function startFirefox(preferences: typeof FIREFOX_PREFS = {}): Promise<Browser> {
   if (firefoxPath === undefined) throw new Error('no Firefox is installed');
   return launch({
     browser: 'firefox',
@@ -67,7 +67,7 @@ export const test = base.extend<
   // One process for all tests, because it takes long to start.
   firefoxBrowser: [
     async ({}, use) => {
-      const browser = await start();
+      const browser = await startFirefox();
       await use(browser);
       await browser.close();
     },
@@ -81,7 +81,7 @@ export const test = base.extend<
   },
   /** A Firefox of its own, all of whose windows are private. */
   privateFirefox: async ({}, use) => {
-    const browser = await start({ 'browser.privatebrowsing.autostart': true });
+    const browser = await startFirefox({ 'browser.privatebrowsing.autostart': true });
     await use(browser.defaultBrowserContext());
     await browser.close();
   },
