@@ -21,6 +21,7 @@ import { page } from './page.ts';
 import { read } from './read.ts';
 import { reload } from './reload.ts';
 import { rewind } from './rewind.ts';
+import { signaling } from './signaling.ts';
 import { sim } from './sim.ts';
 import { size } from './size.ts';
 import { soak } from './soak.ts';
@@ -35,5 +36,5 @@ export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
   ...[network, badNetwork],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
-  ...[core, keys, sim, rewind, testNetwork, check, size, soak, state, backup],
+  ...[signaling, core, keys, sim, rewind, testNetwork, check, size, soak, state, backup],
 ];
