@@ -1,4 +1,10 @@
-import { launch, type Browser, type BrowserContext, type Page as FirefoxPage } from 'puppeteer-core';
+import {
+  launch,
+  type Browser,
+  type BrowserContext,
+  type LaunchOptions,
+  type Page as FirefoxPage,
+} from 'puppeteer-core';
 import { findFirefox, FIREFOX_PREFS } from '../../../scripts/browser.mjs';
 import { ScriptedTab, test as base } from './fixtures.ts';
 
@@ -50,13 +56,17 @@ export async function openFirefoxCluster(
   return tabs;
 }
 
-export async function startFirefox(preferences: typeof FIREFOX_PREFS = {}): Promise<Browser> {
+export async function startFirefox(
+  preferences: typeof FIREFOX_PREFS = {},
+  options: LaunchOptions = {},
+): Promise<Browser> {
   if (firefoxPath === undefined) throw new Error('no Firefox is installed');
   return launch({
     browser: 'firefox',
     executablePath: firefoxPath,
     extraPrefsFirefox: { ...FIREFOX_PREFS, ...preferences },
     timeout: START_TIMEOUT_MS,
+    ...options,
   });
 }
 

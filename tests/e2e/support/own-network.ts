@@ -1,10 +1,8 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { readlinkSync } from 'node:fs';
-import { chmod, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { type Browser, chromium } from '@playwright/test';
 import { expect, test } from './fixtures.ts';
 import { LAUNCH } from './launch.ts';
+import { Namespace } from './namespace.ts';
 
 /** Set in a run that may change the network: nothing else runs in it. */
 const OWN_NETWORK = 'TABRAFT_OWN_NETWORK';
@@ -17,10 +15,11 @@ export const OWN_ADDRESS = '10.77.0.1';
  * Adds a test that runs the one test of a file in a network of its own. `missing`: why this machine cannot run it. Null:
  * it can.
  */
-export function repeatInOwnNetwork(file: string, missing: string | null = null): void {
+export function repeatInOwnNetwork(file: string, missing: string | null = null, timeoutMs?: number): void {
   test('the same in a network of its own', () => {
     test.skip(isOwnNetwork, 'this is the run in that network');
     test.skip(missing !== null, missing ?? '');
+    if (timeoutMs !== undefined) test.setTimeout(timeoutMs);
     const netns = 'scripts/netns.sh';
     test.skip(spawnSync('sh', [netns, '--check']).status !== 0, 'network namespaces need Linux and root');
     const run = ['npx', 'playwright', 'test', file, '--reporter=line', `--output=test-results/${file}`];
@@ -41,28 +40,12 @@ export function ip(...args: string[]): void {
  * have no way to each other.
  */
 export async function launchElsewhere(number: number, folder: string): Promise<Browser> {
-  // The namespace lasts as long as a process is in it.
-  const holder = spawn('unshare', ['--net', 'sleep', '600'], { stdio: 'ignore' });
-  const namespace = `/proc/${holder.pid ?? ''}/ns/net`;
-  await expect.poll(() => readlinkSync(namespace)).not.toBe(readlinkSync('/proc/self/ns/net'));
-  const there = (...args: string[]): void =>
-    void execFileSync('nsenter', [`--net=${namespace}`, 'ip', ...args]);
-
-  const wire = `wire${number}`;
-  ip('link', 'add', wire, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', String(holder.pid));
-  ip('link', 'set', wire, 'addrgenmode', 'none');
-  ip('address', 'add', `10.78.${number}.1/24`, 'dev', wire);
-  ip('link', 'set', wire, 'up');
-  there('link', 'set', 'lo', 'up');
-  there('link', 'set', 'eth0', 'addrgenmode', 'none');
-  there('address', 'add', `10.78.${number}.2/24`, 'dev', 'eth0');
-  there('link', 'set', 'eth0', 'up');
-  there('route', 'add', 'default', 'dev', 'eth0');
-
-  const command = join(folder, `browser-${number}`);
-  await writeFile(command, `#!/bin/sh\nexec nsenter --net=${namespace} '${LAUNCH.executablePath}' "$@"\n`);
-  await chmod(command, 0o755);
-  const browser = await chromium.launch({ ...LAUNCH, executablePath: command });
-  browser.once('disconnected', () => holder.kill());
+  const machine = await Namespace.create();
+  machine.addWire(`wire${number}`, 'eth0', `10.78.${number}.2/24`);
+  ip('address', 'add', `10.78.${number}.1/24`, 'dev', `wire${number}`);
+  machine.run('ip', 'route', 'add', 'default', 'dev', 'eth0');
+  const executablePath = await machine.wrap(LAUNCH.executablePath, folder);
+  const browser = await chromium.launch({ ...LAUNCH, executablePath });
+  browser.once('disconnected', () => machine.close());
   return browser;
 }
