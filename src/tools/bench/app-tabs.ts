@@ -21,6 +21,8 @@ interface AppOptions {
   /** Each tab has storage of its own, and the tabs meet through the signaling server. */
   readonly areApart: boolean;
   readonly link?: Link;
+  /** The tabs find no direct path. */
+  readonly isRelayed?: true;
   readonly formTimeoutMs?: number | undefined;
 }
 
@@ -37,8 +39,8 @@ export class AppTabs {
 
   static async open(
     browser: RealBrowser,
-    server: PageServer,
-    { areApart, link, formTimeoutMs = FORM_TIMEOUT_MS }: AppOptions,
+    server: Pick<PageServer, 'url'>,
+    { areApart, link, isRelayed, formTimeoutMs = FORM_TIMEOUT_MS }: AppOptions,
   ): Promise<AppTabs> {
     const tabs = new AppTabs(areApart);
     const timer = new AbortController();
@@ -46,6 +48,7 @@ export class AppTabs {
       while (tabs.pages.length < TABS) await tabs.#addTab(browser, server);
       // Chromium emulates a network only for connections that start after the emulation.
       if (link !== undefined) await tabs.emulate(link);
+      if (isRelayed) for (const page of tabs.pages) await page.evaluate(() => window.app.blockDirect());
       await Promise.race([tabs.#form(), failAfter(formTimeoutMs, timer.signal)]);
       return tabs;
     } catch (error) {
@@ -71,18 +74,10 @@ export class AppTabs {
   }
 
   /** Changes the network of a cluster that was opened with a link. */
-  async emulate({ roundTripMs, lossPercent }: Link): Promise<void> {
+  async emulate(link: Link): Promise<void> {
     for (const [at, page] of this.pages.entries()) {
       const session = (this.#sessions[at] ??= await page.context().newCDPSession(page));
-      await session.send('Network.enable');
-      await session.send('Network.emulateNetworkConditions', {
-        offline: false,
-        // Both ends delay a packet, on its way there and on its way back.
-        latency: roundTripMs / 4,
-        packetLoss: lossPercent,
-        downloadThroughput: -1,
-        uploadThroughput: -1,
-      });
+      await emulateLink(session, link);
     }
   }
 
@@ -91,7 +86,7 @@ export class AppTabs {
     await Promise.allSettled(this.pages.map((page) => (this.areApart ? page.context() : page).close()));
   }
 
-  async #addTab(browser: RealBrowser, server: PageServer): Promise<void> {
+  async #addTab(browser: RealBrowser, server: Pick<PageServer, 'url'>): Promise<void> {
     const page = await (this.areApart ? browser.newPerson() : browser.newPage('about:blank'));
     this.pages.push(page);
     await page.goto(server.url);
@@ -120,6 +115,19 @@ export class AppTabs {
     if (this.#roles === null) throw new Error('The cluster has not formed.');
     return this.#roles;
   }
+}
+
+/** Emulates one end of a link, for the WebRTC connections that the session's page makes afterwards. */
+export async function emulateLink(session: CDPSession, { roundTripMs, lossPercent }: Link): Promise<void> {
+  await session.send('Network.enable');
+  await session.send('Network.emulateNetworkConditions', {
+    offline: false,
+    // Both ends delay a packet, on its way there and on its way back.
+    latency: roundTripMs / 4,
+    packetLoss: lossPercent,
+    downloadThroughput: -1,
+    uploadThroughput: -1,
+  });
 }
 
 async function failAfter(timeoutMs: number, signal: AbortSignal): Promise<never> {

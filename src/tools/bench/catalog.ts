@@ -19,6 +19,7 @@ import { members } from './members.ts';
 import { badNetwork, network } from './network.ts';
 import { page } from './page.ts';
 import { read } from './read.ts';
+import { relayed } from './relayed.ts';
 import { reload } from './reload.ts';
 import { rewind } from './rewind.ts';
 import { signaling } from './signaling.ts';
@@ -34,7 +35,7 @@ import { watch } from './watch.ts';
 /** All benchmarks, in the order in which they run and appear. */
 export const BENCHMARKS: readonly Benchmark[] = [
   ...[commit, commitFollower, throughput, read, serial, compression, abd, watch, lock],
-  ...[network, badNetwork],
+  ...[network, badNetwork, relayed],
   ...[failover, churn, form, reload, catchUp, members, classroom, jank, page, frames, trace, idle],
   ...[signaling, core, keys, sim, rewind, testNetwork, check, size, soak, state, backup],
 ];

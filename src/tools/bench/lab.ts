@@ -83,6 +83,11 @@ export class Lab {
     return AppTabs.open(await this.browser(), server, { areApart: true, link, formTimeoutMs });
   }
 
+  /** The address of the app's page, whose server also does signaling. */
+  async appUrl(): Promise<string> {
+    return (await this.serve('app')).url;
+  }
+
   /** Opens the page of an app, without a cluster. */
   async openAppPage(): Promise<Page> {
     const { url } = await this.serve('app');

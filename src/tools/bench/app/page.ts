@@ -3,6 +3,7 @@ import { runLoad, type Load } from '../load/load.ts';
 import { valueOf, type Content } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';
 import { clockOfOther, tellTime } from './clock.ts';
+import { timeEchoes } from './echo.ts';
 import { ElectionCounter, type Elections } from './elections.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
 
@@ -49,6 +50,12 @@ export interface Turns {
 export interface AppApi {
   /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
   open(app: string, invitation: string, isApart: boolean): Promise<string>;
+  /** Opens the cluster through the signaling server, and measures the time until its first write has ended. */
+  openAndWrite(app: string, invitation: string): Promise<{ invitation: string; elapsedMs: number }>;
+  /** The connections that this page makes from now on find no ICE candidates. */
+  blockDirect(): void;
+  paths(): Promise<(string | null)[]>;
+  timeEchoes(url: string, count: number): Promise<number[]>;
   /** Writes one value after the other, until another tab leads. */
   keepWriting(): void;
   /** The longest time between two writes of `keepWriting`. */
@@ -110,6 +117,25 @@ window.app = {
     else now = await clockOfOther(bus);
     return cluster.invitation;
   },
+
+  async openAndWrite(app, invitation) {
+    const start = now();
+    cluster = await openCluster({ app, invitation, signaling: '/signaling' });
+    await cluster.put(KEY, 'first', { timeoutMs: 60_000 });
+    return { invitation: cluster.invitation, elapsedMs: now() - start };
+  },
+
+  blockDirect() {
+    window.RTCPeerConnection = class extends RTCPeerConnection {
+      constructor(configuration?: RTCConfiguration) {
+        super({ ...configuration, iceTransportPolicy: 'relay' });
+      }
+    };
+  },
+
+  paths: async () => (await theCluster().diagnose()).links.map(({ path }) => path),
+
+  timeEchoes,
 
   keepWriting() {
     const { leader } = theCluster().status;

@@ -1,0 +1,186 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Page } from 'playwright';
+import { WebSocketServer } from 'ws';
+import { AppTabs, emulateLink } from './app-tabs.ts';
+import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { placeFar, type FarServer, type Passed } from './far-server.ts';
+import { WRITE_BYTES } from './loads.ts';
+import { spreadOf } from './statistics.ts';
+
+const NAME = 'relayed';
+/** The round trip between a person and the server, and between two people on a direct path. */
+const ROUND_TRIP_MS = 50;
+
+/** An idle period spans a whole attempt at WebRTC and the pause after it. */
+const PLAN = { writes: 10, settleMs: 5000, idleMs: 60_000, trafficRuns: 3 };
+const QUICK_PLAN = { writes: 3, settleMs: 500, idleMs: 1000, trafficRuns: 1 };
+/** After this pause, no message of a write shares a frame with the next write. */
+const APART_MS = 1000;
+const SERIES_LIMIT_MS = 60_000;
+
+export const relayed: Benchmark = {
+  name: NAME,
+  about: 'joining, writes and traffic of people whose links go through the signaling server',
+  note: `Each person has a browser context, and a round trip of ${ROUND_TRIP_MS} ms to the server. A direct path has the same round trip, so a
+relayed one has twice that. Relayed pages find no ICE candidates: they wait for the whole head start, and keep trying. A guest's time runs
+from \`openCluster\` to the end of its first write. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
+
+The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
+IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the idle traffic.`,
+  run: async (context) => {
+    const far = await placeFar(Number(new URL(await context.lab.appUrl()).port), ROUND_TRIP_MS / 2);
+    const url = `http://localhost:${far.port}/`;
+    try {
+      const joining = await joinRows(context, url);
+      const tabs = await AppTabs.open(
+        await context.lab.browser(),
+        { url },
+        { areApart: true, isRelayed: true },
+      );
+      try {
+        await expectPath(tabs.pages, 'server');
+        const write = await writeRow(context, tabs.follower);
+        return [...joining, write, ...(await trafficRows(context, tabs.follower, far))];
+      } finally {
+        await tabs.close();
+      }
+    } finally {
+      await far.close();
+    }
+  },
+};
+
+async function joinRows(context: BenchContext, url: string): Promise<Row[]> {
+  context.tell('a guest’s first write');
+  const { floors, values } = await interleave(
+    context,
+    () => timeJoin(context, url, 'direct'),
+    () => timeJoin(context, url, 'server'),
+  );
+  const directMs = spreadOf(floors).value;
+  return [
+    rowOf(NAME, {
+      ...{ figure: 'a guest’s first write', unit: 'ms', values },
+      floor: { what: 'over a direct path', values: floors },
+    }),
+    rowOf(NAME, {
+      ...{ figure: 'a guest’s first write: later than over a direct path', unit: 'ms' },
+      values: values.map((relayedMs) => relayedMs - directMs),
+      aim: { bound: 'at most', limit: 2000, of: 'value' },
+    }),
+  ];
+}
+
+async function timeJoin({ lab }: BenchContext, url: string, path: 'direct' | 'server'): Promise<number> {
+  const browser = await lab.browser();
+  const pages = [await browser.newPerson(), await browser.newPerson()] as const;
+  const [host, guest] = pages;
+  try {
+    for (const page of pages) {
+      await page.goto(url);
+      await emulateLink(await page.context().newCDPSession(page), {
+        roundTripMs: ROUND_TRIP_MS,
+        lossPercent: 0,
+      });
+      if (path === 'server') await page.evaluate(() => window.app.blockDirect());
+    }
+    const app = crypto.randomUUID();
+    const { invitation } = await host.evaluate((name) => window.app.openAndWrite(name, ''), app);
+    const { elapsedMs } = await guest.evaluate((all) => window.app.openAndWrite(...all), [
+      app,
+      invitation,
+    ] as const);
+    await expectPath([guest], path);
+    return elapsedMs;
+  } finally {
+    await Promise.allSettled(pages.map((page) => page.context().close()));
+  }
+}
+
+async function expectPath(pages: readonly Page[], expected: string): Promise<void> {
+  const paths = (await Promise.all(pages.map((page) => page.evaluate(() => window.app.paths())))).flat();
+  if (paths.some((path) => path !== expected && path !== null))
+    throw new Error(
+      `The links have the paths ${paths.join(', ')}, and not ${expected}. Is the machine busy?`,
+    );
+}
+
+async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
+  context.tell('a follower’s write');
+  const { writes } = planOf(context);
+  const echo = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  echo.on('connection', (socket) => socket.on('message', (data) => socket.send(data)));
+  await once(echo, 'listening');
+  const far = await placeFar((echo.address() as AddressInfo).port, ROUND_TRIP_MS / 2);
+  const given = [`ws://localhost:${far.port}/`, writes] as const;
+  try {
+    await write(follower, QUICK_PLAN.writes, 0); // warm-up
+    const { floors, values } = await interleave(
+      context,
+      async () => 2 * spreadOf(await follower.evaluate((all) => window.app.timeEchoes(...all), given)).value,
+      async () => spreadOf(await write(follower, writes, 0)).value,
+    );
+    return rowOf(NAME, {
+      ...{ figure: 'a follower’s write: p50', unit: 'ms', values },
+      floor: { what: 'a round trip of that path', values: floors },
+      aim: { bound: 'at most', limit: 1.2 },
+    });
+  } finally {
+    await far.close();
+    echo.close();
+  }
+}
+
+async function trafficRows(context: BenchContext, follower: Page, far: FarServer): Promise<Row[]> {
+  const { writes, settleMs, idleMs, trafficRuns } = planOf(context);
+  /** What passes in each run of `work`. */
+  const during = async (what: string, work: () => Promise<unknown>): Promise<Passed[]> => {
+    context.tell(what);
+    const runs: Passed[] = [];
+    while (runs.length < Math.min(context.runs, trafficRuns)) {
+      context.checkInterrupt();
+      const before = far.passed();
+      await work();
+      runs.push(difference(far.passed(), before));
+    }
+    return runs;
+  };
+  await pause(settleMs);
+  const idle = await during('an idle room', () => pause(idleMs));
+  const busy = await during('the traffic of a write', () => write(follower, writes, APART_MS));
+  const perMs = (count: keyof Passed): number[] => idle.map((run) => run[count] / run.atMs);
+  const perHour = (count: keyof Passed): number[] => perMs(count).map((bytes) => bytes * 3.6);
+  const perWrite = (count: keyof Passed): number[] =>
+    busy.map((run) => (run[count] - run.atMs * spreadOf(perMs(count)).value) / writes);
+  const packets = perMs('sentPieces').map((pieces) => 1000 * pieces);
+  return [
+    { figure: 'an idle room: the server sends', unit: 'MB/h', values: perHour('sentBytes') },
+    { figure: 'an idle room: the server receives', unit: 'MB/h', values: perHour('receivedBytes') },
+    { figure: 'an idle room: packets that the server sends', unit: 'packets/s', values: packets },
+    { figure: 'one write: the server sends', unit: 'bytes', values: perWrite('sentBytes') },
+    { figure: 'one write: the server receives', unit: 'bytes', values: perWrite('receivedBytes') },
+  ].map((measured) => rowOf(NAME, measured));
+}
+
+function difference(after: Passed, before: Passed): Passed {
+  return {
+    atMs: after.atMs - before.atMs,
+    sentBytes: after.sentBytes - before.sentBytes,
+    receivedBytes: after.receivedBytes - before.receivedBytes,
+    sentPieces: after.sentPieces - before.sentPieces,
+  };
+}
+
+/** Resolves with the latency of each write. */
+async function write(page: Page, count: number, pauseMs: number): Promise<readonly number[]> {
+  const options = { bytes: WRITE_BYTES, count, durationMs: SERIES_LIMIT_MS, pauseMs };
+  const { latenciesMs, failures } = await page.evaluate((what) => window.app.writeSeries(what), options);
+  if (failures > 0) throw new Error(`${failures} relayed writes have failed on a network without loss.`);
+  return latenciesMs;
+}
+
+function planOf({ isQuick }: BenchContext): typeof PLAN {
+  return isQuick ? QUICK_PLAN : PLAN;
+}
