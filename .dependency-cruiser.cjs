@@ -14,9 +14,9 @@ const only = (folder, allowed, comment) => ({
 });
 
 const CORE = '^src/core/';
-const CONFIG = '^src/config/(node-config|option-names|ticks)\\.ts$';
+const CONFIG = '^src/config/(node-config|option-names|parse-url|ticks)\\.ts$';
 const TEXT = '^src/text/';
-const PROTOCOL = '^signaling/protocol\\.ts$';
+const PROTOCOL = '^signaling/(protocol|circuit-frames)\\.ts$';
 
 module.exports = {
   forbidden: [

@@ -1,13 +1,6 @@
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { parseTrace } from '../../src/trace/lines.ts';
-import {
-  agreedLeader,
-  connectedTo,
-  directTo,
-  expect,
-  openCluster,
-  type ScriptedTab,
-} from './support/fixtures.ts';
+import { agreedLeader, directTo, expect, openCluster, type ScriptedTab } from './support/fixtures.ts';
 import { firefoxPath, FirefoxTab, openFirefoxCluster, test } from './support/firefox.ts';
 import { missingWrites, Writer } from './support/writer.ts';
 
