@@ -99,6 +99,8 @@ export class Mesh {
   #unsealing = Promise.resolve();
   /** The control message that ends each circuit in `leaveRoom`. */
   #lastWords: string | null = null;
+  /** Set while pages that the server no longer lists may still be on their way back to it. */
+  #rejoining: ReturnType<typeof setTimeout> | undefined;
   #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
   readonly #onOnline = (): void => {
@@ -233,11 +235,12 @@ export class Mesh {
     if (!this.#isClosed) this.#local.onGone(page, callback);
   }
 
-  /** The members of the pages that the signaling server lists. Null: a page that has not said which one it runs. */
+  /** The members of the pages that the signaling server lists. Null: a page that has not said which one it runs, or may be about to rejoin. */
   listedMembers(): (string | null)[] {
-    return [...this.#listed]
+    const members = [...this.#listed]
       .filter((page) => this.#remotes.has(page))
       .map((page) => this.#switchboard.memberOf(page));
+    return this.#rejoining === undefined ? members : [...members, null];
   }
 
   /** The pages that have an open control channel. */
@@ -277,6 +280,7 @@ export class Mesh {
   close(): void {
     this.#isClosed = true;
     removeEventListener('online', this.#onOnline);
+    clearTimeout(this.#rejoining);
     this.#neighbourhood.close();
     this.#switchboard.close();
     this.#signaling?.close();
@@ -367,8 +371,19 @@ export class Mesh {
   }
 
   #onPeers(pages: readonly string[]): void {
-    for (const page of this.#listed) if (!pages.includes(page)) this.#onUnlisted(page);
+    const missing = [...this.#listed].filter((page) => !pages.includes(page));
+    if (missing.length > 0) this.#awaitRejoining();
+    for (const page of missing) this.#onUnlisted(page);
     for (const page of pages) this.#onListed(page);
+  }
+
+  /** After a restart of the server, each page rejoins at the end of its own pause. */
+  #awaitRejoining(): void {
+    clearTimeout(this.#rejoining);
+    this.#rejoining = setTimeout(() => {
+      this.#rejoining = undefined;
+      this.handlers.onChange();
+    }, this.options.reconnectMs[1] + JOINING_MS);
   }
 
   #onListed(page: string): void {

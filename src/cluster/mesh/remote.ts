@@ -187,6 +187,8 @@ export class Remote {
   onCircuit(payload: Uint8Array<ArrayBuffer>): void {
     if (!isOpening(payload)) this.#circuit?.receive(payload);
     else if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(payload);
+    // The other page tries again. This one may doubt the connection by then.
+    else this.context.sendCircuit(this.page, new Uint8Array());
   }
 
   /** This device may have changed its network. ICE notices a dead path only after five seconds. */
@@ -232,6 +234,7 @@ export class Remote {
         this.#pathOf(link)?.close();
         return;
       case 'silent':
+        if (link !== this.#connection?.link) return;
         this.#silentLink = link;
         if (!this.isDoubted || this.#hasJustStarted) return;
         this.#failures = 0;
@@ -450,6 +453,7 @@ export class Remote {
       this.#path = null;
     } else return; // it was never in use, or another one has replaced it
     if (this.#attempt === null) this.#plan();
+    else this.#fallBackSoon();
     // A page of an earlier release closes its connection as soon as the attempt that replaces it is open there.
     const isReplaced = this.#attempt !== null && path instanceof Connection;
     if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);

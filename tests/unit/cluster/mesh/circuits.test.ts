@@ -110,21 +110,42 @@ describe('WebRTC comes first', () => {
 });
 
 describe('a circuit opens', () => {
-  it('once both pages doubt their connection', async () => {
+  /** Three pages whose direct paths have just gone silent. */
+  async function cutOff(): Promise<[MeshPage, MeshPage, MeshPage]> {
     web.hasPath = () => true;
-    const [a, b] = [web.open('a'), web.open('b')];
+    const pages: [MeshPage, MeshPage, MeshPage] = [web.open('a'), web.open('b'), web.open('c')];
     await web.pass(3000);
     web.hasPath = () => false;
-    const doubt = (page: MeshPage, other: MeshPage): void => {
-      page.connections[0]?.setIceState('disconnected');
-      page.mesh.onLink({ type: 'silent', link: page.linkTo(other) });
-    };
-    doubt(b, a);
+    return pages;
+  }
+
+  function doubtAll({ connections, mesh }: MeshPage): void {
+    for (const end of connections.slice(0, 2)) end.setIceState('disconnected');
+    for (const { link } of mesh.peers()) mesh.onLink({ type: 'silent', link: link?.id ?? '' });
+  }
+
+  it('to each page once both ends doubt their connection', async () => {
+    const [a, b, c] = await cutOff();
+    doubtAll(c);
     await web.pass(1500);
-    expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
-    doubt(a, b);
-    await web.pass(2000);
-    expect([a.peers, b.peers, a.connections[0]?.isClosed]).toEqual([{ b: 'server' }, { a: 'server' }, true]);
+    expect(c.peers).toEqual({ a: 'direct', b: 'direct' });
+    // The page that dials tries again by itself.
+    web.isRelayed = () => false;
+    for (const page of [a, b]) doubtAll(page);
+    await web.pass(3000);
+    expect([a, b, c].flatMap(({ peers }) => Object.values(peers))).toEqual(Array(6).fill('server'));
+    expect(c.connections.slice(0, 2).map(({ isClosed }) => isClosed)).toEqual([true, true]);
+  });
+
+  it('if the connection fails while an attempt to replace it is under way', async () => {
+    const [a, , c] = await cutOff();
+    const ends = [a.endTo(c), c.endTo(a)];
+    ends[0]?.setIceState('failed');
+    await web.pass(4000);
+    expect([c.peers['a'], c.connections.length]).toEqual(['direct', 3]);
+    ends[1]?.setIceState('failed');
+    await web.pass(1400);
+    expect(c.peers['a']).toBe('server');
   });
 
   it('at once in browsers without WebRTC', async () => {
@@ -301,7 +322,8 @@ describe('the server', () => {
     const sent = web.payloads.length;
     web.room.get(pageOf('a'))?.pass(pageOf('b'), opening?.payload ?? new Uint8Array());
     await web.pass(100);
-    expect([a.peers, web.payloads.length]).toEqual([{ b: 'direct' }, sent]);
+    const answers = web.payloads.slice(sent).map(({ payload }) => payload.length);
+    expect([a.peers, b.peers, answers]).toEqual([{ b: 'direct' }, { a: 'direct' }, [0]]);
   });
 
   it('passes nothing on in one direction: both ends close within 15 seconds', async () => {

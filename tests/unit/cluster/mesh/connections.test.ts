@@ -154,6 +154,11 @@ describe('a page is forgotten, with its link,', () => {
     web.server = 'up';
     await web.pass(1000);
     expect([a.peers, a.links.size]).toEqual([{}, 0]);
+    // It does not count as gone while it may still wait to rejoin.
+    await web.pass(4000);
+    expect(a.mesh.listedMembers()).toEqual([null]);
+    await web.pass(500);
+    expect(a.mesh.listedMembers()).toEqual([]);
   });
 });
 
