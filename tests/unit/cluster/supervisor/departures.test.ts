@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -179,6 +179,47 @@ describe('a goodbye', () => {
       await back.cluster.put('new', 'v', { ephemeral: true });
       await tabs.sleep(5000);
       expect([changes(), (await a.cluster.entries()).map(({ key }) => key)]).toEqual([[], ['new']]);
+    }),
+  );
+});
+
+describe('a voter without a leader', () => {
+  it.each([1, 2, 3, 4, 5])('writes within 300 ms after it meets a returning voter (seed %i)', (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [a, b, c] = await tabs.gather('abc');
+        for (const { tab } of [a, b]) tab.reload();
+        await tabs.sleep(10_000);
+        await tabs.open(b.tab);
+        await tabs.until(() => c.cluster.status.outage?.needed !== 1);
+        expect(await timeOf(tabs, c.cluster.put('k', 'v'))).toBeLessThan(300);
+      },
+      { seed, networkMs: [1, 8] },
+    )(),
+  );
+
+  it(
+    'hurries an election once for each page of another voter, and not for itself or a learner',
+    inTabs(async (tabs) => {
+      tabs.policy = { voters: 5 };
+      const all = await tabs.gather('abcdef');
+      const [a, b, , , , learner] = all;
+      for (const { tab } of all) tab.reload();
+      const hurry = vi.fn();
+      tabs.options.onReplica = ({ driver }) => (driver.hurry = hurry);
+      await tabs.open(a.tab);
+      await tabs.sleep(5000);
+      delete tabs.options.onReplica;
+      await tabs.open(learner.tab);
+      await tabs.sleep(5000);
+      expect(hurry.mock.calls).toEqual([]);
+
+      await tabs.open(b.tab);
+      await tabs.sleep(5000);
+      // The voter tells its presence again, because its browser now stores another member.
+      await tabs.open(tabs.openTab(b.tab.browser));
+      await tabs.sleep(5000);
+      expect(hurry.mock.calls).toEqual([[null]]);
     }),
   );
 });

@@ -365,6 +365,24 @@ describe('a fork', () => {
 });
 
 describe('startAnew()', () => {
+  it.each(['founds', 'joins'])('ends the stand-ins of the old cluster when it %s a successor', (how) =>
+    inTabs(async (tabs) => {
+      const [a, b, other, caller, closed] = await tabs.gather('abcdd');
+      for (const { tab } of [closed, a, b]) tab.reload();
+      const held = () => caller.tab.browser.locks.query().held.filter((name) => name.startsWith('tabraft/'));
+      await tabs.until(() => !caller.cluster.status.hasQuorum && !other.cluster.status.hasQuorum);
+      await tabs.sleep(10_000);
+      const old = held();
+      expect(old).toHaveLength(2);
+      if (how === 'joins') {
+        await other.cluster.startAnew();
+        await tabs.until(() => caller.cluster.status.hasSuccessor);
+      }
+      await caller.cluster.startAnew();
+      expect(held().filter((name) => old.includes(name))).toEqual([]);
+    })(),
+  );
+
   it(
     'takes no vote before the tab has moved, so an interrupted call does not stop the successor',
     inTabs(async (tabs) => {
