@@ -41,6 +41,14 @@ export function choiceOf(options: StartAnewOptions | undefined): Choice {
   throw invalid(`successor: expected "join", "force" or "ignore", received ${JSON.stringify(successor)}`);
 }
 
+/**
+ * A tab of release 0.2.0 passes on every successor without its base, also one whose log starts with the gap. A guess that
+ * is too low only makes the joiner compare the keys.
+ */
+function withoutGap(guess: Base): Base {
+  return guess.lastIndex < REVISION_GAP ? guess : { ...guess, lastIndex: guess.lastIndex - REVISION_GAP };
+}
+
 /** One call of `startAnew`. The tab gives up its copy only for a whole one that has its writes (docs/decisions/0030). */
 export class FreshStart<V> {
   readonly #former: ClusterKeys;
@@ -89,7 +97,7 @@ export class FreshStart<V> {
       throw new ClusterError('no-leader', 'failed', UNREACHABLE);
     }
     try {
-      const checked = isForced ? null : (base ?? (await copy.run.guessBase()));
+      const checked = isForced ? null : (base ?? withoutGap(await copy.run.guessBase()));
       if (checked !== null && base === null) await this.#checkCopies(checked);
       await tab.supervisor.moveTo(copy.keys, copy.run.memberId, async (last) => {
         const { status } = last;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../../src/cluster/index.ts';
+import type { Cluster, ClusterError } from '../../../../src/cluster/index.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const LOCAL = { consistency: 'local' } as const;
@@ -152,6 +152,32 @@ describe('a successor that lacks writes of this browser', () => {
       });
       expect(await tokenOf(founder.cluster)).toBeGreaterThan(highest);
     }),
+  );
+});
+
+describe('a successor of which a tab hears without its base, as from release 0.2.0', () => {
+  it.each([
+    [
+      'is not joined if it lacks a write',
+      (ada: Cluster) => ada.put('ledger', 'friday'),
+      'newer-copy',
+      'friday',
+    ],
+    ['is joined if the longer log has only locks', tokenOf, 'joined', 'monday'],
+  ])('%s', (_, friday, result, value) =>
+    inTabs(async (tabs) => {
+      const { founder, joiner } = await olderSuccessor(tabs, friday);
+      for (const { localStorage } of [founder.tab.browser, joiner.tab.browser]) {
+        const bases = [...localStorage.keys()].filter((key) => key.includes('/base/'));
+        expect(bases).toHaveLength(1);
+        for (const key of bases) localStorage.delete(key);
+      }
+      const ended = await joiner.cluster.startAnew().then(
+        () => 'joined',
+        (error: unknown) => (error as ClusterError).code,
+      );
+      expect([ended, await valueAt(joiner, 'ledger')]).toEqual([result, value]);
+    })(),
   );
 });
 
@@ -314,6 +340,21 @@ describe('a fork', () => {
       await tabs.sleep(5000);
       expect([host, guest].map(({ cluster }) => cluster.status.message)).toEqual([null, null]);
       expect((await back(tabs, host, old)).cluster.invitation).toBe(guest.cluster.invitation);
+    }),
+  );
+
+  it(
+    'is joined without a search for closed copies, because the old side has a quorum',
+    inTabs(async (tabs) => {
+      const { host, guest, old } = await fork(tabs);
+      const second = await back(tabs, host, old);
+      await second.cluster.ready();
+      await second.cluster.close();
+      await tabs.sleep(1000);
+      const start = tabs.time.now;
+      await host.cluster.startAnew();
+      expect(tabs.time.now - start).toBeLessThan(3000);
+      expect(host.cluster.invitation).toBe(guest.cluster.invitation);
     }),
   );
 
