@@ -70,3 +70,13 @@ describe('a tab', () => {
     expect(held.has(lockOf('A'))).toBe(false);
   });
 });
+
+describe('a stand-in', () => {
+  it('marks the lock of its member, and releases the mark with it', async () => {
+    const wanted = { preferredMember: 'B', lastLeader: null, isSameMember: true, isStandIn: true };
+    const claimed = await claimMember(BROWSER_WORKER, CLUSTER, wanted, () => Promise.resolve(['A', 'B']));
+    expect([...held]).toEqual([lockOf('B'), `stand-in/${lockOf('B')}`]);
+    claimed.release();
+    await vi.waitFor(() => expect([...held]).toEqual([]));
+  });
+});

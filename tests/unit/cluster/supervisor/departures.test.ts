@@ -366,6 +366,21 @@ describe('leave()', () => {
   );
 
   it(
+    'does not make the last member wait for a tab that cannot join',
+    inTabs(
+      async (tabs) => {
+        const [only] = await tabs.gather('a');
+        await tabs.open();
+        await tabs.sleep(5000);
+        expect(only.cluster.status.members).toHaveLength(1);
+        expect(await timeOf(tabs, only.cluster.leave())).toBeLessThan(1000);
+        expect(only.tab.browser.storage.members).toHaveLength(1);
+      },
+      { limits: { maxMembers: 1 } },
+    ),
+  );
+
+  it(
     'keeps the data of the only member',
     inTabs(async (tabs) => {
       const [only] = await tabs.gather('a');
