@@ -1,6 +1,4 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import { findMember } from '../../core/raft/configuration.ts';
-import { configurationInForce } from '../../core/raft/state.ts';
 import { mixSeed } from '../../core/random.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { APP_NODE, type AppKind } from '../../node/app-node.ts';
@@ -40,10 +38,8 @@ export class TestedNode implements NodeControl {
   }
 
   act(action: NodeAction): void {
-    if (this.#running === null) return;
-    const { driver, raft } = this.#running.core;
-    const isVoter = findMember(configurationInForce(raft).configuration, raft.id)?.kind === 'voter';
-    if (driver.stoppedReason === null && (action !== 'campaign' || isVoter)) driver[action]();
+    const driver = this.#running?.core.driver;
+    if (driver?.stoppedReason === null) driver[action]();
   }
 
   flush(): void {
