@@ -10,6 +10,16 @@ const secretOf = (invitation: unknown): string | null => parse({ app: 'seats', i
 const signalingOf = (signaling: unknown, page = PAGE): string | null =>
   parse({ app: 'seats', signaling }, page).signalingUrl;
 
+describe('a wrong number of voters', () => {
+  it.each([
+    [Number.NaN, 'NaN'],
+    [4n, '4'],
+    ['3', '"3"'],
+  ])('is shown as it was given: %s', (voters, shown) => {
+    expect(() => parse({ app: 'seats', voters })).toThrow(`voters: expected 3 or 5, received ${shown}`);
+  });
+});
+
 describe('an invitation', () => {
   it.each([
     ['a fragment', `#c=${SECRET}`],

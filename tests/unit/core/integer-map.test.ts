@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { IntegerMap } from '../../../src/core/integer-map.ts';
 
 interface Step {
@@ -57,6 +57,17 @@ describe('a map from integers', () => {
       for (const key of left) map.delete(key);
     }
     expect([...map]).toEqual([[5, 50]]);
+  });
+
+  test('a large map gives its memory back once fewer than one slot in 64 is used', () => {
+    const map = new IntegerMap(Array.from({ length: 8000 }, (_, key) => [key, key]));
+    // The map fills each new table. It now has 16,384 slots.
+    const fill = vi.spyOn(Float64Array.prototype, 'fill');
+    onTestFinished(() => fill.mockRestore());
+    while (map.size > 256) map.delete(map.size - 1);
+    expect(fill).not.toHaveBeenCalled();
+    map.delete(0);
+    expect(fill.mock.contexts).toEqual([expect.objectContaining({ length: 1024 })]);
   });
 
   test('the map finds the wanted entries in the order of their keys, even if others are deleted meanwhile', () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { systemClock } from '../../../src/runtime/clock.ts';
+import { systemClock, wallClock } from '../../../src/runtime/clock.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['performance'] });
@@ -14,5 +14,14 @@ describe('the clock of the system', () => {
     vi.advanceTimersByTime(5);
     await Promise.resolve();
     expect(systemClock.now()).toBe(begun + 5);
+  });
+});
+
+describe('the wall clock', () => {
+  it('counts milliseconds since 1970, to the microsecond', () => {
+    vi.useRealTimers();
+    const now = vi.spyOn(performance, 'now').mockReturnValue(1234.5678);
+    expect(Math.abs(wallClock() - (performance.timeOrigin + 1234.5678))).toBeLessThan(0.001);
+    now.mockRestore();
   });
 });

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { decodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { LockTable } from '../../../src/core/kv/locks.ts';
 import { encodeResult, type TransactionResult } from '../../../src/core/kv/transaction.ts';
@@ -128,6 +128,20 @@ describe('a lock request at its node', () => {
       rig.other();
       expect([log, rig.unlocked]).toEqual([['granted 11'], []]);
     }
+  });
+
+  it('shares one reading of the queue with the other requests for its lock', () => {
+    const readsWith = (requests: number): number => {
+      const rig = new Rig();
+      for (let at = 0; at < requests; at += 1) {
+        rig.request();
+        rig.apply(at);
+      }
+      const queueOf = vi.spyOn(rig.values.locks, 'queueOf');
+      rig.locks.onLock('job');
+      return queueOf.mock.calls.length;
+    };
+    expect([readsWith(1), readsWith(20)]).toEqual([1, 1]);
   });
 
   it('is found in a snapshot by the revision of its first attempt', () => {

@@ -126,6 +126,21 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open', 'session', 'open']);
   });
 
+  it('sends a command in the next session if the expired one has never sent it', () => {
+    const { session, asked } = rig();
+    const [sent, held]: [OperationResult[], OperationResult[]] = [[], []];
+    // This command fills the window, so the next one waits.
+    session.command(new Uint8Array(2 * 1024 * 1024), 1000, (result) => sent.push(result));
+    session.command(Uint8Array.of(7), 1000, (result) => held.push(result));
+    asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
+    asked[1]?.answer(ok({ kind: 'expired' }));
+    expect([sent, held]).toMatchObject([[{ outcome: 'unknown', code: 'session-expired' }], []]);
+    asked[2]?.answer(ok({ kind: 'opened', session: 8 }));
+    expect(asked[3]?.envelope).toMatchObject({ session: 8, command: Uint8Array.of(7) });
+    asked[3]?.answer(done);
+    expect(held).toMatchObject([{ outcome: 'ok' }]);
+  });
+
   it('is probed after a long idle time, and replaced before the next command if it has expired', () => {
     const { clock, asked, put } = rig();
     put();

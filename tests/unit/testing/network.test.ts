@@ -119,6 +119,21 @@ describe('faults', () => {
     expect((await a.cluster.get('key'))?.value).toBe('value');
   });
 
+  test('a heal ends the rounds of a nemesis before its duration', async () => {
+    const { network, a } = await three();
+    const rounds: number[] = [];
+    await network.nemesis(
+      async (round) => {
+        rounds.push(round);
+        await a.cluster.put('key', `${round}`);
+        await network.sleep(2000);
+        if (round === 2) await network.heal();
+      },
+      { faults: ['slow'], durationMs: 60_000 },
+    );
+    expect(rounds).toEqual([0, 1, 2]);
+  });
+
   test('the nemesis repeats its work for the duration, injects each kind, and heals', async () => {
     const { network, a, b, c } = await three();
     const faults = await network.nemesis(

@@ -25,6 +25,20 @@ describe('60 concurrent increments from three tabs need at most three attempts e
 
 describe('update', () => {
   it(
+    'waits for all earlier updates of its key, also after the first of them has ended',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const attempts: string[] = [];
+      const update = (name: string) => cluster.update('n', (count) => (attempts.push(name), plusOne(count)));
+      const [first, ...waiting] = ['a', 'b', 'c'].map(update);
+      await first;
+      await tabs.until(() => attempts.length > 1);
+      await Promise.all([...waiting, update('d')]);
+      expect(attempts).toEqual(['a', 'b', 'c', 'd']);
+    }),
+  );
+
+  it(
     'gets undefined for an absent key, deletes for null, and rejects undefined',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();

@@ -55,6 +55,11 @@ describe('a join link', () => {
     expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
   });
 
+  it('is decoded three times at most', () => {
+    const encoded = (times: number) => `#c%${'25'.repeat(times - 1)}3D${SECRET}`;
+    expect([3, 4].map((times) => parseFragment(encoded(times)).kind)).toEqual(['secret', 'foreign']);
+  });
+
   it.each(['#top', '#x=1', '#/list?c=5', '#abc=5', `#${SECRET}`])('does not look like "%s"', (hash) => {
     expect(parseFragment(hash)).toEqual({ kind: 'foreign' });
   });

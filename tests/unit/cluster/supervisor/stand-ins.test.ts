@@ -1,4 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { StandIns } from '../../../../src/cluster/supervisor/stand-ins.ts';
+import type { VotingStatus } from '../../../../src/node/contract.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+import { nodeStatus } from '../../../support/node-status.ts';
 import { inTabs, SimTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const close = ({ tab }: OpenTab) => tab.closeWithGoodbye();
@@ -143,4 +147,27 @@ describe('a member', () => {
       expect(first.tab.browser.storage.members).toHaveLength(2);
     }),
   );
+});
+
+describe('a stand-in whose worker does not start', () => {
+  it('reports each failure without news from the node, and counts as broken after the second', () => {
+    const clock = new ManualClock();
+    const reports: unknown[] = [];
+    const standIns: StandIns = new StandIns({
+      clock,
+      createRun: () => {
+        throw new Error('no worker');
+      },
+      onFailure: () => reports.push([...standIns.broken]),
+    });
+    const voting: VotingStatus = {
+      ...{ policy: { quorum: 'fixed', voters: 3 }, isSettled: true, lastTerm: 1, idleIndex: 1 },
+      ...{ electorates: [['closed']], ballot: [[{ id: 'closed', name: 'A' }]] },
+      ...{ electionTimeoutMs: 1000, origin: null, left: [], ending: [] },
+      siblings: { stored: ['closed', 'member'], closed: ['closed'] },
+    };
+    standIns.setHost(nodeStatus({ hasQuorum: false, voting }), null);
+    clock.advance(300);
+    expect(reports).toEqual([[], [['closed', 'reload']]]);
+  });
 });

@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { MemberId } from '../../../../src/core/ids.ts';
 import {
   applyChanges,
@@ -14,6 +14,7 @@ import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { Configuration, Entry, Member } from '../../../../src/core/raft/log-entry.ts';
 import { entryBytes, RaftLog } from '../../../../src/core/raft/log.ts';
 import { CHANGE_KINDS } from '../../../../src/core/raft/message.ts';
+import { PackedEntries } from '../../../../src/core/raft/packed-entries.ts';
 import * as progressOf from '../../../../src/core/raft/progress.ts';
 import { id } from '../../../support/core-cluster.ts';
 
@@ -235,6 +236,18 @@ describe('the log', () => {
         if (next !== undefined) expect(bytes([...batch, next])).toBeGreaterThan(maxBytes);
       }),
     );
+  });
+
+  it('frees all packed runs when a snapshot ends with the last of them', () => {
+    const log = new RaftLog([1, 2, 3, 4, 5].map((index) => ({ index, term: 1, payload: command(3) })));
+    const add = vi.spyOn(PackedEntries.prototype, 'add');
+    onTestFinished(() => add.mockRestore());
+    log.pack(4, 2, 2);
+    const packed = add.mock.contexts[0] as PackedEntries;
+    expect(packed.at(4)).toMatchObject({ index: 4 });
+    log.compactTo(4);
+    expect(() => packed.at(4)).toThrow('entry 4 is packed');
+    expect(log.at(5)).toMatchObject({ index: 5 });
   });
 });
 
