@@ -10,15 +10,15 @@ import { WRITE_BYTES } from './loads.ts';
 import { spreadOf } from './statistics.ts';
 
 const NAME = 'relayed';
-/** The round trip between a person and the server, and between two people on a direct path. */
-const ROUND_TRIP_MS = 50;
+/** The round trip between a person and the server, and of a direct path. A relayed one is then as far as in `network`. */
+const ROUND_TRIP_MS = 100;
 
-/** An idle period spans a whole attempt at WebRTC and the pause after it. */
-const PLAN = { writes: 10, settleMs: 5000, idleMs: 60_000, trafficRuns: 3 };
-const QUICK_PLAN = { writes: 3, settleMs: 500, idleMs: 1000, trafficRuns: 1 };
+/** Each run for traffic spans a whole attempt at WebRTC and the pause after it. */
+const PLAN = { writes: 10, settleMs: 5000, idleMs: 60_000, countedWrites: 75, trafficRuns: 2 };
+const QUICK_PLAN = { writes: 3, settleMs: 500, idleMs: 1000, countedWrites: 3, trafficRuns: 1 };
 /** After this pause, no message of a write shares a frame with the next write. */
-const APART_MS = 1000;
-const SERIES_LIMIT_MS = 60_000;
+const APART_MS = 600;
+const SERIES_LIMIT_MS = 300_000;
 
 export const relayed: Benchmark = {
   name: NAME,
@@ -134,7 +134,7 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
 }
 
 async function trafficRows(context: BenchContext, follower: Page, far: FarServer): Promise<Row[]> {
-  const { writes, settleMs, idleMs, trafficRuns } = planOf(context);
+  const { countedWrites: writes, settleMs, idleMs, trafficRuns } = planOf(context);
   /** What passes in each run of `work`. */
   const during = async (what: string, work: () => Promise<unknown>): Promise<Passed[]> => {
     context.tell(what);
