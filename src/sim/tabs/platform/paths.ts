@@ -1,8 +1,20 @@
+import type { MeshOptions } from '../../../cluster/extend.ts';
 import type { SimBrowser } from './browser.ts';
-import type { SimMesh } from './mesh.ts';
+import type { Thread } from './thread.ts';
 
 /** `local`: within one browser. `server`: a circuit through the signaling server. */
 export type SimPath = 'direct' | 'server' | 'local';
+
+/** The mesh of the page at one end of a path. */
+interface End {
+  readonly self: string;
+  readonly page: Thread;
+  readonly browser: SimBrowser;
+  readonly options: MeshOptions;
+  readonly isClosed: boolean;
+  readonly hasLeftRoom: boolean;
+  isBlocked(page: string): boolean;
+}
 
 interface Block {
   readonly one: SimBrowser;
@@ -26,12 +38,12 @@ export class Paths {
     return () => void this.#blocks.delete(block);
   }
 
-  reachesServer(mesh: SimMesh): boolean {
+  reachesServer(mesh: End): boolean {
     return isOnline(mesh) && !this.isServerDown;
   }
 
   /** Whether a link on this path carries data now. */
-  carries(path: SimPath, one: SimMesh, other: SimMesh): boolean {
+  carries(path: SimPath, one: End, other: End): boolean {
     if (!isRunning(one) || !isRunning(other)) return false;
     if (path === 'local') return true;
     if (!isOnline(one) || !isOnline(other) || isCut(one.browser, other.browser)) return false;
@@ -41,14 +53,14 @@ export class Paths {
   }
 
   /** The server ends a circuit as soon as one of its two sockets closes. */
-  keepsCircuit(...ends: SimMesh[]): boolean {
-    const hasSocket = (end: SimMesh): boolean =>
+  keepsCircuit(...ends: End[]): boolean {
+    const hasSocket = (end: End): boolean =>
       end.page.isAlive && !end.isClosed && !end.hasLeftRoom && this.reachesServer(end);
     return ends.every((end) => hasSocket(end) && end.options.relay !== false);
   }
 
   /** The best path on which the pages can open a link now. Null: there is none. */
-  best(one: SimMesh, other: SimMesh): SimPath | null {
+  best(one: End, other: End): SimPath | null {
     const possible: SimPath[] =
       one.browser === other.browser ? ['local'] : this.isServerDown ? [] : ['direct', 'server'];
     return possible.find((path) => this.carries(path, one, other)) ?? null;
@@ -62,15 +74,15 @@ export class Paths {
 }
 
 /** A test has told one of the pages to do without WebRTC. */
-export function refusesDirect(one: SimMesh, other: SimMesh): boolean {
+export function refusesDirect(one: End, other: End): boolean {
   return one.isBlocked(other.self) || other.isBlocked(one.self);
 }
 
-function isRunning({ page, browser, isClosed }: SimMesh): boolean {
+function isRunning({ page, browser, isClosed }: End): boolean {
   return page.isAlive && !isClosed && !browser.isAsleep;
 }
 
-function isOnline({ browser, options }: SimMesh): boolean {
+function isOnline({ browser, options }: End): boolean {
   return !browser.isOffline && options.signalingUrl !== null;
 }
 
