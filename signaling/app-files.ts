@@ -9,17 +9,20 @@ import { answer } from './services.ts';
 /** The error codes for a path that leads to no file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
 
+/** A part of the path starts with a dot. `.well-known` is public by its nature. */
+const HIDDEN = /\/\.(?!well-known\/)/;
+
 /** The files of an app's build, with `index.html` for the routes that the app handles in the page. */
 export class AppFiles {
   constructor(private readonly folder: string) {}
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [, path = '', query = ''] = /^([^?]*)(.*)$/.exec(request.url ?? '') ?? [];
-    const name = decode(path);
-    if (name === null) {
+    if (HIDDEN.test(path.replace(/%2e/gi, '.').replace(/%2f|%5c|\\/gi, '/')) || !path.startsWith('/')) {
       answer(response, 404, 'Not found\n');
       return;
     }
+    const name = decode(path);
     const isFolder = name.endsWith('/');
     if (await this.#send(isFolder ? [`${name}index.html`] : [name, `${name}.html`], request, response))
       return;
@@ -50,11 +53,14 @@ export class AppFiles {
     return false;
   }
 
-  /** Null: it is no file, or a link that leads out of the folder. The folder may be a link that each deploy replaces. */
+  /** Null: it is no file, or a link to one that is hidden or outside. The folder may be a link that each deploy replaces. */
   async #find(name: string): Promise<string | null> {
+    if (name.includes('\0')) return null;
     try {
       const [folder, file] = await Promise.all([realpath(this.folder), realpath(join(this.folder, name))]);
-      return isInside(folder, file) && (await stat(file)).isFile() ? file : null;
+      const isPublic =
+        isInside(folder, file) && !HIDDEN.test(`/${relative(folder, file).replaceAll(sep, '/')}`);
+      return isPublic && (await stat(file)).isFile() ? file : null;
     } catch (error) {
       if (error instanceof Error && 'code' in error && MISSING.has(String(error.code))) return null;
       throw error;
@@ -67,13 +73,12 @@ export function isInside(folder: string, file: string): boolean {
   return !isAbsolute(path) && path.split(sep)[0] !== '..';
 }
 
-/** Null: the path is invalid, or a part starts with a dot. `.well-known` is public by its nature. */
-function decode(path: string): string | null {
+/** A route may have a `%` that starts no escape. */
+function decode(path: string): string {
   try {
-    const name = decodeURIComponent(path);
-    return name.startsWith('/') && !/[\\\0]|\/\.(?!well-known\/)/.test(name) ? name : null;
+    return decodeURIComponent(path);
   } catch {
-    return null;
+    return path;
   }
 }
 

@@ -36,6 +36,8 @@ interface OtherServer {
   count: number | null;
   /** How many times in a row this server has been silent. */
   silences: number;
+  /** The same, but only while the bus has worked. Without it, this server cannot tell who is gone. */
+  absences: number;
   /** The places, by room and peer. */
   rooms: Map<string, Map<string, PeerPlace>>;
   /** The parts of a new picture. */
@@ -79,7 +81,7 @@ export class Fleet {
 
   /** The other servers that this one hears. */
   get size(): number {
-    return this.#servers.size;
+    return [...this.#servers.values()].filter(({ silences }) => silences <= MAX_SILENCES).length;
   }
 
   /** The peers of a room at other servers, with the time at which they joined. */
@@ -159,9 +161,14 @@ export class Fleet {
   /** Counts in ticks: after a pause of this process, messages of the others may still wait to be read. */
   #onTick(): void {
     this.#send(ALL, { type: 'alive', from: this.#id, count: this.#count });
+    for (const server of this.#servers.values()) server.silences += 1;
+  }
+
+  /** This server has heard its own `alive`, so the bus works. */
+  #onEcho(): void {
     for (const [id, server] of this.#servers) {
-      server.silences += 1;
-      if (server.silences <= MAX_SILENCES) continue;
+      server.absences += 1;
+      if (server.absences <= MAX_SILENCES) continue;
       this.#servers.delete(id);
       for (const place of placesIn(server.rooms)) this.#onLeft(place.room, place.peer);
     }
@@ -175,12 +182,20 @@ export class Fleet {
 
   #onText(text: string): void {
     const message = parseFleetMessage(text);
+    if (message?.from === this.#id && message.type === 'alive') this.#onEcho();
     if (message === null || message.from === this.#id) return;
     const server = this.#servers.get(message.from) ?? {
-      ...{ count: null, silences: 0, rooms: new Map<string, Map<string, PeerPlace>>(), parts: [] },
+      ...{
+        count: null,
+        silences: 0,
+        absences: 0,
+        rooms: new Map<string, Map<string, PeerPlace>>(),
+        parts: [],
+      },
     };
     this.#servers.set(message.from, server);
     server.silences = 0;
+    server.absences = 0;
     this.#onMessage(message, server);
   }
 

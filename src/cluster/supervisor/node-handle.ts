@@ -347,7 +347,8 @@ export class NodeHandle<
     const counter = `refused-${what}`;
     const count = (this.counters.get(counter) ?? 0) + 1;
     this.counters.set(counter, count);
-    if (count === 1) this.options.onNotice({ level: 'warning', text: `Refused (${what}): ${reason}.` });
+    const verb = what.startsWith('relay-') ? 'Slowed down' : 'Refused';
+    if (count === 1) this.options.onNotice({ level: 'warning', text: `${verb} (${what}): ${reason}.` });
     this.onChange();
   }
 

@@ -39,6 +39,7 @@ beforeAll(async () => {
     await writeFile(join(appDir, name), content);
   }
   await symlink(join(folder, 'outside.txt'), join(appDir, 'link.txt'));
+  await symlink('.env', join(appDir, 'env.txt'));
   const configFile = join(folder, 'tabraft.json');
   options = { port: 0, host: '127.0.0.1', distDir: join(folder, 'no-lab'), appDir, configFile };
   server = await startServer(options);
@@ -72,6 +73,8 @@ test.each([
   ['/a.constructor', 'application/octet-stream', 'unknown'],
   ['/.well-known/security.txt', 'text/plain; charset=utf-8', 'contact'],
   ['/rooms/42', 'text/html; charset=utf-8', PAGE],
+  ['/search/100%', 'text/html; charset=utf-8', PAGE],
+  ['/search/a%5Cb%00', 'text/html; charset=utf-8', PAGE],
 ])('%s is served as %s, without the lab’s policy', async (path, type, body) => {
   const response = await get(path);
   expect(response).toMatchObject({ status: 200, headers: { 'content-type': type }, body });
@@ -89,7 +92,14 @@ test('a folder with a page redirects to its slash', async () => {
 
 test.each([
   ...['/.env', '/%2eenv', '/.git/config', '/.well-known/../.env', '/link.txt', '/../outside.txt'],
-  ...['/docs/..%2f..%2foutside.txt', '/docs%5c..%5c.env', '/a%00', '/%ff', `/${'a'.repeat(300)}.js`],
+  ...[
+    '/docs/..%2f..%2foutside.txt',
+    '/docs%5c..%5c.env',
+    '/env.txt',
+    '/a%00.js',
+    '/%ff.js',
+    `/${'a'.repeat(300)}.js`,
+  ],
 ])('%s is not found', async (path) => {
   expect(await get(path)).toMatchObject({ status: 404, body: 'Not found\n' });
 });

@@ -256,21 +256,23 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await carol.next()).toEqual({ type: 'pong' });
   });
 
-  test('go on without Redis, each with its own peers, and share their rooms once it is back', async () => {
+  test('go on without Redis, call no peer of another server gone, and share their rooms once it is back', async () => {
     const [north, south] = await startTwo({ heartbeatMs: 300 });
     const alice = await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
     await redis.stop();
-    expect(await bob.next()).toEqual({ type: 'peer-left', peer: ALICE });
-    const carol = await join(south, CAROL, [BOB]);
+    await linked([north, south], 0);
+    const carol = await join(south, CAROL, [ALICE, BOB]);
+    expect(await bob.next()).toEqual({ type: 'peer-joined', peer: CAROL });
     carol.send(relay(BOB));
     await until(bob, relayed(CAROL));
 
     await redis.start();
     await until(alice, { type: 'peer-joined', peer: CAROL });
-    await until(bob, { type: 'peer-joined', peer: ALICE });
     alice.send(relay(BOB));
-    expect(await bob.next()).toEqual(relayed(ALICE));
+    await until(bob, relayed(ALICE));
+    await stop(north);
+    await until(bob, { type: 'peer-left', peer: ALICE });
     expect(errors).toHaveBeenCalledWith(
       expect.stringContaining('Redis cannot be reached, so this server does not introduce tabs'),
     );

@@ -349,11 +349,15 @@ describe('the connections of a run', () => {
 
   it('count each refusal, and warn of the first of each kind', async () => {
     const { handle, mesh, notices, onChange } = await started();
-    for (const [at, what] of ['signal', 'signal', 'size'].entries()) mesh.onRefused(what, `reason ${at}`);
-    expect(Object.fromEntries(handle.counters)).toEqual({ 'refused-signal': 2, 'refused-size': 1 });
+    for (const [at, what] of ['signal', 'signal', 'relay-room-rate'].entries())
+      mesh.onRefused(what, `reason ${at}`);
+    expect(Object.fromEntries(handle.counters)).toEqual({
+      'refused-signal': 2,
+      'refused-relay-room-rate': 1,
+    });
     expect(notices.map(({ level, text }) => `${level}: ${text}`)).toEqual([
       'warning: Refused (signal): reason 0.',
-      'warning: Refused (size): reason 2.',
+      'warning: Slowed down (relay-room-rate): reason 2.',
     ]);
     expect(onChange).toHaveBeenCalledTimes(3);
   });
