@@ -203,7 +203,7 @@ export class Remote {
   review(): void {
     if (!this.context.mayUseWebRtc(this.page))
       for (const each of [this.#attempt, this.#connection]) each?.close();
-    else if (this.#connection === null && this.#attempt === null) this.reach(0, true);
+    else if (this.#connection === null && this.#attempt === null) this.reach();
   }
 
   /** Takes over a connection that was set up without signaling, and has just opened. */

@@ -171,6 +171,19 @@ describe('a circuit opens', () => {
     expect(a.peers).toEqual({ b: 'direct', c: 'direct' });
   });
 
+  it('and closes soon if the page that dials is restored first', async () => {
+    web.hasPath = () => true;
+    const [a, b] = [web.open('a'), web.open('b')];
+    for (const { mesh } of [a, b]) mesh.blockDirect(() => true);
+    await web.pass(1000);
+    for (const { mesh } of [b, a]) {
+      mesh.blockDirect(() => false);
+      await web.pass(100);
+    }
+    await web.pass(2200);
+    expect(a.peers).toEqual({ b: 'direct' });
+  });
+
   it('again without a head start after a restart of the server', async () => {
     const [a, b] = await relayed();
     web.stopServer();
