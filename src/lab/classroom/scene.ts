@@ -27,7 +27,7 @@ export function sceneOf(
     type: 'scene',
     leader: status.leader,
     members: status.members,
-    nodes: nodes.map((node) => ({ ...node })),
+    nodes: nodes.map(({ name, state }) => ({ name, state })),
     rules,
     live: live.nodes.map(({ memberId, role, term, leader, detail }) => {
       const { votedFor, log } = detail;

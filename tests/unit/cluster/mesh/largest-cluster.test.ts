@@ -30,7 +30,8 @@ it('a page introduces as many pages as fit into a message, if it is connected to
 
 it('a page reports its links to all other members', () => {
   const traffic = MEMBERS.slice(1).map((peer) => ({ peer, ...NO_TRAFFIC }));
-  const report = { type: 'report', state: 'running', traffic, test: null, device: null, sight: null };
+  const paths = Object.fromEntries(MEMBERS.slice(1).map((peer) => [peer, 'server']));
+  const report = { type: 'report', state: 'running', traffic, test: null, device: null, sight: null, paths };
   expect(parseLabMessage(report)).toEqual(report);
 });
 
