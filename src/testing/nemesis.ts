@@ -14,7 +14,8 @@ const NEED_THREE = ['majorities-ring', 'bridge'];
 /** How soon a waiting nemesis notices that it must stop. */
 const POLL_MS = 100;
 
-type TabFaultKind = FaultKind<TabNemesis>;
+type TabTarget = NemesisTarget & Pick<TabNemesis, 'block'>;
+type TabFaultKind = FaultKind<TabTarget>;
 
 /** Blocks the victim's direct paths: to all others, or to one. */
 const BLOCK_DIRECT: TabFaultKind = {
@@ -84,7 +85,7 @@ export class TabNemesis implements NemesisTarget {
     if (this.#possibleKinds().length === 0)
       throw new Error(`The nemesis needs more tabs with an open cluster: there are ${this.members.length}.`);
     await new Promise<void>((resolve, reject) => {
-      this.#running = runNemesis<TabNemesis>(this, {
+      this.#running = runNemesis<TabTarget>(this, {
         isOver: () => this.isStopped,
         nextKinds: () => this.#possibleKinds(),
         onInjected: (_, what) => {

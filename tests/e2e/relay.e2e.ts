@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createSignalingServer } from '../../signaling/index.ts';
-import { AppTab, gather, test, type Driven } from './support/app-site.ts';
+import { gather, test, type AppTab, type Driven } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
 import { WebKit, webKitPath } from './support/webkit.ts';
 

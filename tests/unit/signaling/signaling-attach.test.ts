@@ -136,7 +136,7 @@ test.each<[string, unknown, string]>([
   [
     'an unknown option',
     { prot: 1 },
-    'the options: there is no "prot", only server, path, origins, limits, redis',
+    'the options: there is no "prot", only server, path, origins, allowedHosts, limits, redis, relay, iceServers, turnSecret, stun',
   ],
   ['no object', 5173, 'the options: expected an object, received 5173'],
   ['what is no server', { server: () => undefined }, 'server: expected a server of node:http or node:https'],

@@ -127,7 +127,7 @@ export class Ring extends LitElement {
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           ${links.map(
             ({ state, path, a, b }) =>
-              svg`<line class="${state} ${path === null ? '' : 'indirect'}" x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
+              svg`<line class=${path === null ? state : `${state} indirect`} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
           )}
         </svg>
         <canvas aria-hidden="true"></canvas>

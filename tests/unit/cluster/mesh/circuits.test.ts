@@ -262,28 +262,22 @@ describe('the server', () => {
     expect(new Set(seen).size).toBe(seen.length);
   });
 
-  type Pass = (to: string, payload: Uint8Array, from?: string) => void;
+  type Delivery = [to: string, payload: Uint8Array, from?: string];
   const flip = (payload: Uint8Array, at: number): Uint8Array =>
     payload.map((byte, place) => (place === at ? byte ^ 1 : byte));
-  /** Each gets the payloads with the messages 2 and 3 from `a` to `b`, and returns how many messages may arrive. */
-  const TRICKS: Record<string, [arrived: number, (pass: Pass, two: Uint8Array, three: Uint8Array) => void]> =
-    {
-      drops: [2, (pass, _, three) => pass('b', three)],
-      repeats: [3, (pass, two, three) => [two, two, three].forEach((each) => pass('b', each))],
-      reorders: [2, (pass, two, three) => [three, two].forEach((each) => pass('b', each))],
-      'alters the text of': [
-        2,
-        (pass, two, three) => [flip(two, 5), three].forEach((each) => pass('b', each)),
-      ],
-      'alters the type of': [
-        2,
-        (pass, two, three) => [flip(two, 0), three].forEach((each) => pass('b', each)),
-      ],
-      shortens: [2, (pass, two) => pass('b', two.subarray(0, 3))],
-      'sends back': [2, (pass, two) => pass('a', two, 'b')],
-      misdirects: [2, (pass, two, three) => [pass('c', two), pass('b', three)].length],
-      'names another sender for': [2, (pass, two, three) => [pass('b', two, 'c'), pass('b', three)].length],
-    };
+  const toB = (...payloads: Uint8Array[]): Delivery[] => payloads.map((payload) => ['b', payload]);
+  /** How many messages arrive, and what the server makes of the payloads with the messages 2 and 3 from `a` to `b`. */
+  const TRICKS: Record<string, [arrived: number, (two: Uint8Array, three: Uint8Array) => Delivery[]]> = {
+    drops: [2, (_, three) => toB(three)],
+    repeats: [3, (two, three) => toB(two, two, three)],
+    reorders: [2, (two, three) => toB(three, two)],
+    'alters the text of': [2, (two, three) => toB(flip(two, 5), three)],
+    'alters the type of': [2, (two, three) => toB(flip(two, 0), three)],
+    shortens: [2, (two) => toB(two.subarray(0, 3))],
+    'sends back': [2, (two) => [['a', two, 'b']]],
+    misdirects: [2, (two, three) => [['c', two], ...toB(three)]],
+    'names another sender for': [2, (two, three) => [['b', two, 'c'], ...toB(three)]],
+  };
 
   it.each(Object.entries(TRICKS))(
     '%s a payload: the circuit closes, and another one opens',
@@ -301,10 +295,8 @@ describe('the server', () => {
       await web.pass(10);
       web.forward = forward;
       expect(kept).toHaveLength(2);
-      trick(
-        (to, payload, from = 'a') => web.room.get(pageOf(to))?.pass(pageOf(from), payload),
-        ...(kept as [Uint8Array, Uint8Array]),
-      );
+      for (const [to, payload, from = 'a'] of trick(...(kept as [Uint8Array, Uint8Array])))
+        web.room.get(pageOf(to))?.pass(pageOf(from), payload);
       await web.pass(100);
       expect([b.links.has(link), a.mesh.connectedPages().includes(pageOf('b'))]).toEqual([false, false]);
       await web.pass(1000);
