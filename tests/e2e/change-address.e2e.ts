@@ -1,4 +1,4 @@
-import { agreedLeader, connectedTo, expect, Tab, test } from './support/fixtures.ts';
+import { agreedLeader, directTo, expect, Tab, test } from './support/fixtures.ts';
 import { ip, isOwnNetwork, repeatInOwnNetwork } from './support/own-network.ts';
 
 declare global {
@@ -40,15 +40,17 @@ test('two tabs whose address changes write again before ICE gives their connecti
     url = tab.page.url();
     tabs.push(tab);
   }
-  for (const tab of tabs) await connectedTo(tab, 1);
+  for (const tab of tabs) await directTo(tab, 1);
   const leader = await agreedLeader(tabs);
   const follower = tabs.find((tab) => tab !== leader);
   changeAddress();
   // Only the leader can confirm a write of the other tab.
   expect(await follower?.put('key', 'written', 60_000)).toMatchObject({ outcome: 'ok' });
   expect(await leader.get('key')).toEqual({ outcome: 'ok', value: 'written' });
-  for (const { page } of tabs) {
-    const states = await page.evaluate(() => window.iceStates);
+  for (const tab of tabs) {
+    // The relay may have carried that write.
+    await directTo(tab, 1);
+    const states = await tab.page.evaluate(() => window.iceStates);
     expect(states.filter((state) => state === 'connected').length).toBeGreaterThan(1);
     expect(states).not.toContain('failed');
   }
