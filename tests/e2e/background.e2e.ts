@@ -1,5 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { agreedLeader, connectedTo, expect, openCluster, test, type Tab, goTo } from './support/fixtures.ts';
+import {
+  agreedLeader,
+  connectedTo,
+  directTo,
+  expect,
+  openCluster,
+  test,
+  type Tab,
+  goTo,
+} from './support/fixtures.ts';
 import { shareCluster, shareRealCluster } from './support/shared-cluster.ts';
 import { missingWrites, Writer } from './support/writer.ts';
 
@@ -145,7 +154,7 @@ test.describe('where two of the tabs are hidden:', () => {
   test('a frozen tab and a busy one keep their connections', async () => {
     const tabs = await cluster.tabs();
     for (const tab of tabs) {
-      await connectedTo(tab, 2);
+      await directTo(tab, 2);
       await tab.page.evaluate(() => {
         globalThis.connectionsMade = 0;
         window.RTCPeerConnection = class extends RTCPeerConnection {
