@@ -16,11 +16,11 @@ const KB = 1024;
  * commit.
  */
 const USUAL_KB = {
-  page: 105.1,
-  worker: 92.2,
-  both: 197.3,
-  library: 59.5,
-  'library worker': 74.2,
+  page: 105.4,
+  worker: 93.4,
+  both: 198.8,
+  library: 59.7,
+  'library worker': 75.6,
   'OPFS on demand': 11.1,
 };
 const ROOM = 1.05;
