@@ -75,7 +75,7 @@ export type {
   Writable,
 } from './data/schemas.ts';
 export type { IceProblem, IceReport } from './mesh/ice-report.ts';
-export type { PathKind } from './mesh/path.ts';
+export type { LinkChannel, PathKind } from './mesh/path.ts';
 export type { Diagnosis, LinkDiagnosis, NodeDiagnosis, StorageDiagnosis } from './diagnosis.ts';
 export type { LogEvent, LogFields, Logger, LogLevel } from './logger.ts';
 export type { AskForIceServers } from './mesh/ice-servers.ts';
