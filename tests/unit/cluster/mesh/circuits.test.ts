@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { IceServers } from '../../../../src/cluster/mesh/ice-servers.ts';
 import { OWN_READS } from '../../../../src/cluster/mesh/messages.ts';
 import { Neighbourhood } from '../../../../src/cluster/mesh/neighbourhood.ts';
+import { missingPermission } from '../../../../src/cluster/mesh/network-permission.ts';
 import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
 import { MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
@@ -214,6 +215,23 @@ describe('a circuit opens', () => {
     expect(new Set(z.connections.map(({ other }) => other?.owner)).size).toBe(10);
   });
 
+  it('once, although the attempt at WebRTC fails meanwhile', async () => {
+    web.hasInterface = false;
+    delayRelay(1000);
+    const [, b] = [web.open('a'), web.open('b')];
+    await web.pass(3400);
+    expect([b.peers, b.mesh.peers()[0]?.failures]).toEqual([{ a: 'server' }, 1]);
+  });
+
+  it('and still introduces other pages after an attempt at WebRTC has failed', async () => {
+    web.hasPath = (from, to) => from !== 'a' && to !== 'a';
+    const [a, , c] = [web.open('a'), web.open('b'), web.open('c', { relay: false })];
+    await web.pass(1400);
+    c.mesh.leaveRoom();
+    await web.pass(16_000);
+    expect(Object.keys(a.peers)).toEqual(['b', 'c']);
+  });
+
   it('never between pages of one browser', async () => {
     const [a] = [web.open('a'), web.open('b', { browser: 'a' })];
     await web.pass(1400);
@@ -335,9 +353,9 @@ describe('the server', () => {
     const [a, b] = await relayed();
     const links = [a.linkTo(b), b.linkTo(a)] as const;
     web.forward = (from, to, payload) => from === pageOf('a') && to.pass(from, payload);
-    await web.pass(9000);
+    await web.pass(14_000);
     expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([true, true]);
-    await web.pass(6100);
+    await web.pass(1100);
     expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([false, false]);
   });
 
@@ -370,6 +388,13 @@ describe('the credit window', () => {
       upTo(200),
       0,
     ]);
+  });
+
+  it('gives credit back for many small frames', async () => {
+    const [a, b] = await relayed();
+    for (let sent = 0; sent < 400; sent += 1) sendFrame(a, b, new Uint8Array(200));
+    await web.pass(200);
+    expect(b.frames).toHaveLength(400);
   });
 
   it('grows on a long path, up to 512 KiB in flight', async () => {
@@ -513,6 +538,10 @@ describe('a page tells why WebRTC does not open', () => {
     const [, b] = await relayed();
     await web.pass(2000);
     expect(b.mesh.peers()[0]?.ice?.problem).toBe('local-network-permission');
+    expect(missingPermission(b.mesh.peers())).toBeNull();
+    web.stopServer();
+    await web.pass(50);
+    expect(missingPermission(b.mesh.peers())).toBe('prompt');
   });
 });
 

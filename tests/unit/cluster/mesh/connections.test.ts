@@ -293,6 +293,32 @@ describe('a connection is replaced', () => {
     ]);
   });
 
+  it('although it closes first, and the server no longer lists the other page', async () => {
+    const [a, b] = await connected();
+    const first = b.endTo(a);
+    await web.pass(1000);
+    web.hasPath = () => false;
+    first.setIceState('disconnected');
+    b.mesh.onLink({ type: 'silent', link: b.linkTo(a) });
+    await web.pass(100);
+    a.mesh.leaveRoom();
+    await web.pass(50);
+    first.setIceState('failed');
+    await web.pass(50);
+    web.hasPath = () => true;
+    b.connections.at(-1)?.connect();
+    await web.pass(50);
+    expect([a.peers, b.peers, b.connections.length]).toEqual([{ b: 'direct' }, { a: 'direct' }, 2]);
+  });
+
+  it('after a request to dial, of which a page makes eight at once', async () => {
+    web.isRelayed = () => false;
+    for (const name of 'bcdefghijk') web.open(name, { isWanted: () => false });
+    web.open('a', { isWanted: () => true });
+    await web.pass(2500);
+    expect(web.sent.filter(({ type }) => type === 'relay')).toHaveLength(8);
+  });
+
   const SIGNS = {
     ice: (page: MeshPage, other: MeshPage) => page.endTo(other).setIceState('disconnected'),
     recovered: (page: MeshPage, other: MeshPage) => page.endTo(other).setIceState('connected'),
