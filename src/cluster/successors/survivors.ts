@@ -29,6 +29,8 @@ const SURVEY_MS = 3000;
 const FOUNDER_MS = 20_000;
 /** The first part of a large state takes a while to copy. */
 const PART_MS = 30_000;
+/** News that returns to a tab within this time is an echo. */
+const ECHO_MS = 10_000;
 
 const NO_ANSWER = 'The tab with the newest data does not answer. Try again.';
 
@@ -52,6 +54,8 @@ export class Survivors {
   #foundingElsewhereUntil = 0;
   /** What this tab has last told the others about a fork. */
   #toldFork: boolean | null = null;
+  /** When this tab passed on each recent message. */
+  readonly #passedOn = new Map<string, number>();
   readonly #answers = new Map<string, MessageOf<'survivor'>>();
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
   /** The copy that another tab is fetching. */
@@ -103,24 +107,33 @@ export class Survivors {
 
   /** Notes that another cluster with the same past has a quorum, or no longer has. Other tabs hear of a change. */
   setForked(isForked: boolean, twin: string | null = null): void {
-    const { run, mesh } = this.deps;
+    const { run } = this.deps;
     const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
     this.#toldFork = isForked;
     run.lineage.setForked(isForked);
     if (twin !== null) run.lineage.setTwin(twin);
-    if (isNews) tellAll(mesh, { type: 'fork', isOver: !isForked, twin });
+    if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });
   }
 
   /** A successor that has a quorum now replaces one of which other tabs have only told. */
   #onSuccessor({ secret, base, isLive }: MessageOf<'successor'>): void {
-    const { run, mesh } = this.deps;
+    const { run } = this.deps;
     const { successor, fork } = run.lineage;
     if (secret === fork?.secret) {
       if (isLive) run.lineage.setForked(true);
     } else if (successor === null || (isLive && secret !== successor.secret)) {
       run.lineage.setSuccessor({ secret, base });
-      tellAll(mesh, { type: 'successor', secret, base, isLive: false });
+      this.#passOn({ type: 'successor', secret, base, isLive: false });
     }
+  }
+
+  /** Two pieces of news that replace each other would circle among the tabs for ever, so a tab passes on no echo. */
+  #passOn(message: MessageOf<'successor' | 'fork'>): void {
+    for (const [text, at] of this.#passedOn) if (this.#now - at > ECHO_MS) this.#passedOn.delete(text);
+    const text = JSON.stringify(message);
+    if (this.#passedOn.has(text)) return;
+    this.#passedOn.set(text, this.#now);
+    tellAll(this.deps.mesh, message);
   }
 
   /**
