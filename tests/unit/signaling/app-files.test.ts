@@ -146,6 +146,18 @@ test('pages under any public name get the relay and the configured TURN server, 
   expect(await get('/healthz', { host: 'quiz.example' })).toMatchObject({ status: 200 });
 });
 
+test('limits that are given take precedence over the configuration', async () => {
+  const limited = await startServer({ ...options, limits: { peersPerRoom: 1 } });
+  try {
+    await (await sendJoin(limited, 'alice-0123456789abcdef', {})).next();
+    expect(await (await sendJoin(limited, 'bob-0123456789abcdef', {})).next()).toMatchObject({
+      code: 'room-full',
+    });
+  } finally {
+    await limited.close();
+  }
+});
+
 test.each([
   ['build', null, 'build does not exist: build the app first'],
   ['.', null, 'has no index.html'],

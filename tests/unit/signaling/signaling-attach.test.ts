@@ -138,6 +138,7 @@ test.each<[string, unknown, string]>([
     { prot: 1 },
     'the options: there is no "prot", only server, path, origins, allowedHosts, limits, redis, relay, iceServers, turnSecret, stun',
   ],
+  ['an empty list of paths', { path: [] }, 'path: expected a path'],
   ['no object', 5173, 'the options: expected an object, received 5173'],
   ['what is no server', { server: () => undefined }, 'server: expected a server of node:http or node:https'],
   [
