@@ -6,7 +6,7 @@ import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
 import { AppFiles, isInside } from './app-files.ts';
 import { PageFiles } from './files.ts';
-import { type Log, textLog } from './log.ts';
+import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
 import { answer, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
@@ -243,8 +243,4 @@ function boundPort(server: Server): number {
 
 function isCode(error: unknown, code: string): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -19,3 +19,7 @@ export const jsonLog: Log = {
 function lineOf(level: string, message: string, facts: object = {}): string {
   return JSON.stringify({ time: new Date().toISOString(), level, message, ...facts });
 }
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -6,7 +6,7 @@ import { type Certificate, certificateFor } from './certificate.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
 import { MissingClient } from './redis.ts';
 import { SIGNALING_PATH } from './protocol.ts';
-import { jsonLog, type Log, textLog } from './log.ts';
+import { jsonLog, type Log, messageOf, textLog } from './log.ts';
 
 /** The options of the command line, and the places of the command's files. */
 export interface ServeOptions extends Omit<StartOptions, 'help'> {
@@ -66,7 +66,7 @@ async function findCertificate({ here, elsewhere }: Reach, directory: string): P
   try {
     return await certificateFor(names, { directory, nowMs: Date.now() });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new StartProblem(
       `A certificate cannot be made, because ${basename(directory)}/ cannot be used: ${reason}`,
     );

@@ -8,7 +8,7 @@ import { parseJson } from '../src/text/json.ts';
 import { TextError } from '../src/text/place.ts';
 import { Admission, originOf } from './admission.ts';
 import { type IceSettings, withCredentials } from './ice.ts';
-import { type Log, textLog } from './log.ts';
+import { type Log, messageOf, textLog } from './log.ts';
 import { checkOptions, type SignalingOptions } from './options.ts';
 import { Server } from './server.ts';
 
@@ -143,7 +143,7 @@ export function readConfig(file: string | null, turnSecret: string | null = null
     return parseConfig(parseJson(decodeText(readFileSync(file))), turnSecret);
   } catch (error) {
     const reason = error instanceof TextError ? 'not JSON' : 'cannot be read';
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     return { ok: false, problems: [`${basename(file)}: ${reason}: ${message}`] };
   }
 }

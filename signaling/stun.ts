@@ -2,6 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import type { StunCounts } from './counts.ts';
+import { messageOf } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
 import { bindingResponse, isBindingRequest } from './stun-messages.ts';
 
@@ -29,8 +30,7 @@ export class StunResponder {
         await this.#bind(port, '0.0.0.0');
       });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`STUN cannot listen on UDP port ${port}: ${reason}`, { cause: error });
+      throw new Error(`STUN cannot listen on UDP port ${port}: ${messageOf(error)}`, { cause: error });
     }
   }
 

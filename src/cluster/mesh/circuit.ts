@@ -1,10 +1,11 @@
 import { assert } from '../../core/assert.ts';
 import { concatenate } from '../../core/bytes.ts';
 import { createId } from '../../runtime/base64url.ts';
+import { MAX_BUFFERED_BYTES } from '../../transport/data-channel.ts';
 import { MAX_FRAME_BYTES } from '../../transport/link.ts';
 import type { PortMessage } from '../../transport/port.ts';
 import { CreditWindow } from './credit-window.ts';
-import { MAX_BUFFERED_BYTES, Path } from './path.ts';
+import { Path } from './path.ts';
 import { deriveCircuitKey, type ClusterKeys, type Envelope } from './secret.ts';
 
 /**

@@ -1,6 +1,7 @@
+import { MAX_BUFFERED_BYTES } from '../../transport/data-channel.ts';
 import { PART_CHARS, type Readable } from './messages.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
-import { MAX_BUFFERED_BYTES, type Path } from './path.ts';
+import type { Path } from './path.ts';
 
 /** What it needs of a path. */
 export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedBytes' | 'sendControl'>;

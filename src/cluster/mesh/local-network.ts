@@ -45,8 +45,8 @@ export class LocalNetwork {
     this.#post({ type: 'close', from: this.self, to: page, link });
   }
 
-  /** Calls back when the page is gone. The returned function cancels this. */
-  onGone(page: string, callback: () => void): () => void {
+  /** Calls back when the page is gone. */
+  onGone(page: string, callback: () => void): void {
     const controller = new AbortController();
     this.#watching.add(controller);
     navigator.locks
@@ -55,10 +55,6 @@ export class LocalNetwork {
         callback();
       })
       .catch(ignoreAbort);
-    return () => {
-      controller.abort();
-      this.#watching.delete(controller);
-    };
   }
 
   close(): void {

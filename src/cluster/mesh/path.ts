@@ -7,9 +7,6 @@ export type PathKind = 'direct' | 'turn' | 'server' | 'local';
 /** How frames get to the node's worker. `worker`: it owns the data channel. `relay`: they pass through the page. */
 export type LinkChannel = 'worker' | 'relay' | 'local';
 
-/** A path takes no more than this at once. Chromium closes a channel whose buffer exceeds 16 MB. */
-export const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
-
 /**
  * One way to another page. It carries that page's control messages, and the link between the two nodes. Each of the two is
  * reliable and ordered until the path closes. The owner sets the handlers in the task that creates the path.
