@@ -73,7 +73,10 @@ module.exports = {
       name: 'one-seam',
       comment: 'Code on top of the library uses its public entry and its seam. Only mutants reach inside.',
       severity: 'error',
-      from: { path: '^src/', pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/mutants\\.ts$'] },
+      from: {
+        path: '^(src|bench|mutate|scripts)/',
+        pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/mutants\\.ts$'],
+      },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|extend)\\.ts$' },
     },
     {
@@ -116,8 +119,15 @@ module.exports = {
     {
       name: 'no-tests-in-production',
       severity: 'error',
-      from: { path: '^(src|signaling)/' },
+      from: { path: '^(src|signaling|bench|mutate|scripts)/' },
       to: { path: '^tests/', dependencyTypesNot: ['npm'] },
+    },
+    {
+      name: 'checkout-tools-are-not-shipped',
+      comment: 'The benchmarks and mutation testing exist only in a checkout.',
+      severity: 'error',
+      from: { path: '^(src|signaling|scripts)/' },
+      to: { path: '^(bench|mutate)/' },
     },
     {
       name: 'no-development-packages-in-the-server',

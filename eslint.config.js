@@ -67,7 +67,13 @@ export default tseslint.config(
     rules: { 'lab/texts-apart': 'error' },
   },
   {
-    files: ['signaling/**/*.ts', 'src/tools/cli/**/*.ts', 'scripts/**/*.mjs'],
+    files: [
+      'signaling/**/*.ts',
+      'src/tools/cli/**/*.ts',
+      '{bench,mutate}/main.ts',
+      'scripts/screenshots.ts',
+      'scripts/**/*.mjs',
+    ],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
     rules: { 'no-console': 'off' },
   },

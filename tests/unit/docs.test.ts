@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const FOLDERS = ['docs', 'scripts', 'signaling', 'src', 'tests'];
+const FOLDERS = ['bench', 'docs', 'mutate', 'scripts', 'signaling', 'src', 'tests'];
 const PATHS = [
   ...readdirSync(ROOT),
   ...FOLDERS.flatMap((folder) =>

@@ -17,9 +17,15 @@ export interface CommandResult {
   readonly err: string;
 }
 
+/** The source file of `npm run NAME`. */
+const entryOf = (name: string): string =>
+  ['bench', 'mutate'].includes(name) ? `${name}/main.ts` : `src/tools/cli/${name}.ts`;
+
 /** The arguments with which Node runs what `npm run NAME` does. */
 export const commandLine = (name: string, args: readonly string[]): string[] => [
-  ...['--import', 'tsx', `src/tools/cli/${name}.ts`],
+  '--import',
+  'tsx',
+  entryOf(name),
   ...args,
 ];
 
@@ -43,7 +49,7 @@ async function bundle(name: string): Promise<string> {
   const file = join(BUNDLES, `${name}.js`);
   const own = join(BUNDLES, `${name}-${process.pid}.js`);
   await build({
-    ...{ absWorkingDir: ROOT, entryPoints: [`src/tools/cli/${name}.ts`], outfile: own },
+    ...{ absWorkingDir: ROOT, entryPoints: [entryOf(name)], outfile: own },
     ...{ bundle: true, packages: 'external', platform: 'node', format: 'esm', logLevel: 'error' },
     // They find the project by their own place.
     external: [join(ROOT, 'scripts/*')],

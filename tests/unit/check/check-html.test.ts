@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { operationsOf, type HistoryEvent } from '../../../src/check/history.ts';
 import { checkOperations } from '../../../src/check/linearizability.ts';
 import { renderHtml } from '../../../src/check/visualize.ts';
-import { drawHistory } from '../../../src/tools/bench/history.ts';
+import { drawHistory } from '../../../bench/history.ts';
 import { linearizableHistory, mutated } from '../../support/brute-force.ts';
 
 function page(file: string, events: readonly HistoryEvent[]): string {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { operationsOf, type HistoryEvent, type Operation } from '../../../src/check/history.ts';
 import { checkOperations, type CheckOptions, type Failure } from '../../../src/check/linearizability.ts';
-import { drawHistory } from '../../../src/tools/bench/history.ts';
+import { drawHistory } from '../../../bench/history.ts';
 import {
   faultOf,
   isLinearizableByBruteForce,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { NotFormedError } from '../../../src/tools/bench/app-tabs.ts';
-import { ElectionCounter } from '../../../src/tools/bench/app/elections.ts';
-import type { Lab } from '../../../src/tools/bench/lab.ts';
-import { badNetwork } from '../../../src/tools/bench/network.ts';
+import { NotFormedError } from '../../../bench/app-tabs.ts';
+import { ElectionCounter } from '../../../bench/app/elections.ts';
+import type { Lab } from '../../../bench/lab.ts';
+import { badNetwork } from '../../../bench/network.ts';
 
 it('a follower loses its leader once, however long it has none', () => {
   const counter = new ElectionCounter();

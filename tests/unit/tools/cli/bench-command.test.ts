@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { inPairs } from '../../../../src/tools/bench/against.ts';
-import { interleave, rowOf, type Row } from '../../../../src/tools/bench/benchmark.ts';
-import { BENCHMARKS } from '../../../../src/tools/bench/catalog.ts';
-import { keys } from '../../../../src/tools/bench/keys.ts';
-import type { Lab } from '../../../../src/tools/bench/lab.ts';
-import { comparisonOf, tableOf, type Results } from '../../../../src/tools/bench/report.ts';
-import { save } from '../../../../src/tools/bench/save.ts';
+import { inPairs } from '../../../../bench/against.ts';
+import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
+import { BENCHMARKS } from '../../../../bench/catalog.ts';
+import { keys } from '../../../../bench/keys.ts';
+import type { Lab } from '../../../../bench/lab.ts';
+import { comparisonOf, tableOf, type Results } from '../../../../bench/report.ts';
+import { save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };

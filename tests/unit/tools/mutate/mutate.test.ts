@@ -12,14 +12,14 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished } from 'vitest';
-import { AREAS } from '../../../../src/tools/mutate/areas.ts';
-import { typeCheckOf } from '../../../../src/tools/mutate/compiler.ts';
-import { applyEdit, editsOf, shuffled } from '../../../../src/tools/mutate/edits.ts';
-import { runLimited } from '../../../../src/tools/mutate/limited-process.ts';
-import { PROBE, withProbes } from '../../../../src/tools/mutate/probes.ts';
-import { Sources } from '../../../../src/tools/mutate/sources.ts';
-import { planOf } from '../../../../src/tools/mutate/suites.ts';
-import { Trials } from '../../../../src/tools/mutate/trial.ts';
+import { AREAS } from '../../../../mutate/areas.ts';
+import { typeCheckOf } from '../../../../mutate/compiler.ts';
+import { applyEdit, editsOf, shuffled } from '../../../../mutate/edits.ts';
+import { runLimited } from '../../../../mutate/limited-process.ts';
+import { PROBE, withProbes } from '../../../../mutate/probes.ts';
+import { Sources } from '../../../../mutate/sources.ts';
+import { planOf } from '../../../../mutate/suites.ts';
+import { Trials } from '../../../../mutate/trial.ts';
 
 it.each([
   ['if (a < b) f();', ['if (true) f();', 'if (false) f();', 'if (a <= b) f();']],

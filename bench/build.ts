@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { build } from 'vite';
+import { ROOT } from '../scripts/setup.mjs';
+import { LIBRARY_ENTRY } from './earlier.ts';
+
+const HERE = join(ROOT, 'bench');
+
+/** Builds the page from the sources in `root`, because dist/ may be older. */
+export async function buildProduct(root: string, outDir: string): Promise<void> {
+  await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
+}
+
+/** `floor`: tabs without Raft. `app`: tabs of an app that has nothing but the library. */
+export type BenchPage = 'floor' | 'app';
+
+/** The page is always this checkout's. It gets the library from the sources in `root`. */
+export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
+  await build({
+    ...{ root: join(HERE, page), configFile: false, logLevel: 'error' },
+    resolve: { alias: { '../../src/cluster/index.ts': join(root, LIBRARY_ENTRY) } },
+    // An earlier library may lack calls that only other benchmarks use.
+    build: {
+      outDir,
+      emptyOutDir: true,
+      target: 'es2022',
+      rolldownOptions: { shimMissingExports: root !== ROOT },
+    },
+    worker: { format: 'es' },
+  });
+}
+
+/** Builds the script that a page runs during a measurement, and returns its text. */
+export async function buildLoad(): Promise<string> {
+  const built = await build({
+    ...{ root: join(HERE, 'load'), configFile: false, logLevel: 'error' },
+    build: {
+      ...{ write: false, target: 'es2022' },
+      lib: { entry: 'page.ts', formats: ['iife'], name: 'benchScript' },
+    },
+  });
+  const outputs = (Array.isArray(built) ? built : [built]).flatMap((one) =>
+    'output' in one ? one.output : [],
+  );
+  const chunk = outputs.find((output) => output.type === 'chunk');
+  if (chunk === undefined) throw new Error('Vite has made no script of page.ts.');
+  return chunk.code;
+}

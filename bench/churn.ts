@@ -1,0 +1,88 @@
+import type { Page } from 'playwright';
+import { runMeeting, type MeetingPolicy, type MeetingResult } from '../src/sim/tabs/meeting.ts';
+import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+
+const POLICIES: readonly MeetingPolicy[] = [
+  { quorum: 'fixed', voters: 3 },
+  { quorum: 'dynamic', voters: 3 },
+  { quorum: 'dynamic', voters: 5 },
+];
+const MEETINGS = { count: 100, durationMs: 3_600_000 };
+const MEETINGS_IF_QUICK = { count: 1, durationMs: 300_000 };
+/** A longer outage is no election: the quorum was lost. */
+const LOST_MS = 30_000;
+const DEPARTURES = 10;
+/** Time for some writes before the leader goes. */
+const LEAD_MS = 500;
+
+export const churn: Benchmark = {
+  name: 'churn',
+  about:
+    'people come and go: the time without writes in simulated meetings, and the pause after a leader’s tab closes',
+  isLong: true,
+  note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
+on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap
+of more than 250 ms counts as an outage. Quiet stretches are skipped.
+
+The last row is measured in real tabs of three people, each in a browser context of its own, which keeps IndexedDB in memory.`,
+  run: async (context) => {
+    const pause = await pauseAfterLeader(context);
+    const rows: Row[] = [];
+    for (const policy of POLICIES) rows.push(...(await meetings(context, policy)));
+    return [...rows, pause];
+  },
+};
+
+async function meetings(
+  { isQuick, checkInterrupt, tell }: BenchContext,
+  policy: MeetingPolicy,
+): Promise<Row[]> {
+  const { count, durationMs } = isQuick ? MEETINGS_IF_QUICK : MEETINGS;
+  const name = `${policy.quorum}, ${policy.voters} voters`;
+  const results: MeetingResult[] = [];
+  for (let seed = 1; seed <= count; seed += 1) {
+    checkInterrupt();
+    results.push(await runMeeting(seed, policy, durationMs));
+    if (seed % 10 === 0) tell(`${name}: ${seed} of ${count} meetings`);
+  }
+  const outageMs = results.reduce((sum, result) => sum + result.outageMs, 0);
+  const { length: lost } = results.filter(({ longestOutageMs }) => longestOutageMs > LOST_MS);
+  return [
+    rowOf('churn', {
+      ...{ figure: `${name}: time in which those present cannot write`, unit: '%' },
+      values: [(100 * outageMs) / (count * durationMs)],
+      aim: { bound: 'at most', limit: 0.1, of: 'value' },
+    }),
+    rowOf('churn', {
+      figure: `${name}: with an outage of more than 30 s`,
+      unit: 'meetings',
+      values: [lost],
+    }),
+  ];
+}
+
+async function pauseAfterLeader({ lab, isQuick, checkInterrupt }: BenchContext): Promise<Row> {
+  const browser = await lab.browser();
+  const measure = async (end: (leader: Page) => Promise<void>): Promise<number> => {
+    checkInterrupt();
+    const tabs = await lab.openApp('people');
+    try {
+      await tabs.follower.evaluate(() => window.app.keepWriting());
+      await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
+      await end(tabs.leader);
+      return await tabs.follower.evaluate(() => window.app.longestPause());
+    } finally {
+      await tabs.close();
+    }
+  };
+  const [closed, killed]: [number[], number[]] = [[], []];
+  while (closed.length < (isQuick ? 1 : DEPARTURES)) {
+    killed.push(await measure((leader) => browser.crash(leader)));
+    closed.push(await measure((leader) => leader.close()));
+  }
+  return rowOf('churn', {
+    ...{ figure: 'the pause after the leader’s tab closes', unit: 'ms', values: closed },
+    floor: { what: 'after it is killed', values: killed },
+    aim: { bound: 'at most', limit: 0.2 },
+  });
+}

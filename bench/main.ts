@@ -1,0 +1,213 @@
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { ROOT } from '../scripts/setup.mjs';
+import { against } from './against.ts';
+import type { BenchContext, Benchmark, Row } from './benchmark.ts';
+import { BENCHMARKS } from './catalog.ts';
+import { findCommit, type Commit } from './earlier.ts';
+import type { Lab } from './lab.ts';
+import { comparisonOf, machine, tableOf, type Results } from './report.ts';
+import { messageOf } from '../src/core/error-text.ts';
+import { parseJson } from '../src/text/json.ts';
+import { readWhole } from '../src/tools/cli/read-text.ts';
+import { durationOf, exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
+
+const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
+const COMPARABLE = BENCHMARKS.filter(({ comparison }) => comparison !== undefined);
+
+const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save] [NAME...]]
+       npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [NAME...]
+
+Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
+the median of its runs, with their range. Beside it is its baseline, such as the same tabs without Raft. Both
+are measured alternately in the same browser.
+
+${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
+
+Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the other.
+
+  --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
+  --runs N        the number of runs for each figure (default: 7; with --quick: 3)
+  --duration TIME the length of one run of a load, such as 1s (default: 1500ms; with --quick: 300ms)
+  --json          print one JSON object instead of the table (with npm run -s, nothing else)
+  --compare FILE  add the ratio of each figure to the one in FILE, which --json wrote
+  --save          write the results, a page and its charts to docs/performance, after each benchmark; saved
+                  results of benchmarks that did not run stay
+  --against COMMIT
+                  build COMMIT in a temporary folder, with this checkout's packages, and run the same writes in both
+                  builds in turn. The ratio is this checkout's figure divided by the commit's, for each pair of runs.
+                  Both builds use the library, or the lab if COMMIT has no library. Needs git.
+                  It compares ${namesOf(COMPARABLE)}; without a NAME, all of them
+  --help          print this text
+
+It builds the page first. Progress goes to standard error.
+Exit status: 0 success; 1 a benchmark failed; 2 bad usage; 130 interrupted.`;
+
+interface Options {
+  readonly chosen: readonly Benchmark[];
+  readonly isQuick: boolean;
+  readonly runs: number;
+  readonly durationMs: number;
+  readonly json: boolean;
+  readonly before: Results | null;
+  readonly commit: Commit | null;
+  readonly isSaved: boolean;
+}
+
+const STARTED_AT = new Date().toISOString();
+
+let isInterrupted = false;
+
+process.exitCode = await exitStatusOf('bench', main);
+
+async function main(): Promise<number> {
+  const options = readOptions();
+  if (options === null) {
+    console.log(HELP);
+    return 0;
+  }
+  const { rows, hasFailed } = await inLab((lab) => runAll(lab, options));
+  if (isInterrupted) {
+    tell('interrupted');
+    return 130;
+  }
+  report(rows, options);
+  return hasFailed ? 1 : 0;
+}
+
+/** Loads the browser and the bundler only when something is measured. */
+async function inLab<T>(use: (lab: Lab) => Promise<T>): Promise<T> {
+  const { Lab } = await import('./lab.ts');
+  const lab = new Lab(tell);
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.once(signal, () => {
+      isInterrupted = true;
+      // This ends the running benchmark, because its calls to the browser fail.
+      void lab.close();
+    });
+  try {
+    return await use(lab);
+  } finally {
+    await lab.close();
+  }
+}
+
+/** Returns null for `--help`. */
+function readOptions(): Options | null {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      quick: { type: 'boolean', default: false },
+      runs: { type: 'string' },
+      duration: { type: 'string' },
+      json: { type: 'boolean', default: false },
+      compare: { type: 'string' },
+      against: { type: 'string' },
+      save: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
+    },
+  });
+  if (values.help) return null;
+  if (values.save && values.quick) throw new UsageError('--save: what --quick measures is not worth keeping');
+  const isAgainst = values.against !== undefined;
+  if (isAgainst && (values.save || values.compare !== undefined))
+    throw new UsageError('--against cannot be combined with --save or --compare');
+  return {
+    chosen: choose(positionals, isAgainst),
+    isQuick: values.quick,
+    runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
+    durationMs: durationOf('--duration', values.duration ?? (values.quick ? '300ms' : '1500ms'), 300, 60_000),
+    json: values.json,
+    before: values.compare === undefined ? null : readResults(values.compare),
+    commit: values.against === undefined ? null : findCommit(values.against),
+    isSaved: values.save,
+  };
+}
+
+function choose(names: readonly string[], isAgainst: boolean): readonly Benchmark[] {
+  if (names.length === 0) return isAgainst ? COMPARABLE : BENCHMARKS.filter(({ isLong }) => !isLong);
+  const chosen = [...new Set(names)].map(benchmarkNamed);
+  const others = isAgainst ? chosen.filter((benchmark) => !COMPARABLE.includes(benchmark)) : [];
+  if (others.length > 0)
+    throw new UsageError(`--against cannot compare ${namesOf(others)}, only ${namesOf(COMPARABLE)}`);
+  return chosen;
+}
+
+function namesOf(benchmarks: readonly Benchmark[]): string {
+  return benchmarks.map(({ name }) => name).join(', ');
+}
+
+function benchmarkNamed(name: string): Benchmark {
+  const benchmark = BENCHMARKS.find((other) => other.name === name);
+  if (benchmark !== undefined) return benchmark;
+  throw new UsageError(`There is no benchmark "${name}", only ${namesOf(BENCHMARKS)}.`);
+}
+
+function readResults(file: string): Results {
+  try {
+    const results = parseJson(readWhole(file)) as Results;
+    if (Array.isArray(results.rows)) return results;
+  } catch (error) {
+    throw new UsageError(`--compare: ${file} cannot be read: ${messageOf(error)}`);
+  }
+  throw new UsageError(`--compare: ${file} holds no results from npm run bench -- --json`);
+}
+
+/** Runs the chosen benchmarks. If one fails, the others still run. */
+async function runAll(
+  lab: Lab,
+  { chosen, isQuick, runs, durationMs, commit, isSaved }: Options,
+): Promise<{ rows: Row[]; hasFailed: boolean }> {
+  const rows: Row[] = [];
+  let hasFailed = false;
+  for (const benchmark of chosen) {
+    const { name, run } = benchmark;
+    const context: BenchContext = {
+      ...{ isQuick, runs, lab, durationMs },
+      tell: (text) => tell(`${name}: ${text}`),
+      checkInterrupt: () => {
+        if (isInterrupted) throw new Error('interrupted');
+      },
+    };
+    context.tell('begins');
+    const begun = performance.now();
+    try {
+      rows.push(...(await (commit === null ? run(context) : against(context, benchmark, commit))));
+      context.tell(`took ${Math.round((performance.now() - begun) / 1000)} s`);
+    } catch (error) {
+      if (isInterrupted) break;
+      hasFailed = true;
+      context.tell(`failed: ${messageOf(error)}`);
+      continue;
+    }
+    // An interrupted run keeps what it has measured.
+    if (isSaved) await saveResults(resultsOf(rows, isQuick));
+  }
+  return { rows, hasFailed };
+}
+
+function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
+  const measured = STARTED_AT.slice(0, 10);
+  return {
+    machine: machine(),
+    startedAt: STARTED_AT,
+    isQuick,
+    rows: rows.map((row) => ({ ...row, measured })),
+  };
+}
+
+function report(rows: readonly Row[], { isQuick, json, before, commit }: Options): void {
+  const results = resultsOf(rows, isQuick);
+  const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
+  if (json) console.log(JSON.stringify(results, null, 2));
+  else console.log([results.machine, '', ...table].join('\n'));
+}
+
+async function saveResults(results: Results): Promise<void> {
+  const { save } = await import('./save.ts');
+  await save(join(ROOT, 'docs/performance'), results, BENCHMARKS);
+}
+
+function tell(text: string): void {
+  console.error(text);
+}

@@ -1,0 +1,31 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import sirv from 'sirv';
+import { createSignalingServer } from '../signaling/index.ts';
+
+export interface PageServer {
+  readonly url: string;
+  close(): Promise<void>;
+}
+
+export async function servePage(directory: string): Promise<PageServer> {
+  const files = sirv(directory);
+  const server = createServer((request, response) => {
+    // The clocks of isolated pages have a resolution of 5 µs, those of others 100 µs.
+    response.setHeader('Cross-Origin-Opener-Policy', 'same-origin');
+    response.setHeader('Cross-Origin-Embedder-Policy', 'require-corp');
+    files(request, response);
+  });
+  const signaling = createSignalingServer({ server });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: `http://localhost:${port}/`,
+    close: async () => {
+      await signaling.close();
+      const closed = new Promise((resolve) => server.close(resolve));
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+}

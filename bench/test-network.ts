@@ -1,0 +1,51 @@
+import { createTestNetwork } from '../src/testing/index.ts';
+import { interleave, rowOf, type BenchContext, type Benchmark } from './benchmark.ts';
+
+export const testNetwork: Benchmark = {
+  name: 'test-network',
+  about: 'three tabs, a write and a failover in tabraft/testing, beside the same in real tabs',
+  note: `The leader's tab crashes. The browser is running already. The first test of a process also pays for the JIT compiler, and
+the import of the kit is not counted.`,
+  run: async (context) => {
+    let seed = 0;
+    const simulated = (): Promise<number> => timed(() => inSimulatedTabs((seed += 1)));
+    const first = await simulated();
+    await (await context.lab.openApp('people')).close(); // starts the browser and builds the page
+    const { floors, values } = await interleave(context, () => timed(() => inRealTabs(context)), simulated);
+    const common = {
+      unit: 'ms',
+      floor: { what: 'real tabs', values: floors },
+      aim: { bound: 'at most', limit: 0.1 },
+    } as const;
+    return [
+      rowOf('test-network', { ...common, figure: 'a test', values }),
+      rowOf('test-network', { ...common, figure: 'the first test of a process', values: [first] }),
+    ];
+  },
+};
+
+/** `work` resolves with what cleans up after it, which is not counted. */
+async function timed(work: () => Promise<() => unknown>): Promise<number> {
+  const start = performance.now();
+  const cleanUp = await work();
+  const elapsedMs = performance.now() - start;
+  await cleanUp();
+  return elapsedMs;
+}
+
+async function inSimulatedTabs(seed: number): Promise<() => void> {
+  const network = createTestNetwork({ seed });
+  const [leader, follower] = await network.openTabs(3, { app: 'bench' });
+  await follower.cluster.put('key', 'before');
+  await leader.crash();
+  await follower.cluster.put('key', 'after');
+  return () => network.close();
+}
+
+async function inRealTabs({ lab }: BenchContext): Promise<() => Promise<void>> {
+  const tabs = await lab.openApp('people');
+  await tabs.follower.evaluate(() => window.app.keepWriting());
+  await (await lab.browser()).crash(tabs.leader);
+  await tabs.follower.evaluate(() => window.app.longestPause());
+  return () => tabs.close();
+}
