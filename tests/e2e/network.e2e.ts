@@ -130,8 +130,11 @@ test('an address that the browser does not take for an ICE server is told, and t
     const tabs = await openCluster(context, server.url, 3);
     const refusals: number[] = [];
     for (const tab of tabs) {
-      const { peers, counters } = await tab.status();
-      expect(peers.map(({ channel }) => channel)).toEqual(['local', 'local']);
+      // A circuit may open before a page has announced itself within the browser.
+      await expect
+        .poll(async () => (await tab.status()).peers.map(({ channel }) => channel))
+        .toEqual(['local', 'local']);
+      const { counters } = await tab.status();
       const refused = counters['refused-connection'] ?? 0;
       refusals.push(refused);
       const notice = tab.page.getByText(/Refused \(connection\): the browser cannot create it/).first();

@@ -409,7 +409,7 @@ export class Mesh {
   #onHere(page: string): void {
     const remote = this.#remote(page);
     if (remote === null || remote.isLocal) return;
-    remote.isLocal = true;
+    remote.onHere();
     // The page's lock shows at once that the page is gone. ICE takes half a minute.
     this.#local.onGone(page, () => this.#forget(remote));
     if (!this.#listed.has(page) && !remote.isConnected) this.#neighbourhood.reach(remote, this.#joiningMs);

@@ -212,6 +212,12 @@ export class Remote {
     this.#onOpen(connection);
   }
 
+  /** The page has announced itself within this browser. The server may have been faster, so a circuit may exist already. */
+  onHere(): void {
+    this.isLocal = true;
+    if (this.#dials && this.#circuit !== null) this.context.local.openLink(this.page, createId());
+  }
+
   onLocalOpen(link: string): void {
     if (this.#path?.link === link || this.#connection !== null) return;
     const path = new LocalPath(link, this.page, this.context.local);

@@ -238,6 +238,30 @@ describe('a circuit opens', () => {
     expect([a.peers, web.payloads]).toEqual([{ b: 'local' }, []]);
   });
 
+  it.each(['a', 'b'])('only until %s announces itself as a page of the same browser', async (late) => {
+    const open = (name: string): MeshPage => {
+      if (name === late) {
+        const request = navigator.locks.request.bind(navigator.locks);
+        vi.spyOn(navigator.locks, 'request').mockImplementationOnce(async (...args) => {
+          await new Promise((resolve) => setTimeout(resolve, 3000));
+          return request(...args);
+        });
+      }
+      return web.open(name, { browser: 'one' });
+    };
+    const early = open(late === 'a' ? 'b' : 'a');
+    await web.pass(100);
+    const pages = [early, open(late)];
+    const paths = (): unknown[] => pages.flatMap(({ peers }) => Object.values(peers));
+    await web.pass(2500);
+    expect(paths()).toEqual(['server', 'server']);
+    await web.pass(1000);
+    expect(paths()).toEqual(['local', 'local']);
+    const { length } = web.payloads;
+    await web.pass(40_000);
+    expect([paths(), web.payloads.length]).toEqual([['local', 'local'], length]);
+  });
+
   it.each([
     ['the server has no relay', false, true, true],
     ['the page that dials has none', true, true, false],
