@@ -15,12 +15,12 @@ export const abd: Benchmark = {
   name: 'abd',
   about: 'writes and reads of the quorum registers, one at a time',
   run: (context) =>
-    context.lab.withBoth({ tabs: TABS }, async (cluster, floor) => {
+    context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
       const page = await cluster.leader();
-      await warm(context, cluster, floor);
+      await warm(context, cluster, baseline);
       await untilRegistersReady(page);
       await cluster.run(page, { ...operation(context, 'abd-put'), durationMs: null, count: KEYS });
-      return abdRows(context, hiddenLab(context, cluster, floor, page));
+      return abdRows(context, hiddenLab(context, cluster, baseline, page));
     }),
 };
 
@@ -29,11 +29,11 @@ function operation(context: BenchContext, name: 'abd-put' | 'abd-get'): Load {
 }
 
 async function abdRows(context: BenchContext, stage: Stage): Promise<Row[]> {
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
     async () => ({
-      bare: await stage.floor(replication(context)),
-      trip: await stage.floor(roundTrip(context)),
+      bare: await stage.baseline(replication(context)),
+      trip: await stage.baseline(roundTrip(context)),
     }),
     async () => ({
       write: await stage.cluster(operation(context, 'abd-put')),
@@ -43,15 +43,15 @@ async function abdRows(context: BenchContext, stage: Stage): Promise<Row[]> {
   return [
     ...latencyRows('abd', {
       ...{ what: named(stage, 'write'), values: values.map(({ write }) => write) },
-      floor: 'bare replication + a round trip',
-      floors: floors.map(({ bare, trip }) => sum(bare, trip)),
-      aims: { p50: 1.5 },
+      baseline: 'bare replication + a round trip',
+      baselines: baselines.map(({ bare, trip }) => sum(bare, trip)),
+      targets: { p50: 1.5 },
     }),
     ...latencyRows('abd', {
       ...{ what: named(stage, 'read'), values: values.map(({ read }) => read) },
-      floor: 'two round trips',
-      floors: floors.map(({ trip }) => sum(trip, trip)),
-      aims: { p50: 1.5 },
+      baseline: 'two round trips',
+      baselines: baselines.map(({ trip }) => sum(trip, trip)),
+      targets: { p50: 1.5 },
     }),
   ];
 }

@@ -1,6 +1,6 @@
 import { rowOf, type BenchContext, type Benchmark, type Comparison, type Row } from './benchmark.ts';
 import type { Commit } from './earlier.ts';
-import type { Lab } from './lab.ts';
+import type { Testbed } from './testbed.ts';
 import type { Load } from './load/load.ts';
 import { load, warmUp } from './loads.ts';
 import type { LoadResult } from './samples.ts';
@@ -25,10 +25,10 @@ export async function against(
 ): Promise<Row[]> {
   if (comparison === undefined) throw new Error(`${name} cannot be compared.`);
   const open = commit.hasLibrary ? openLibrary : openLab;
-  const earlierLab = await context.lab.earlier(commit);
-  const current = await open(context.lab, comparison);
+  const earlierTestbed = await context.testbed.earlier(commit);
+  const current = await open(context.testbed, comparison);
   try {
-    const earlier = await open(earlierLab, comparison);
+    const earlier = await open(earlierTestbed, comparison);
     try {
       return await alternate(context, { benchmark: name, comparison, commit, current, earlier });
     } finally {
@@ -60,7 +60,7 @@ async function alternate(context: BenchContext, contest: Contest): Promise<Row[]
       figure: `${commit.hasLibrary ? 'library' : 'hidden lab'}, ${figure}`,
       unit: of === 'p50' ? 'ms' : 'writes/s',
       values: pairs.map(([now]) => now),
-      floor: { what: commit.name, values: pairs.map(([, before]) => before) },
+      baseline: { what: commit.name, values: pairs.map(([, before]) => before) },
     });
     const ratios = spreadOf(pairs.map(([now, before]) => now / before));
     rows.push({ ...row, ratio: ratios.value, ratios });
@@ -87,15 +87,15 @@ export async function inPairs(
   return pairs;
 }
 
-async function openLibrary(lab: Lab, { through }: Comparison): Promise<Contender> {
-  const tabs = await lab.openApp();
-  await lab.showEmptyPage();
+async function openLibrary(testbed: Testbed, { through }: Comparison): Promise<Contender> {
+  const tabs = await testbed.openApp();
+  await testbed.showEmptyPage();
   return { run: (what) => tabs.putLoad(through, what), close: () => tabs.close() };
 }
 
-async function openLab(lab: Lab, { through }: Comparison): Promise<Contender> {
-  const cluster = await lab.openCluster({ tabs: TABS });
+async function openLab(testbed: Testbed, { through }: Comparison): Promise<Contender> {
+  const cluster = await testbed.openCluster({ tabs: TABS });
   const page = await cluster[through]();
-  await lab.showEmptyPage();
+  await testbed.showEmptyPage();
   return { run: (what) => cluster.runHidden(page, what), close: () => cluster.close() };
 }

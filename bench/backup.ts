@@ -30,17 +30,17 @@ ${SAMPLE_MS} ms. It includes garbage, and for a restore the new state itself.`,
         figure: `${step} of ${largeMb} MB: ${of === 'ms' ? 'time' : 'memory'}`,
         unit: of === 'ms' ? 'ms' : 'MB',
         values: large.map((costs) => costs[step][of]),
-        floor: { what: `${smallMb} MB`, values: small.map((costs) => costs[step][of]) },
+        baseline: { what: `${smallMb} MB`, values: small.map((costs) => costs[step][of]) },
       });
     return (['restore', 'export'] as const).flatMap((step) => [rowFor(step, 'ms'), rowFor(step, 'peakMb')]);
   },
 };
 
 /** Each measurement gets a browser of its own, which has no memory to reuse. */
-async function measure({ lab, checkInterrupt }: BenchContext, megabytes: number): Promise<Costs> {
+async function measure({ testbed, checkInterrupt }: BenchContext, megabytes: number): Promise<Costs> {
   checkInterrupt();
-  const page = await lab.openAppPage();
-  const { pid } = await lab.browser();
+  const page = await testbed.openAppPage();
+  const { pid } = await testbed.browser();
   const usedMb = async (): Promise<number> =>
     (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0) / 1e6;
   const costOf = async (work: () => Promise<number>): Promise<Cost> => {
@@ -59,6 +59,6 @@ async function measure({ lab, checkInterrupt }: BenchContext, megabytes: number)
   await collectGarbage(page);
   const exported = await costOf(() => page.evaluate(() => window.app.export()));
   await page.close();
-  await lab.endBrowser();
+  await testbed.endBrowser();
   return { restore, export: exported };
 }

@@ -27,31 +27,31 @@ export function barsOf(title: string, rows: readonly Row[]): string {
 
 function barOf(row: Row, rowTop: number): string[] {
   const top = rowTop + TEXT_HEIGHT;
-  const { figure, unit, value, min, max, floor, ratio, aim, met } = row;
+  const { figure, unit, value, min, max, baseline, ratio, target, met } = row;
   const aimed = aimedAt(row);
-  const longest = Math.max(value, max, floor?.value ?? 0, aimed ?? 0);
+  const longest = Math.max(value, max, baseline?.value ?? 0, aimed ?? 0);
   const at = (amount: number): number => LEFT + (BAR_WIDTH * Math.max(0, amount)) / longest;
   const rect = (kind: string, y: number, amount: number): string =>
     `<rect class="${kind}" x="${LEFT}" y="${y}" width="${(at(amount) - LEFT).toFixed(1)}" height="${BAR_HEIGHT}"/>`;
   const line = (kind: string, x1: number, y1: number, x2: number, y2: number): string =>
     `<line class="${kind}" x1="${x1.toFixed(1)}" y1="${y1}" x2="${x2.toFixed(1)}" y2="${y2}"/>`;
   const middle = top + BAR_HEIGHT / 2;
-  const judged = aim === undefined ? '' : `, target ${aim} ${met === true ? 'met' : 'not met'}`;
-  const below = floor === undefined ? '' : `; ${floor.what} ${short(floor.value)} ${unit}`;
+  const judged = target === undefined ? '' : `, target ${target} ${met === true ? 'met' : 'not met'}`;
+  const below = baseline === undefined ? '' : `; ${baseline.what} ${short(baseline.value)} ${unit}`;
   const times = ratio === undefined ? '' : `, ${ratio.toFixed(2)} ×`;
   return [
     text(LEFT, rowTop + BAR_HEIGHT - 2, `${figure}: ${short(value)} ${unit}${below}${times}${judged}`),
     rect('figure', top, value),
     line('spread', at(min), middle, at(max), middle),
-    ...(floor === undefined ? [] : [rect('floor', top + BAR_HEIGHT + 2, floor.value)]),
-    ...(aimed === null ? [] : [line('aim', at(aimed), top - 3, at(aimed), top + 2 * BAR_HEIGHT + 5)]),
+    ...(baseline === undefined ? [] : [rect('baseline', top + BAR_HEIGHT + 2, baseline.value)]),
+    ...(aimed === null ? [] : [line('target', at(aimed), top - 3, at(aimed), top + 2 * BAR_HEIGHT + 5)]),
   ];
 }
 
 /** The position of the target on the scale. A target is a number with its unit, or a multiple of the baseline. */
-function aimedAt({ aim, floor }: Row): number | null {
-  const limit = aim === undefined ? null : Number(aim.split(' ')[1]);
-  if (limit === null || aim === undefined) return null;
-  if (!aim.endsWith('×')) return limit;
-  return floor === undefined ? null : limit * floor.value;
+function aimedAt({ target, baseline }: Row): number | null {
+  const limit = target === undefined ? null : Number(target.split(' ')[1]);
+  if (limit === null || target === undefined) return null;
+  if (!target.endsWith('×')) return limit;
+  return baseline === undefined ? null : limit * baseline.value;
 }

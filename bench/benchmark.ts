@@ -1,4 +1,4 @@
-import type { Lab } from './lab.ts';
+import type { Testbed } from './testbed.ts';
 import { spreadOf, type Spread } from './statistics.ts';
 
 export interface Benchmark {
@@ -33,7 +33,7 @@ export interface BenchContext {
   readonly runs: number;
   /** How long each measurement of a load lasts. */
   readonly durationMs: number;
-  readonly lab: Lab;
+  readonly testbed: Testbed;
   /** Reports progress in one line. */
   readonly tell: (text: string) => void;
   /** Throws after the person has interrupted the run. */
@@ -44,17 +44,17 @@ export interface Row extends Spread {
   readonly benchmark: string;
   readonly figure: string;
   readonly unit: string;
-  /** The baseline, measured in the same run. Saved files call it `floor`, and the target `aim`. */
-  readonly floor?: Spread & { readonly what: string };
+  /** The baseline, measured in the same run. */
+  readonly baseline?: Spread & { readonly what: string };
   /** The value divided by the baseline. */
   readonly ratio?: number;
   /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
   readonly ratios?: Spread;
-  readonly aim?: string;
+  readonly target?: string;
   readonly met?: boolean;
 }
 
-export interface Aim {
+export interface Target {
   readonly bound: 'at most' | 'at least';
   readonly limit: number;
   /** Limits the value itself. Absent: limits its ratio to the baseline. */
@@ -65,49 +65,49 @@ export interface Measured {
   readonly figure: string;
   readonly unit: string;
   readonly values: readonly number[];
-  readonly floor?: { readonly what: string; readonly values: readonly number[] };
-  readonly aim?: Aim;
+  readonly baseline?: { readonly what: string; readonly values: readonly number[] };
+  readonly target?: Target;
 }
 
-export function rowOf(benchmark: string, { figure, unit, values, floor, aim }: Measured): Row {
+export function rowOf(benchmark: string, { figure, unit, values, baseline, target }: Measured): Row {
   const spread = spreadOf(values);
-  const below = floor === undefined ? undefined : { what: floor.what, ...spreadOf(floor.values) };
+  const below = baseline === undefined ? undefined : { what: baseline.what, ...spreadOf(baseline.values) };
   const ratio = below === undefined ? undefined : spread.value / below.value;
   return {
     ...{ benchmark, figure, unit, ...spread },
-    ...(below === undefined ? {} : { floor: below }),
+    ...(below === undefined ? {} : { baseline: below }),
     ...(ratio === undefined ? {} : { ratio }),
-    ...(aim === undefined ? {} : judge(aim, unit, aim.of === 'value' ? spread.value : ratio)),
+    ...(target === undefined ? {} : judge(target, unit, target.of === 'value' ? spread.value : ratio)),
   };
 }
 
 function judge(
-  { bound, limit, of }: Aim,
+  { bound, limit, of }: Target,
   unit: string,
   actual: number | undefined,
-): { aim: string; met: boolean } {
+): { target: string; met: boolean } {
   if (actual === undefined) throw new Error('A target for a ratio needs a baseline.');
   const met = bound === 'at most' ? actual <= limit : actual >= limit;
-  return { aim: `${bound === 'at most' ? '≤' : '≥'} ${limit} ${of === 'value' ? unit : '×'}`, met };
+  return { target: `${bound === 'at most' ? '≤' : '≥'} ${limit} ${of === 'value' ? unit : '×'}`, met };
 }
 
 export interface Interleaved<F, V> {
-  readonly floors: F[];
+  readonly baselines: F[];
   readonly values: V[];
 }
 
 /** Measures baseline, figure, baseline, …, baseline in turn. If the machine slows down meanwhile, this affects both. */
 export async function interleave<F, V>(
   { runs, checkInterrupt }: Pick<BenchContext, 'runs' | 'checkInterrupt'>,
-  floor: () => Promise<F>,
+  baseline: () => Promise<F>,
   value: () => Promise<V>,
 ): Promise<Interleaved<F, V>> {
-  const floors = [await floor()];
+  const baselines = [await baseline()];
   const values: V[] = [];
   while (values.length < runs) {
     checkInterrupt();
     values.push(await value());
-    floors.push(await floor());
+    baselines.push(await baseline());
   }
-  return { floors, values };
+  return { baselines, values };
 }

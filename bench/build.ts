@@ -10,8 +10,8 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
   await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
 }
 
-/** `floor`: tabs without Raft. `app`: tabs of an app that has nothing but the library. */
-export type BenchPage = 'floor' | 'app';
+/** `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. */
+export type BenchPage = 'baseline' | 'app';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {

@@ -14,7 +14,7 @@ export const catchUp: Benchmark = {
   name: 'catch-up',
   about: `a wiped member until it votes again, with ${STATE_BYTES / 1e6} MB of state`,
   run: (context) =>
-    context.lab.withBoth({ tabs: TABS }, async (cluster, floor) => {
+    context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
       const bytes = context.isQuick ? STATE_BYTES_IF_QUICK : STATE_BYTES;
       const keys = bytes / VALUE_BYTES;
       context.tell(`${bytes / 1e6} MB of state`);
@@ -22,16 +22,16 @@ export const catchUp: Benchmark = {
         ...load(context, 'put', IN_FLIGHT, VALUE_BYTES),
         ...{ durationMs: null, count: keys, keys },
       });
-      const { floors, values } = await interleave(
+      const { baselines, values } = await interleave(
         { ...context, runs: Math.min(context.runs, RUNS) },
-        () => floor.run({ kind: 'transfer', bytes }),
+        () => baseline.run({ kind: 'transfer', bytes }),
         () => wipeAndCatchUp(cluster),
       );
       return [
         rowOf('catch-up', {
           ...{ figure: 'until it votes', unit: 'ms', values },
-          floor: { what: 'the same bytes through a channel', values: floors.map(({ p50 }) => p50) },
-          aim: { bound: 'at most', limit: 2 },
+          baseline: { what: 'the same bytes through a channel', values: baselines.map(({ p50 }) => p50) },
+          target: { bound: 'at most', limit: 2 },
         }),
       ];
     }),

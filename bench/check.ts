@@ -3,7 +3,7 @@ import { checkOperations } from '../src/check/linearizability.ts';
 import { HistoryReader } from '../src/check/read-history.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 import { drawHistory, type Load } from './history.ts';
-import { processorMs } from './processor.ts';
+import { cpuMs } from './cpu-time.ts';
 
 const LENGTHS = [1000, 10_000, 100_000, 1_000_000];
 const QUICK_LENGTHS = [1000, 10_000];
@@ -59,9 +59,9 @@ function judge(events: Iterable<HistoryEvent>): number {
   const reader = new HistoryReader();
   let elapsedMs = 0;
   const timed = <T>(run: () => T): T => {
-    const begun = processorMs();
+    const begun = cpuMs();
     const result = run();
-    elapsedMs += processorMs() - begun;
+    elapsedMs += cpuMs() - begun;
     return result;
   };
   let piece: string[] = [];

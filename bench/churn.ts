@@ -51,7 +51,7 @@ async function meetings(
     rowOf('churn', {
       ...{ figure: `${name}: time in which those present cannot write`, unit: '%' },
       values: [(100 * outageMs) / (count * durationMs)],
-      aim: { bound: 'at most', limit: 0.1, of: 'value' },
+      target: { bound: 'at most', limit: 0.1, of: 'value' },
     }),
     rowOf('churn', {
       figure: `${name}: with an outage of more than 30 s`,
@@ -61,11 +61,11 @@ async function meetings(
   ];
 }
 
-async function pauseAfterLeader({ lab, isQuick, checkInterrupt }: BenchContext): Promise<Row> {
-  const browser = await lab.browser();
+async function pauseAfterLeader({ testbed, isQuick, checkInterrupt }: BenchContext): Promise<Row> {
+  const browser = await testbed.browser();
   const measure = async (end: (leader: Page) => Promise<void>): Promise<number> => {
     checkInterrupt();
-    const tabs = await lab.openApp('people');
+    const tabs = await testbed.openApp('people');
     try {
       await tabs.follower.evaluate(() => window.app.keepWriting());
       await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
@@ -82,7 +82,7 @@ async function pauseAfterLeader({ lab, isQuick, checkInterrupt }: BenchContext):
   }
   return rowOf('churn', {
     ...{ figure: 'the pause after the leader’s tab closes', unit: 'ms', values: closed },
-    floor: { what: 'after it is killed', values: killed },
-    aim: { bound: 'at most', limit: 0.2 },
+    baseline: { what: 'after it is killed', values: killed },
+    target: { bound: 'at most', limit: 0.2 },
   });
 }

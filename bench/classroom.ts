@@ -22,7 +22,7 @@ export const classroom: Benchmark = {
   name: 'classroom',
   about: 'tabs opened in turn: what each costs the others, and writes at the leader (Linux)',
   run: async (context) => {
-    const cluster = await context.lab.serveCluster({});
+    const cluster = await context.testbed.serveCluster({});
     try {
       return await measure(context, cluster);
     } finally {
@@ -78,14 +78,14 @@ async function measure(context: BenchContext, cluster: ClusterTabs): Promise<Row
 
 /** Opens one more tab. `tabs` has the processes of the others, and gets the new one's. */
 async function join(
-  { lab, isQuick }: BenchContext,
+  { testbed, isQuick }: BenchContext,
   cluster: ClusterTabs,
   tabs: Set<number>,
   isMeasured: boolean,
 ): Promise<Join> {
   const periodMs = !isMeasured ? 0 : isQuick ? JOIN_IF_QUICK_MS : JOIN_MS;
-  await lab.showEmptyPage();
-  const { pid } = await lab.browser();
+  await testbed.showEmptyPage();
+  const { pid } = await testbed.browser();
   const first = await renderers(pid);
   await pause(periodMs);
   const before = await renderers(pid);
@@ -125,7 +125,7 @@ function used(
 async function write(context: BenchContext, cluster: ClusterTabs, isShown: boolean): Promise<number[]> {
   const leader = await cluster.leader();
   if (isShown) await leader.bringToFront();
-  else await context.lab.showEmptyPage();
+  else await context.testbed.showEmptyPage();
   await pause(REST_MS);
   const latencies: number[] = [];
   while (latencies.length < Math.min(context.runs, RUNS))
@@ -153,22 +153,22 @@ function rowsOf(
   const row = (figure: string, measured: Omit<Measured, 'figure'>): Row =>
     rowOf('classroom', { figure: `${tabs} tabs: ${figure}`, ...measured });
   const written = (values: readonly number[], before: readonly number[]): Omit<Measured, 'figure'> => ({
-    ...{ unit: 'ms', values, floor: { what: `with ${smallest.tabs} tabs`, values: before } },
-    aim: { bound: 'at most', limit: 1.5 },
+    ...{ unit: 'ms', values, baseline: { what: `with ${smallest.tabs} tabs`, values: before } },
+    target: { bound: 'at most', limit: 1.5 },
   });
   return [
     row('until a new one is ready', {
       ...{ unit: 'ms', values: newest.map(({ readyMs }) => readyMs) },
-      floor: { what: 'the fourth', values: fourth.map(({ readyMs }) => readyMs) },
+      baseline: { what: 'the fourth', values: fourth.map(({ readyMs }) => readyMs) },
     }),
     row('CPU time of the others for it', {
       ...{ unit: 'ms', values: newest.map(({ othersMs }) => othersMs) },
-      floor: { what: 'for the fourth', values: fourth.map(({ othersMs }) => othersMs) },
-      aim: { bound: 'at most', limit: 2 },
+      baseline: { what: 'for the fourth', values: fourth.map(({ othersMs }) => othersMs) },
+      target: { bound: 'at most', limit: 2 },
     }),
     row('links a tab', { unit: 'links', values: links }),
     row('leader changes', {
-      ...{ unit: 'changes', values: [elections], aim: { bound: 'at most', limit: 0, of: 'value' } },
+      ...{ unit: 'changes', values: [elections], target: { bound: 'at most', limit: 0, of: 'value' } },
     }),
     row('a write at the leader, p50', written(shownMs, smallest.shownMs)),
     row('hidden, a write at the leader, p50', written(hiddenMs, smallest.hiddenMs)),

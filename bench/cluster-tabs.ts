@@ -34,7 +34,7 @@ export interface ClusterOptions {
   readonly query?: string;
 }
 
-/** The parts of the laboratory that a cluster uses. */
+/** The parts of the testbed that a cluster uses. */
 export interface ClusterTools {
   readonly browser: RealBrowser;
   /** The server of the same commit as the page. */

@@ -1,7 +1,7 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows, sum } from './latency.ts';
 import { load, PAGE_REPLICATION, pageReplication, replication, roundTrip, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, withFloor, type Stage, type Through } from './stage.ts';
+import { inForegroundLab, inLibrary, named, withBaseline, type Stage, type Through } from './stage.ts';
 
 const SEQUENCE = 100;
 const ONE_WRITE = { figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50' } as const;
@@ -11,9 +11,9 @@ export const commit: Benchmark = {
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
   comparison: { through: 'leader', loads: [ONE_WRITE] },
   run: (context) =>
-    withFloor(context, async (floor) => [
-      ...(await inLibrary(context, floor, 'leader', (stage) => libraryRows(context, stage))),
-      await inForegroundLab(context, floor, (stage) => labRow(context, stage)),
+    withBaseline(context, async (baseline) => [
+      ...(await inLibrary(context, baseline, 'leader', (stage) => libraryRows(context, stage))),
+      await inForegroundLab(context, baseline, (stage) => labRow(context, stage)),
     ]),
 };
 
@@ -23,17 +23,18 @@ export const commitFollower: Benchmark = {
   comparison: { through: 'follower', loads: [ONE_WRITE] },
   run: (context) =>
     throughLibrary(context, 'follower', async (stage) => {
-      const { floors, values } = await interleave(
+      const { baselines, values } = await interleave(
         context,
-        async () => sum(await stage.floor(pageReplication(context)), await stage.floor(roundTrip(context))),
+        async () =>
+          sum(await stage.baseline(pageReplication(context)), await stage.baseline(roundTrip(context))),
         () => stage.cluster(load(context, 'put')),
       );
       return latencyRows('commit-follower', {
         what: stage.name,
         values,
-        floor: `${PAGE_REPLICATION} + a round trip`,
-        floors,
-        aims: { p50: 1.3 },
+        baseline: `${PAGE_REPLICATION} + a round trip`,
+        baselines,
+        targets: { p50: 1.3 },
       });
     }),
 };
@@ -43,9 +44,9 @@ export const serial: Benchmark = {
   about: `${SEQUENCE} writes through the leader, one after the other`,
   run: (context) =>
     throughLibrary(context, 'leader', async (stage) => {
-      const { floors, values } = await interleave(
+      const { baselines, values } = await interleave(
         context,
-        () => stage.floor(pageReplication({ durationMs: context.durationMs / 3 })),
+        () => stage.baseline(pageReplication({ durationMs: context.durationMs / 3 })),
         () => stage.cluster({ ...load(context, 'put'), durationMs: null, count: SEQUENCE }),
       );
       return [
@@ -53,8 +54,11 @@ export const serial: Benchmark = {
           figure: named(stage, `${SEQUENCE} writes`),
           unit: 's',
           values: values.map(({ perSecond }) => SEQUENCE / perSecond),
-          floor: { what: PAGE_REPLICATION, values: floors.map(({ perSecond }) => SEQUENCE / perSecond) },
-          aim: { bound: 'at most', limit: 0.6, of: 'value' },
+          baseline: {
+            what: PAGE_REPLICATION,
+            values: baselines.map(({ perSecond }) => SEQUENCE / perSecond),
+          },
+          target: { bound: 'at most', limit: 0.6, of: 'value' },
         }),
       ];
     }),
@@ -65,18 +69,18 @@ async function throughLibrary(
   through: Through,
   measure: (stage: Stage) => Promise<Row[]>,
 ): Promise<Row[]> {
-  return withFloor(context, (floor) => inLibrary(context, floor, through, measure));
+  return withBaseline(context, (baseline) => inLibrary(context, baseline, through, measure));
 }
 
 async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> {
   // The two lower rows only explain the baseline, so shorter runs are enough.
   const durationMs = context.durationMs / 3;
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
     async () => ({
-      page: await stage.floor(pageReplication(context)),
-      worker: await stage.floor(replication({ durationMs })),
-      write: await stage.floor({ kind: 'write', bytes: WRITE_BYTES, durationMs }),
+      page: await stage.baseline(pageReplication(context)),
+      worker: await stage.baseline(replication({ durationMs })),
+      write: await stage.baseline({ kind: 'write', bytes: WRITE_BYTES, durationMs }),
     }),
     () => stage.cluster(load(context, 'put')),
   );
@@ -84,33 +88,33 @@ async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> 
     ...latencyRows('commit', {
       what: stage.name,
       values,
-      floor: PAGE_REPLICATION,
-      floors: floors.map(({ page }) => page),
-      aims: { p50: 1.15, p99: 2 },
+      baseline: PAGE_REPLICATION,
+      baselines: baselines.map(({ page }) => page),
+      targets: { p50: 1.15, p99: 2 },
     }),
     rowOf('commit', {
       figure: 'bare replication inside the worker: p50',
       unit: 'ms',
-      values: floors.map(({ worker }) => worker.p50),
+      values: baselines.map(({ worker }) => worker.p50),
     }),
     rowOf('commit', {
       figure: 'bare strict write: p50',
       unit: 'ms',
-      values: floors.map(({ write }) => write.p50),
+      values: baselines.map(({ write }) => write.p50),
     }),
   ];
 }
 
 async function labRow(context: BenchContext, stage: Stage): Promise<Row> {
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
-    () => stage.floor(pageReplication(context)),
+    () => stage.baseline(pageReplication(context)),
     () => stage.cluster(load(context, 'put')),
   );
   return rowOf('commit', {
     figure: `${stage.name}: p50`,
     unit: 'ms',
     values: values.map(({ p50 }) => p50),
-    floor: { what: PAGE_REPLICATION, values: floors.map(({ p50 }) => p50) },
+    baseline: { what: PAGE_REPLICATION, values: baselines.map(({ p50 }) => p50) },
   });
 }

@@ -13,7 +13,7 @@ export const compression: Benchmark = {
   name: 'compression',
   about: 'writes of JSON, which is compressed, beside values of the same size that cannot be (Linux)',
   run: async (context) => {
-    const tabs = await context.lab.openApp();
+    const tabs = await context.testbed.openApp();
     try {
       const rows: Row[] = [];
       for (const size of SIZES_KIB) rows.push(...(await measure(context, tabs, size)));
@@ -28,13 +28,13 @@ interface Written {
   readonly one: LoadResult;
   readonly several: LoadResult;
   /** The CPU time of the whole browser for each write. */
-  readonly processorMs: number;
+  readonly cpuMs: number;
 }
 
 async function measure(context: BenchContext, tabs: AppTabs, size: number): Promise<Row[]> {
   context.tell(`${size} KiB`);
   await write(context, tabs, 'json', size); // warm-up
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
     () => write(context, tabs, 'noise', size),
     () => write(context, tabs, 'json', size),
@@ -42,17 +42,17 @@ async function measure(context: BenchContext, tabs: AppTabs, size: number): Prom
   const row = (figure: string, unit: string, of: (written: Written) => number): Row =>
     rowOf('compression', {
       ...{ figure: `${size} KiB: ${figure}`, unit, values: values.map(of) },
-      floor: { what: 'cannot be compressed', values: floors.map(of) },
+      baseline: { what: 'cannot be compressed', values: baselines.map(of) },
     });
   return [
     row('one write at a time, p50', 'ms', ({ one }) => one.p50),
     row(`${IN_FLIGHT} in flight`, 'writes/s', ({ several }) => several.perSecond),
-    row('CPU time for each write', 'ms', ({ processorMs }) => processorMs),
+    row('CPU time for each write', 'ms', ({ cpuMs }) => cpuMs),
   ];
 }
 
 async function write(
-  { lab, durationMs }: BenchContext,
+  { testbed, durationMs }: BenchContext,
   { leader }: AppTabs,
   content: Content,
   size: number,
@@ -62,12 +62,12 @@ async function write(
     const { asked, committed } = await leader.evaluate((what) => window.app.write(what), options);
     return resultOf(delaysOf(asked, committed), durationMs);
   };
-  const browser = (await lab.browser()).pid;
+  const browser = (await testbed.browser()).pid;
   const usedMs = async (): Promise<number> =>
     (await reportedUnder(browser)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   await leader.bringToFront();
   const one = await load(1);
   const before = await usedMs();
   const several = await load(IN_FLIGHT);
-  return { one, several, processorMs: ((await usedMs()) - before) / several.count };
+  return { one, several, cpuMs: ((await usedMs()) - before) / several.count };
 }

@@ -12,7 +12,7 @@ const DRAWN = ['p50', '256 in flight'];
 interface Point {
   readonly members: number;
   readonly value: number;
-  readonly floor: number;
+  readonly baseline: number;
 }
 
 /** Plots figures and their baselines against the number of members. The figures are named `N: what`. */
@@ -22,7 +22,7 @@ export function membersCurve(rows: readonly Row[]): string {
     const points = own.map((row) => ({
       members: Number.parseInt(row.figure, 10),
       value: row.value,
-      floor: row.floor?.value ?? 0,
+      baseline: row.baseline?.value ?? 0,
     }));
     return panel(`${what}, ${own[0]?.unit ?? ''}`, points, PANEL.left + position * PANEL.step);
   });
@@ -40,7 +40,7 @@ export function membersCurve(rows: readonly Row[]): string {
 function panel(title: string, points: readonly Point[], left: number): string[] {
   const { top, width, height } = PANEL;
   const bottom = top + height;
-  const most = Math.max(...points.flatMap(({ value, floor }) => [value, floor]));
+  const most = Math.max(...points.flatMap(({ value, baseline }) => [value, baseline]));
   const sizes = points.map(({ members }) => members);
   const [fewest, span] = [Math.min(...sizes), Math.max(1, Math.max(...sizes) - Math.min(...sizes))];
   const x = (members: number): number => left + (width * (members - fewest)) / span;
@@ -60,7 +60,7 @@ function panel(title: string, points: readonly Point[], left: number): string[] 
     text(left - 6, top + 5, short(most), 'end'),
     text(left - 6, bottom + 4, '0', 'end'),
     ...sizes.map((members) => text(x(members), bottom + 18, String(members), 'middle')),
-    ...curve('floor', ({ floor }) => floor),
+    ...curve('baseline', ({ baseline }) => baseline),
     ...curve('figure', ({ value }) => value),
   ];
 }

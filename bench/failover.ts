@@ -1,6 +1,6 @@
 import { rowOf, type BenchContext, type Benchmark } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
 import { roundTrip, warm, WRITE_BYTES } from './loads.ts';
 
 const TABS = 3;
@@ -21,9 +21,9 @@ export const failover: Benchmark = {
   note: `The second row is the first minus the election timeout. The client measures from its last acknowledged write, and the
 new leader from the last message of the old one. These moments differ, so a single run can be negative.`,
   run: (context) =>
-    context.lab.withBoth({ tabs: TABS }, async (cluster, floor) => {
-      await warm(context, cluster, floor);
-      const steps = [await stepsOf(context, floor)];
+    context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
+      await warm(context, cluster, baseline);
+      const steps = [await stepsOf(context, baseline)];
       const failovers: Failover[] = [];
       for (
         let kill = 1;
@@ -38,32 +38,35 @@ new leader from the last message of the old one. These moments differ, so a sing
         );
         await cluster.openTab();
       }
-      steps.push(await stepsOf(context, floor));
+      steps.push(await stepsOf(context, baseline));
       const what = '3 round trips + 2 writes';
       const step = steps.reduce((sum, ms) => sum + ms, 0) / steps.length;
       return [
         rowOf('failover', {
           ...{ figure: 'without a commit', unit: 'ms' },
           values: failovers.map(({ gap }) => gap),
-          floor: { what: `election timeout + ${what}`, values: failovers.map(({ drawn }) => drawn + step) },
+          baseline: {
+            what: `election timeout + ${what}`,
+            values: failovers.map(({ drawn }) => drawn + step),
+          },
         }),
         rowOf('failover', {
           ...{ figure: 'from the timeout to the commit', unit: 'ms' },
           values: failovers.map(({ gap, drawn }) => gap - drawn),
-          floor: { what, values: steps },
+          baseline: { what, values: steps },
         }),
       ];
     }),
 };
 
 /** The least time for an election and the first write, from the start of the election. */
-async function stepsOf(context: BenchContext, floor: FloorTabs): Promise<number> {
-  const trip = await floor.run(roundTrip(context));
-  const write = await floor.run({ kind: 'write', bytes: WRITE_BYTES, durationMs: context.durationMs });
+async function stepsOf(context: BenchContext, baseline: BaselineTabs): Promise<number> {
+  const trip = await baseline.run(roundTrip(context));
+  const write = await baseline.run({ kind: 'write', bytes: WRITE_BYTES, durationMs: context.durationMs });
   return 3 * trip.p50 + 2 * write.p50;
 }
 
-async function failOver({ lab }: BenchContext, cluster: ClusterTabs): Promise<Failover> {
+async function failOver({ testbed }: BenchContext, cluster: ClusterTabs): Promise<Failover> {
   const leader = await cluster.leader();
   const client = await cluster.follower();
   await client.bringToFront();
@@ -71,7 +74,7 @@ async function failOver({ lab }: BenchContext, cluster: ClusterTabs): Promise<Fa
   const gap = client.evaluate(() => window.bench.commitGap());
   await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
   cluster.pages.splice(cluster.pages.indexOf(leader), 1);
-  await (await lab.browser()).crash(leader);
+  await (await testbed.browser()).crash(leader);
   const ms = await gap;
   const drawn = await (await cluster.leader()).evaluate(() => window.bench.drawnTimeout());
   return { gap: ms, drawn };

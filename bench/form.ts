@@ -6,11 +6,11 @@ export const form: Benchmark = {
   name: 'form',
   about: 'three tabs opened at once, until all are ready',
   run: async (context) => {
-    const { floors, values } = await interleave(
+    const { baselines, values } = await interleave(
       context,
-      () => context.lab.timeFloor(TABS),
+      () => context.testbed.timeBaseline(TABS),
       async () => {
-        const cluster = await context.lab.serveCluster({});
+        const cluster = await context.testbed.serveCluster({});
         try {
           return await cluster.timeOpening(TABS);
         } finally {
@@ -21,7 +21,7 @@ export const form: Benchmark = {
     return [
       rowOf('form', {
         ...{ figure: 'until ready', unit: 'ms', values },
-        floor: { what: 'page load + channel set-up', values: floors },
+        baseline: { what: 'page load + channel set-up', values: baselines },
       }),
     ];
   },

@@ -17,9 +17,9 @@ export const frames: Benchmark = {
   name: 'frames',
   about: 'how long the page in the foreground takes for each frame, with five tabs under load',
   run: async (context) => {
-    const cluster = await context.lab.openCluster({ tabs: TABS });
+    const cluster = await context.testbed.openCluster({ tabs: TABS });
     try {
-      const bare = await context.lab.showBareAnimation();
+      const bare = await context.testbed.showBareAnimation();
       const leader = await cluster.leader();
       const follower = await cluster.follower();
       await cluster.equip(follower);
@@ -38,14 +38,14 @@ export const frames: Benchmark = {
           ]);
           return drawn;
         };
-        const { floors, values } = await interleave(
+        const { baselines, values } = await interleave(
           context,
           () => measure(bare),
           () => measure(follower),
         );
         const what = inFlight === 0 ? 'idle' : `${inFlight} in flight`;
-        const floor = 'a bare animation';
-        rows.push(...latencyRows('frames', { what, values, floor, floors }));
+        const baseline = 'a bare animation';
+        rows.push(...latencyRows('frames', { what, values, baseline, baselines }));
         rows.push(
           rowOf('frames', {
             ...{
@@ -53,7 +53,7 @@ export const frames: Benchmark = {
               unit: 'frames/s',
               values: values.map(({ perSecond }) => perSecond),
             },
-            floor: { what: floor, values: floors.map(({ perSecond }) => perSecond) },
+            baseline: { what: baseline, values: baselines.map(({ perSecond }) => perSecond) },
           }),
         );
       }

@@ -15,11 +15,11 @@ export const idle: Benchmark = {
   name: 'idle',
   about: 'CPU time of an idle cluster of three tabs, for each tab (Linux)',
   run: async (context) => {
-    const cluster = await context.lab.openCluster({ tabs: TABS });
+    const cluster = await context.testbed.openCluster({ tabs: TABS });
     try {
-      await context.lab.showEmptyPage();
+      await context.testbed.showEmptyPage();
       const hidden = await measure(context);
-      await context.lab.showBareAnimation();
+      await context.testbed.showBareAnimation();
       const bare = await measure(context, SHORT_SETTLE_MS);
       await cluster.pages[0]?.bringToFront();
       return [
@@ -57,26 +57,26 @@ async function measure(context: BenchContext, settleMs = SETTLE_MS): Promise<Sha
 /** `bare`: the shares behind a bare animation. */
 function rowsOf(what: string, shares: readonly Share[], bare?: readonly Share[]): Row[] {
   const unit = '% of a core';
-  const floorOf = (part: keyof Share): Pick<Measured, 'floor'> =>
+  const baselineOf = (part: keyof Share): Pick<Measured, 'baseline'> =>
     bare === undefined
       ? {}
-      : { floor: { what: 'behind a bare animation', values: bare.map((share) => share[part]) } };
+      : { baseline: { what: 'behind a bare animation', values: bare.map((share) => share[part]) } };
   return [
     rowOf('idle', {
       ...{ figure: `${what}: renderer`, unit, values: shares.map(({ renderers }) => renderers) },
-      ...floorOf('renderers'),
-      aim: { bound: 'at most', limit: 2, of: 'value' },
+      ...baselineOf('renderers'),
+      target: { bound: 'at most', limit: 2, of: 'value' },
     }),
     rowOf('idle', {
       ...{ figure: `${what}: whole browser`, unit, values: shares.map(({ all }) => all) },
-      ...floorOf('all'),
+      ...baselineOf('all'),
     }),
   ];
 }
 
 /** The CPU time used so far, in milliseconds. */
-async function usedBy({ lab }: BenchContext): Promise<Share> {
-  const processes = await reportedUnder((await lab.browser()).pid);
+async function usedBy({ testbed }: BenchContext): Promise<Share> {
+  const processes = await reportedUnder((await testbed.browser()).pid);
   const sum = (list: typeof processes): number => list.reduce((total, { cpuMs }) => total + cpuMs, 0);
   return { renderers: sum(processes.filter(({ isRenderer }) => isRenderer)), all: sum(processes) };
 }

@@ -1,7 +1,7 @@
 import { KeyValueMachine } from '../src/core/kv/machine.ts';
 import { LEVEL } from '../src/core/level.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
-import { processorMs } from './processor.ts';
+import { cpuMs } from './cpu-time.ts';
 
 const SIZES = [10_000, 100_000, 1_000_000];
 const SIZES_IF_QUICK = [10_000];
@@ -49,11 +49,11 @@ export const keys: Benchmark = {
 
 function rowsOf(size: number, machines: readonly MachineCosts[], maps: readonly Costs[]): Row[] {
   const among = `among ${size.toLocaleString('en')}`;
-  const row = (figure: string, count: number, cost: keyof MachineCosts, floor?: keyof Costs): Row => {
+  const row = (figure: string, count: number, cost: keyof MachineCosts, baseline?: keyof Costs): Row => {
     const each = (ms: number): number => (1000 * ms) / count;
     return rowOf('keys', {
       ...{ figure: `${figure} ${among}`, unit: 'µs', values: machines.map((one) => each(one[cost])) },
-      ...(floor && { floor: { what: 'a Map', values: maps.map((one) => each(one[floor])) } }),
+      ...(baseline && { baseline: { what: 'a Map', values: maps.map((one) => each(one[baseline])) } }),
     });
   };
   return [
@@ -101,9 +101,9 @@ function measureMachine(names: readonly string[], size: number): MachineCosts {
 }
 
 function time(run: () => void): number {
-  const begun = processorMs();
+  const begun = cpuMs();
   run();
-  return processorMs() - begun;
+  return cpuMs() - begun;
 }
 
 /** Names in no order, each once. Keys of entries are flat strings of their own, as these are. */

@@ -5,20 +5,23 @@ export interface Latencies {
   /** Names this measurement. Empty if the benchmark has only one. */
   readonly what?: string;
   readonly values: readonly Percentiles[];
-  readonly floor: string;
-  readonly floors: readonly Percentiles[];
+  readonly baseline: string;
+  readonly baselines: readonly Percentiles[];
   /** The highest accepted ratio to the baseline. */
-  readonly aims?: Partial<Percentiles>;
+  readonly targets?: Partial<Percentiles>;
 }
 
-export function latencyRows(benchmark: string, { what = '', values, floor, floors, aims }: Latencies): Row[] {
+export function latencyRows(
+  benchmark: string,
+  { what = '', values, baseline, baselines, targets }: Latencies,
+): Row[] {
   return (['p50', 'p99'] as const).map((percentile) => {
-    const limit = aims?.[percentile];
+    const limit = targets?.[percentile];
     return rowOf(benchmark, {
       ...{ figure: what === '' ? percentile : `${what}: ${percentile}`, unit: 'ms' },
       values: values.map((one) => one[percentile]),
-      floor: { what: floor, values: floors.map((one) => one[percentile]) },
-      ...(limit === undefined ? {} : { aim: { bound: 'at most', limit } }),
+      baseline: { what: baseline, values: baselines.map((one) => one[percentile]) },
+      ...(limit === undefined ? {} : { target: { bound: 'at most', limit } }),
     });
   });
 }

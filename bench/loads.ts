@@ -1,7 +1,7 @@
 import type { BenchContext } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
-import type { FloorLoad } from './floor/contract.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
+import type { BaselineLoad } from './baseline/contract.ts';
 import type { Load } from './load/load.ts';
 
 /** The size of a write in most benchmarks. */
@@ -32,7 +32,7 @@ export function replication(
   inFlight = 1,
   bytes = WRITE_BYTES,
   from: 'worker' | 'page' = 'worker',
-): FloorLoad {
+): BaselineLoad {
   return { kind: 'replicate', inFlight, bytes, durationMs, from };
 }
 
@@ -41,7 +41,7 @@ export function pageReplication(
   context: Pick<BenchContext, 'durationMs'>,
   inFlight = 1,
   bytes = WRITE_BYTES,
-): FloorLoad {
+): BaselineLoad {
   return replication(context, inFlight, bytes, 'page');
 }
 
@@ -49,7 +49,7 @@ export function roundTrip(
   { durationMs }: Pick<BenchContext, 'durationMs'>,
   inFlight = 1,
   from: 'worker' | 'page' = 'worker',
-): FloorLoad {
+): BaselineLoad {
   return { kind: 'round-trip', inFlight, bytes: ROUND_TRIP_BYTES, durationMs, from };
 }
 
@@ -57,9 +57,9 @@ export function roundTrip(
 export async function warm(
   { durationMs }: Pick<BenchContext, 'durationMs'>,
   cluster: ClusterTabs,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
 ): Promise<void> {
-  await floor.run(replication({ durationMs: durationMs / 2 }));
+  await baseline.run(replication({ durationMs: durationMs / 2 }));
   for (const page of cluster.pages)
     await cluster.runHidden(page, load({ durationMs: durationMs / 2 }, 'put'));
 }

@@ -12,13 +12,13 @@ export const lock: Benchmark = {
   name: 'lock',
   about: 'a lock goes from one tab to another that waits for it, beside the time of a commit',
   run: async (context) => {
-    const tabs = await context.lab.openApp();
+    const tabs = await context.testbed.openApp();
     const { leader, follower } = tabs;
     const turns = context.isQuick ? TURNS_IF_QUICK : TURNS;
     try {
       await leader.bringToFront();
       await handOver(leader, follower, TURNS_IF_QUICK); // warm-up
-      const { floors, values } = await interleave(
+      const { baselines, values } = await interleave(
         context,
         async () => ({
           leader: await commits(context, leader),
@@ -29,7 +29,7 @@ export const lock: Benchmark = {
       return (['leader', 'follower'] as const).flatMap((from) =>
         latencyRows('lock', {
           ...{ what: `from the ${from}`, values: values.map((one) => one[from]) },
-          ...{ floor: 'a commit', floors: floors.map((one) => one[from]) },
+          ...{ baseline: 'a commit', baselines: baselines.map((one) => one[from]) },
         }),
       );
     } finally {

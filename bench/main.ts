@@ -5,7 +5,7 @@ import { against } from './against.ts';
 import type { BenchContext, Benchmark, Row } from './benchmark.ts';
 import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
-import type { Lab } from './lab.ts';
+import type { Testbed } from './testbed.ts';
 import { comparisonOf, machine, tableOf, type Results } from './report.ts';
 import { messageOf } from '../src/core/error-text.ts';
 import { parseJson } from '../src/text/json.ts';
@@ -66,7 +66,7 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const { rows, hasFailed } = await inLab((lab) => runAll(lab, options));
+  const { rows, hasFailed } = await inTestbed((testbed) => runAll(testbed, options));
   if (isInterrupted) {
     tell('interrupted');
     return 130;
@@ -76,19 +76,19 @@ async function main(): Promise<number> {
 }
 
 /** Loads the browser and the bundler only when something is measured. */
-async function inLab<T>(use: (lab: Lab) => Promise<T>): Promise<T> {
-  const { Lab } = await import('./lab.ts');
-  const lab = new Lab(tell);
+async function inTestbed<T>(use: (testbed: Testbed) => Promise<T>): Promise<T> {
+  const { Testbed } = await import('./testbed.ts');
+  const testbed = new Testbed(tell);
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.once(signal, () => {
       isInterrupted = true;
       // This ends the running benchmark, because its calls to the browser fail.
-      void lab.close();
+      void testbed.close();
     });
   try {
-    return await use(lab);
+    return await use(testbed);
   } finally {
-    await lab.close();
+    await testbed.close();
   }
 }
 
@@ -155,7 +155,7 @@ function readResults(file: string): Results {
 
 /** Runs the chosen benchmarks. If one fails, the others still run. */
 async function runAll(
-  lab: Lab,
+  testbed: Testbed,
   { chosen, isQuick, runs, durationMs, commit, isSaved }: Options,
 ): Promise<{ rows: Row[]; hasFailed: boolean }> {
   const rows: Row[] = [];
@@ -163,7 +163,7 @@ async function runAll(
   for (const benchmark of chosen) {
     const { name, run } = benchmark;
     const context: BenchContext = {
-      ...{ isQuick, runs, lab, durationMs },
+      ...{ isQuick, runs, testbed, durationMs },
       tell: (text) => tell(`${name}: ${text}`),
       checkInterrupt: () => {
         if (isInterrupted) throw new Error('interrupted');
@@ -199,8 +199,13 @@ function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
 function report(rows: readonly Row[], { isQuick, json, before, commit }: Options): void {
   const results = resultsOf(rows, isQuick);
   const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
-  if (json) console.log(JSON.stringify(results, null, 2));
+  if (json) console.log(JSON.stringify({ ...results, rows: results.rows.map(withFormerFields) }, null, 2));
   else console.log([results.machine, '', ...table].join('\n'));
+}
+
+/** Programs that read `--json` may use the former names of two fields. */
+function withFormerFields(row: Row): object {
+  return { ...row, floor: row.baseline, aim: row.target };
 }
 
 async function saveResults(results: Results): Promise<void> {

@@ -19,26 +19,26 @@ export const members: Benchmark = {
       const servers = NAMES.slice(0, tabs).map((name) => ({ name, logLevel: 'info' as const }));
       const options = { tabs, amend: (config: Config) => ({ ...config, servers }) };
       rows.push(
-        ...(await context.lab.withBoth(options, async (cluster, floor) => {
+        ...(await context.testbed.withBoth(options, async (cluster, baseline) => {
           const page = await cluster.leader();
-          await warm(context, cluster, floor);
+          await warm(context, cluster, baseline);
           const single = await interleave(
             context,
-            () => floor.run(replication(context)),
+            () => baseline.run(replication(context)),
             () => cluster.run(page, load(context, 'put')),
           );
           const many = await interleave(
             context,
-            () => floor.run(replication(context, IN_FLIGHT)),
+            () => baseline.run(replication(context, IN_FLIGHT)),
             () => cluster.run(page, load(context, 'put', IN_FLIGHT)),
           );
           const below = 'bare replication';
           return [
-            ...latencyRows('members', { what: String(tabs), ...single, floor: below }),
+            ...latencyRows('members', { what: String(tabs), ...single, baseline: below }),
             rowOf('members', {
               ...{ figure: `${tabs}: ${IN_FLIGHT} in flight`, unit: 'writes/s' },
               values: many.values.map(({ perSecond }) => perSecond),
-              floor: { what: below, values: many.floors.map(({ perSecond }) => perSecond) },
+              baseline: { what: below, values: many.baselines.map(({ perSecond }) => perSecond) },
             }),
           ];
         })),

@@ -4,7 +4,7 @@ import { NotFormedError, type AppTabs, type Link } from './app-tabs.ts';
 import type { Elections } from './app/elections.ts';
 import type { Series } from './app/page.ts';
 import type { Traffic } from './app/traffic.ts';
-import { rowOf, type Aim, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { rowOf, type Target, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { WRITE_BYTES } from './loads.ts';
 import { percentile } from './samples.ts';
 
@@ -24,7 +24,7 @@ const QUICK_BAD_PLAN = { durationMs: 15_000, formTimeoutMs: 60_000 };
 const BAD_PERIOD_MS = 30_000;
 const BAD_PAUSE_MS = 5000;
 
-const NONE: Aim = { bound: 'at most', limit: 0, of: 'value' };
+const NONE: Target = { bound: 'at most', limit: 0, of: 'value' };
 
 export const network: Benchmark = {
   name: 'network',
@@ -37,7 +37,7 @@ The traffic is what one follower sends and receives on both of its connections, 
 candidate pairs. It includes DTLS and SCTP. It excludes ICE checks, signaling, and the UDP and IP headers, which add 28
 bytes to each packet with IPv4.`,
   run: async (context) => {
-    const tabs = await context.lab.openAppOver(FAR);
+    const tabs = await context.testbed.openAppOver(FAR);
     try {
       await write(tabs.follower, QUICK_PLAN.writes); // warm-up
       const writes = [
@@ -61,7 +61,7 @@ export const badNetwork: Benchmark = {
 ${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when the library logs that it has none, or another one.`,
   run: async (context) => {
     const { durationMs, formTimeoutMs } = context.isQuick ? QUICK_BAD_PLAN : BAD_PLAN;
-    const tabs = await context.lab.openAppOver(BAD, formTimeoutMs).catch((error: unknown) => {
+    const tabs = await context.testbed.openAppOver(BAD, formTimeoutMs).catch((error: unknown) => {
       if (!(error instanceof NotFormedError)) throw error;
       context.tell(error.message);
       return null;
@@ -76,7 +76,7 @@ ${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when t
   },
 };
 
-async function writeRow(context: BenchContext, page: Page, what: string, aim?: Aim): Promise<Row> {
+async function writeRow(context: BenchContext, page: Page, what: string, target?: Target): Promise<Row> {
   context.tell(what);
   const [values, roundTrips]: [number[], number[]] = [[], []];
   while (values.length < context.runs) {
@@ -85,7 +85,7 @@ async function writeRow(context: BenchContext, page: Page, what: string, aim?: A
     values.push(percentileOf(latenciesMs, 0.5));
     roundTrips.push(...(await trafficOf(page)).roundTripsMs);
   }
-  return roundTripRow('network', `${what}: p50`, values, roundTrips, aim);
+  return roundTripRow('network', `${what}: p50`, values, roundTrips, target);
 }
 
 async function lossRows(context: BenchContext, tabs: AppTabs): Promise<Row[]> {
@@ -127,7 +127,7 @@ async function idleRows(context: BenchContext, follower: Page): Promise<Row[]> {
       figure: 'an idle follower: traffic',
       unit: 'MB/h',
       values: perSecond('bytes').map((bytes) => (bytes * 3600) / 1e6),
-      aim: { bound: 'at most', limit: 3, of: 'value' },
+      target: { bound: 'at most', limit: 3, of: 'value' },
     }),
     ...(['packets', 'messages'] as const).map((count) =>
       rowOf('network', {
@@ -176,8 +176,8 @@ async function electionsOf({ pages }: AppTabs): Promise<Elections> {
   };
 }
 
-function countRow(figure: string, unit: string, count: number, aim?: Aim): Row {
-  return rowOf('bad-network', { figure, unit, values: [count], ...(aim && { aim }) });
+function countRow(figure: string, unit: string, count: number, target?: Target): Row {
+  return rowOf('bad-network', { figure, unit, values: [count], ...(target && { target }) });
 }
 
 /** A tab that has lost all connections knows no round trip. Its row then has no baseline and no target. */
@@ -186,11 +186,11 @@ function roundTripRow(
   figure: string,
   values: readonly number[],
   roundTrips: readonly number[],
-  aim?: Aim,
+  target?: Target,
 ): Row {
   if (roundTrips.length === 0) return rowOf(benchmark, { figure, unit: 'ms', values });
-  const floor = { what: 'a round trip', values: roundTrips };
-  return rowOf(benchmark, { figure, unit: 'ms', values, floor, ...(aim && { aim }) });
+  const baseline = { what: 'a round trip', values: roundTrips };
+  return rowOf(benchmark, { figure, unit: 'ms', values, baseline, ...(target && { target }) });
 }
 
 function planOf({ isQuick }: BenchContext): typeof PLAN {

@@ -7,32 +7,32 @@ export const page: Benchmark = {
   name: 'page',
   about: 'the same writes with the leader’s page rendering in the foreground, and hidden',
   run: (context) =>
-    context.lab.withBoth({ tabs: 3 }, async (cluster, floor) => {
-      await warm(context, cluster, floor);
+    context.testbed.withBoth({ tabs: 3 }, async (cluster, baseline) => {
+      await warm(context, cluster, baseline);
       const leader = await cluster.leader();
       const rows: Row[] = [];
       for (const inFlight of [1, 256]) {
         const hidden = (): Promise<LoadResult> => cluster.runHidden(leader, load(context, 'put', inFlight));
-        const { floors, values } = await interleave(
+        const { baselines, values } = await interleave(
           context,
           async () => {
-            await context.lab.showEmptyPage();
+            await context.testbed.showEmptyPage();
             return hidden();
           },
           async () => {
-            await context.lab.showBareAnimation();
+            await context.testbed.showBareAnimation();
             return { bare: await hidden(), page: await cluster.run(leader, load(context, 'put', inFlight)) };
           },
         );
         const what = `${inFlight} in flight`;
-        const floor = 'hidden';
+        const baseline = 'hidden';
         const pages = values.map(({ page: drawing }) => drawing);
         rows.push(
-          ...latencyRows('page', { what, values: pages, floor, floors, aims: { p50: 1.1 } }),
+          ...latencyRows('page', { what, values: pages, baseline, baselines, targets: { p50: 1.1 } }),
           rowOf('page', {
             ...{ figure: `${what}, hidden behind a bare animation: p50`, unit: 'ms' },
             values: values.map(({ bare }) => bare.p50),
-            floor: { what: floor, values: floors.map(({ p50 }) => p50) },
+            baseline: { what: baseline, values: baselines.map(({ p50 }) => p50) },
           }),
         );
       }

@@ -1,7 +1,7 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows } from './latency.ts';
 import { load, roundTrip } from './loads.ts';
-import { inLibrary, named, withFloor, type Stage, type Through } from './stage.ts';
+import { inLibrary, named, withBaseline, type Stage, type Through } from './stage.ts';
 
 const ROUND_TRIP = 'channel round trip';
 
@@ -9,10 +9,10 @@ export const read: Benchmark = {
   name: 'read',
   about: 'linearizable reads, one at a time and 256 in flight, through the leader and a follower',
   run: (context) =>
-    withFloor(context, async (floor) => {
+    withBaseline(context, async (baseline) => {
       const rows: Row[] = [];
       for (const through of ['leader', 'follower'] as const)
-        await inLibrary(context, floor, through, async (stage) => {
+        await inLibrary(context, baseline, through, async (stage) => {
           await stage.cluster(load({ durationMs: context.durationMs / 2 }, 'get', 256)); // warm-up
           for (const inFlight of [1, 256]) rows.push(...(await readRows(context, stage, through, inFlight)));
           if (through === 'follower') rows.push(await pageRow(context, stage));
@@ -29,26 +29,26 @@ async function readRows(
 ): Promise<Row[]> {
   const what = named(stage, `${through}, ${inFlight} in flight`);
   context.tell(what);
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
-    () => stage.floor(roundTrip(context, inFlight)),
+    () => stage.baseline(roundTrip(context, inFlight)),
     () => stage.cluster(load(context, 'get', inFlight)),
   );
-  return latencyRows('read', { what, values, floor: ROUND_TRIP, floors, aims: { p50: 1.5 } });
+  return latencyRows('read', { what, values, baseline: ROUND_TRIP, baselines, targets: { p50: 1.5 } });
 }
 
 /** Shows how much of the target the way between page and worker takes. */
 async function pageRow(context: BenchContext, stage: Stage): Promise<Row> {
   const brief = { durationMs: context.durationMs / 3 };
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
-    () => stage.floor(roundTrip(brief)),
-    () => stage.floor(roundTrip(brief, 1, 'page')),
+    () => stage.baseline(roundTrip(brief)),
+    () => stage.baseline(roundTrip(brief, 1, 'page')),
   );
   return rowOf('read', {
     figure: `a ${ROUND_TRIP} from the page: p50`,
     unit: 'ms',
     values: values.map(({ p50 }) => p50),
-    floor: { what: ROUND_TRIP, values: floors.map(({ p50 }) => p50) },
+    baseline: { what: ROUND_TRIP, values: baselines.map(({ p50 }) => p50) },
   });
 }

@@ -30,12 +30,12 @@ from \`openCluster\` to the end of its first write. The baseline of a write is t
 The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
 IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the idle traffic.`,
   run: async (context) => {
-    const far = await placeFar(Number(new URL(await context.lab.appUrl()).port), ROUND_TRIP_MS / 2);
+    const far = await placeFar(Number(new URL(await context.testbed.appUrl()).port), ROUND_TRIP_MS / 2);
     const url = `http://localhost:${far.port}/`;
     try {
       const joining = await joinRows(context, url);
       const tabs = await AppTabs.open(
-        await context.lab.browser(),
+        await context.testbed.browser(),
         { url },
         { areApart: true, isRelayed: true },
       );
@@ -54,27 +54,27 @@ IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTE
 
 async function joinRows(context: BenchContext, url: string): Promise<Row[]> {
   context.tell('a guest’s first write');
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
     () => timeJoin(context, url, 'direct'),
     () => timeJoin(context, url, 'server'),
   );
-  const directMs = spreadOf(floors).value;
+  const directMs = spreadOf(baselines).value;
   return [
     rowOf(NAME, {
       ...{ figure: 'a guest’s first write', unit: 'ms', values },
-      floor: { what: 'over a direct path', values: floors },
+      baseline: { what: 'over a direct path', values: baselines },
     }),
     rowOf(NAME, {
       ...{ figure: 'a guest’s first write: later than over a direct path', unit: 'ms' },
       values: values.map((relayedMs) => relayedMs - directMs),
-      aim: { bound: 'at most', limit: 2000, of: 'value' },
+      target: { bound: 'at most', limit: 2000, of: 'value' },
     }),
   ];
 }
 
-async function timeJoin({ lab }: BenchContext, url: string, path: 'direct' | 'server'): Promise<number> {
-  const browser = await lab.browser();
+async function timeJoin({ testbed }: BenchContext, url: string, path: 'direct' | 'server'): Promise<number> {
+  const browser = await testbed.browser();
   const pages = [await browser.newPerson(), await browser.newPerson()] as const;
   const [host, guest] = pages;
   try {
@@ -117,15 +117,15 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
   const given = [`ws://localhost:${far.port}/`, writes] as const;
   try {
     await write(follower, QUICK_PLAN.writes, 0); // warm-up
-    const { floors, values } = await interleave(
+    const { baselines, values } = await interleave(
       context,
       async () => 2 * spreadOf(await follower.evaluate((all) => window.app.timeEchoes(...all), given)).value,
       async () => spreadOf(await write(follower, writes, 0)).value,
     );
     return rowOf(NAME, {
       ...{ figure: 'a follower’s write: p50', unit: 'ms', values },
-      floor: { what: 'a round trip of that path', values: floors },
-      aim: { bound: 'at most', limit: 1.2 },
+      baseline: { what: 'a round trip of that path', values: baselines },
+      target: { bound: 'at most', limit: 1.2 },
     });
   } finally {
     await far.close();

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { statusOf, watchReady, type ClusterOptions, type ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
 import { load, WRITE_BYTES } from './loads.ts';
 
 const TABS = 3;
@@ -28,7 +28,9 @@ export const reload: Benchmark = {
     for (const { what, amend } of VARIANTS) {
       const options = { tabs: TABS, ...(amend === undefined ? {} : { amend }) };
       rows.push(
-        ...(await context.lab.withBoth(options, (cluster, floor) => measure(context, cluster, floor, what))),
+        ...(await context.testbed.withBoth(options, (cluster, baseline) =>
+          measure(context, cluster, baseline, what),
+        )),
       );
     }
     return rows;
@@ -38,7 +40,7 @@ export const reload: Benchmark = {
 async function measure(
   context: BenchContext,
   cluster: ClusterTabs,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
   what: string,
 ): Promise<Row[]> {
   const entries = context.isQuick ? ENTRIES_IF_QUICK : ENTRIES;
@@ -53,24 +55,24 @@ async function measure(
     ...{ durationMs: null, count: entries, keys: entries },
   });
   const bytes = entries * (WRITE_BYTES + `bench-${entries}`.length);
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
-    () => floor.run({ kind: 'read', bytes }),
+    () => baseline.run({ kind: 'read', bytes }),
     async () => {
       await page.bringToFront();
       return reloadUntilCaughtUp(page);
     },
   );
-  const below = { what: 'reading the same bytes', values: floors.map(({ p50 }) => p50) };
+  const below = { what: 'reading the same bytes', values: baselines.map(({ p50 }) => p50) };
   return [
     rowOf('reload', {
       ...{ figure: `${what}: until caught up`, unit: 'ms', values },
-      floor: below,
+      baseline: below,
     }),
     rowOf('reload', {
       ...{ figure: `${what}: the same, beyond an empty cluster’s`, unit: 'ms' },
       values: values.map((ms) => ms - rowOf('reload', { figure: '', unit: 'ms', values: empty }).value),
-      floor: below,
+      baseline: below,
     }),
     rowOf('reload', { figure: `${what}: an empty cluster`, unit: 'ms', values: empty }),
   ];

@@ -41,14 +41,14 @@ export function tableOf(rows: readonly Row[], before: Results | null): string[] 
 export function comparisonOf(rows: readonly Row[], commit: string): string[] {
   const range = ({ min, max }: Spread): string => `${short(min)} – ${short(max)}`;
   const lines = rows.map((row) => {
-    const { benchmark, figure, unit, value, floor, ratios } = row;
-    if (floor === undefined || ratios === undefined) throw new Error(`${figure} was not compared.`);
+    const { benchmark, figure, unit, value, baseline, ratios } = row;
+    if (baseline === undefined || ratios === undefined) throw new Error(`${figure} was not compared.`);
     return [
       `${benchmark}: ${figure}`,
       `${short(value)} ${unit}`,
       range(row),
-      `${short(floor.value)} ${unit}`,
-      range(floor),
+      `${short(baseline.value)} ${unit}`,
+      range(baseline),
       `${ratios.value.toFixed(2)} ×`,
       `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`,
     ];
@@ -71,15 +71,15 @@ function aligned(lines: readonly (readonly string[])[]): string[] {
 }
 
 function cellsOf(row: Row, before: Results | null): string[] {
-  const { benchmark, figure, unit, value, min, max, floor, ratio, aim, met } = row;
+  const { benchmark, figure, unit, value, min, max, baseline, ratio, target, met } = row;
   const cells = [
     `${benchmark}: ${figure}`,
     `${short(value)} ${unit}`,
     short(min),
     short(max),
-    floor === undefined ? '' : `${short(floor.value)}  (${floor.what})`,
+    baseline === undefined ? '' : `${short(baseline.value)}  (${baseline.what})`,
     ratio === undefined ? '' : `${ratio.toFixed(2)} ×`,
-    aim ?? '',
+    target ?? '',
     met === undefined ? '' : met ? 'met' : 'not met',
   ];
   if (before === null) return cells;

@@ -20,14 +20,14 @@ export const rewind: Benchmark = {
       if (controller.view.status.commitIndex === 0) throw new Error('The cluster was not busy.');
       values.push(performance.now() - begun);
     }
-    const floor = { what: 'the minute', values: [MINUTE_MS] };
+    const baseline = { what: 'the minute', values: [MINUTE_MS] };
     return [
       rowOf('rewind', {
         figure: 'a rewind',
         unit: 'ms',
         values,
-        floor,
-        aim: { bound: 'at most', limit: 0.01 },
+        baseline,
+        target: { bound: 'at most', limit: 0.01 },
       }),
     ];
   },

@@ -26,7 +26,7 @@ export async function save(
     .flatMap(({ name }) => all.filter(({ benchmark }) => benchmark === name));
   await writeFile(file, `${JSON.stringify({ ...results, rows }, null, 2)}\n`);
   for (const { name, about } of benchmarks) {
-    const beside = rows.filter(({ benchmark, floor }) => benchmark === name && floor !== undefined);
+    const beside = rows.filter(({ benchmark, baseline }) => benchmark === name && baseline !== undefined);
     if (beside.length > 0)
       await writeFile(join(directory, `${name}.svg`), barsOf(`${name}: ${about}`, beside));
   }

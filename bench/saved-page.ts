@@ -32,7 +32,7 @@ ratios. Use \`--against\` to find a slowdown.
 - **Hidden** tabs are behind an empty page, and so are the tabs of their baseline.
 
 In a chart, the upper bar is the figure, and its line is the range. The lower bar is the baseline. A dashed mark is the target.
-Each pair of bars has its own scale. [results.json](results.json) has all numbers; its fields \`floor\` and \`aim\` are the baseline
+Each pair of bars has its own scale. [results.json](results.json) has all numbers; its fields \`baseline\` and \`target\` are the baseline
 and the target.`;
 
 /** Returns the page as Markdown: the headline figures, the method, and a section for each benchmark. */
@@ -84,7 +84,7 @@ function headlineOf(
   return tableLine([
     link,
     `${short(row.value)} ${row.unit}${isSameRun(row, main) ? '' : ' (another run)'}`,
-    row.floor === undefined ? '' : `${ratioOf(row)} ${row.floor.what}`,
+    row.baseline === undefined ? '' : `${ratioOf(row)} ${row.baseline.what}`,
     targetOf(row),
   ]);
 }
@@ -110,7 +110,7 @@ function sectionOf(
     ...(first === undefined || isSameRun(first, main)
       ? []
       : [`**From another run:** ${dateOf(first)}, on ${machine}. The code may differ.`]),
-    ...(rows.some(({ floor }) => floor !== undefined)
+    ...(rows.some(({ baseline }) => baseline !== undefined)
       ? [`![${name}: each figure beside its baseline, as in the table](${name}.svg)`]
       : []),
     ...(name === 'members' ? ['![The figures as curves over the number of voters](members-curve.svg)'] : []),
@@ -124,13 +124,13 @@ function sectionOf(
 }
 
 function lineOf(row: SavedRow): string {
-  const { figure, unit, value, min, max, runs, floor } = row;
+  const { figure, unit, value, min, max, runs, baseline } = row;
   return tableLine([
     figure,
     `${short(value)} ${unit}`,
     runs === 1 ? '' : `${short(min)} – ${short(max)}`,
     String(runs),
-    floor === undefined ? '' : `${short(floor.value)} (${floor.what})`,
+    baseline === undefined ? '' : `${short(baseline.value)} (${baseline.what})`,
     ratioOf(row),
     targetOf(row),
   ]);
@@ -141,8 +141,8 @@ function ratioOf({ ratio }: SavedRow): string {
   return ratio !== undefined && Number.isFinite(ratio) ? `${ratio.toFixed(2)} ×` : '';
 }
 
-function targetOf({ aim, met }: SavedRow): string {
-  return aim === undefined ? '' : `${aim}: ${met === true ? 'met' : 'not met'}`;
+function targetOf({ target, met }: SavedRow): string {
+  return target === undefined ? '' : `${target}: ${met === true ? 'met' : 'not met'}`;
 }
 
 function tableLine(cells: readonly string[]): string {

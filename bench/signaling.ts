@@ -29,14 +29,14 @@ async function measureFrames(context: BenchContext): Promise<Row[]> {
         context.tell(load.figure);
         // The engine compiles each server while it forwards the first frames.
         for (const measure of [ofBare, ofRelay]) await measure(load);
-        const { floors, values } = await interleave(
+        const { baselines, values } = await interleave(
           context,
           () => ofBare(load),
           () => ofRelay(load),
         );
-        const floor = { what: 'a bare ws forwarder', values: floors };
-        const aim = { bound: 'at least', limit: 0.7 } as const;
-        rows.push(rowOf(NAME, { figure: load.figure, unit: 'frames/s', values, floor, aim }));
+        const baseline = { what: 'a bare ws forwarder', values: baselines };
+        const target = { bound: 'at least', limit: 0.7 } as const;
+        rows.push(rowOf(NAME, { figure: load.figure, unit: 'frames/s', values, baseline, target }));
       }
       return rows;
     }),
@@ -56,7 +56,7 @@ async function meterOf(
     const counts = await Promise.all(
       pairs.map((pair) => stream(pair, load, () => performance.now() < endMs)),
     );
-    const usedMs = (await server.use()).processorMs - before.processorMs;
+    const usedMs = (await server.use()).cpuMs - before.cpuMs;
     return (1000 * counts.reduce((sum, count) => sum + count)) / usedMs;
   };
 }
@@ -65,18 +65,18 @@ async function measureMemory({ isQuick, tell, checkInterrupt }: BenchContext): P
   const few = isQuick ? 10 : 100;
   const figure = `memory of ${(10 * few).toLocaleString('en')} relayed rooms`;
   tell(figure);
-  const [floors, values]: [number[], number[]] = [[], []];
+  const [baselines, values]: [number[], number[]] = [[], []];
   while (values.length < (isQuick ? 1 : MEMORY_RUNS)) {
     checkInterrupt();
     await Forwarder.with('relay', async (relay) => {
       // The first rooms also make the engine compile code, which is no memory of theirs.
       const start = await addRooms(relay, 3 * few);
-      floors.push((await addRooms(relay, few)) - start);
+      baselines.push((await addRooms(relay, few)) - start);
       values.push((await addRooms(relay, 9 * few)) - start);
     });
   }
-  const floor = { what: `${few} rooms`, values: floors };
-  return rowOf(NAME, { figure, unit: 'MB', values, floor, aim: { bound: 'at most', limit: 11 } });
+  const baseline = { what: `${few} rooms`, values: baselines };
+  return rowOf(NAME, { figure, unit: 'MB', values, baseline, target: { bound: 'at most', limit: 11 } });
 }
 
 /** Returns the megabytes that the server uses afterwards. */

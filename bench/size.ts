@@ -30,12 +30,12 @@ export const size: Benchmark = {
       figure: 'library and worker together',
       unit: 'KB',
       values: [appBytes / KB],
-      aim: { bound: 'at most', limit: APP_TARGET_KB, of: 'value' },
+      target: { bound: 'at most', limit: APP_TARGET_KB, of: 'value' },
     });
     const rows = parts.map(({ part, gzip, limit }) =>
       rowOf('size', {
         ...{ figure: part, unit: 'KB', values: [gzip / KB] },
-        aim: { bound: 'at most', limit: limit / KB, of: 'value' },
+        target: { bound: 'at most', limit: limit / KB, of: 'value' },
       }),
     );
     return [...rows, app];

@@ -2,7 +2,7 @@ import type { Page } from 'playwright';
 import type { Config } from '../src/config/schema.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import { statusOf, type ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
 import type { Stored } from './load/stored.ts';
 import { load, replication, WRITE_BYTES } from './loads.ts';
 import { processesUnder } from './processes.ts';
@@ -33,7 +33,7 @@ interface Sample extends Occupied {
    * The median of bare replication with as many writes in flight. It is measured just before, because the machine may
    * slow down over time.
    */
-  readonly floorP50: number;
+  readonly baselineP50: number;
 }
 
 /** Runs small writes for a long time. Neither memory, storage nor latency may grow with the number of writes. */
@@ -42,27 +42,27 @@ export const soak: Benchmark = {
   about: `${WRITES.toLocaleString('en')} writes: memory, databases and traces stay bounded, and latency does not drift`,
   isLong: true,
   run: async (context) =>
-    context.lab.withBoth({ tabs: TABS, amend: withBounds }, async (cluster, floor) =>
-      rowsOf(await writeAndSample(context, cluster, floor)),
+    context.testbed.withBoth({ tabs: TABS, amend: withBounds }, async (cluster, baseline) =>
+      rowsOf(await writeAndSample(context, cluster, baseline)),
     ),
 };
 
 async function writeAndSample(
   context: BenchContext,
   cluster: ClusterTabs,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
 ): Promise<Sample[]> {
   const samples: Sample[] = [];
   const page = await cluster.leader();
   const count = (context.isQuick ? WRITES_IF_QUICK : WRITES) / SAMPLES;
   while (samples.length < SAMPLES) {
     context.checkInterrupt();
-    const { p50: floorP50 } = await floor.run(replication(context, IN_FLIGHT));
+    const { p50: baselineP50 } = await baseline.run(replication(context, IN_FLIGHT));
     const { p50 } = await cluster.run(page, { ...load(context, 'put', IN_FLIGHT), durationMs: null, count });
-    const sample = { p50, floorP50, ...(await occupied(context, page)) };
+    const sample = { p50, baselineP50, ...(await occupied(context, page)) };
     samples.push(sample);
     context.tell(
-      `${(samples.length * count).toLocaleString('en')} writes: p50 ${p50.toFixed(1)} ms (bare replication ${floorP50.toFixed(1)}), ` +
+      `${(samples.length * count).toLocaleString('en')} writes: p50 ${p50.toFixed(1)} ms (bare replication ${baselineP50.toFixed(1)}), ` +
         `log ${sample.logEntries} entries, databases ${megabytes(sample.databaseBytes)}, ` +
         `traces ${megabytes(sample.traceBytes)}, browser ${megabytes(sample.browserBytes)}`,
     );
@@ -70,10 +70,10 @@ async function writeAndSample(
   return samples;
 }
 
-async function occupied({ lab }: BenchContext, page: Page): Promise<Occupied> {
+async function occupied({ testbed }: BenchContext, page: Page): Promise<Occupied> {
   const { lastIndex, snapshotIndex } = await statusOf(page);
   const stored = await page.evaluate(() => window.bench.storedBytes());
-  const processes = await processesUnder((await lab.browser()).pid);
+  const processes = await processesUnder((await testbed.browser()).pid);
   const browserBytes = processes?.reduce((sum, { residentBytes }) => sum + residentBytes, 0) ?? null;
   return { logEntries: lastIndex - snapshotIndex, ...stored, browserBytes };
 }
@@ -92,10 +92,10 @@ function rowsOf(samples: readonly Sample[]): Row[] {
   const before = samples.slice(PART, 2 * PART);
   const last = samples.slice(-PART);
   const atMost = (limit: number, { figure, ...measured }: Measured): Row =>
-    rowOf('soak', { figure: `${figure}, last quarter`, ...measured, aim: { bound: 'at most', limit } });
-  const quarters = (of: (sample: Sample) => number): Pick<Measured, 'values' | 'floor'> => ({
+    rowOf('soak', { figure: `${figure}, last quarter`, ...measured, target: { bound: 'at most', limit } });
+  const quarters = (of: (sample: Sample) => number): Pick<Measured, 'values' | 'baseline'> => ({
     values: last.map(of),
-    floor: { what: 'second quarter', values: before.map(of) },
+    baseline: { what: 'second quarter', values: before.map(of) },
   });
   const bounded = (
     what: string,
@@ -103,18 +103,18 @@ function rowsOf(samples: readonly Sample[]): Row[] {
     of: (sample: Sample) => number,
   ): Omit<Measured, 'figure'> => ({
     ...{ unit: 'MB', values: last.map((sample) => of(sample) / 1e6) },
-    floor: { what, values: [(TABS * bytes) / 1e6] },
+    baseline: { what, values: [(TABS * bytes) / 1e6] },
   });
   const isKnown = samples.every(({ browserBytes }) => browserBytes !== null);
   const megabytesOfBrowser = quarters(({ browserBytes }) => (browserBytes ?? 0) / 1e6);
   return [
     rowOf('soak', {
       ...{ figure: 'p50, last quarter', unit: 'ms', values: last.map(({ p50 }) => p50) },
-      floor: { what: 'bare replication', values: last.map(({ floorP50 }) => floorP50) },
+      baseline: { what: 'bare replication', values: last.map(({ baselineP50 }) => baselineP50) },
     }),
     atMost(1.2, {
       ...{ figure: 'p50 beside bare replication', unit: '×' },
-      ...quarters(({ p50, floorP50 }) => p50 / floorP50),
+      ...quarters(({ p50, baselineP50 }) => p50 / baselineP50),
     }),
     atMost(3, {
       figure: 'databases',

@@ -1,9 +1,9 @@
 import type { Page } from 'playwright';
 import type { BenchContext } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
-import type { FloorLoad } from './floor/contract.ts';
-import type { Lab } from './lab.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
+import type { BaselineLoad } from './baseline/contract.ts';
+import type { Testbed } from './testbed.ts';
 import type { Load } from './load/load.ts';
 import { pageReplication, warmUp } from './loads.ts';
 import type { LoadResult } from './samples.ts';
@@ -14,7 +14,7 @@ const TABS = 3;
 export interface Stage {
   /** The start of each figure's name. */
   readonly name: string;
-  floor(load: FloorLoad): Promise<LoadResult>;
+  baseline(load: BaselineLoad): Promise<LoadResult>;
   /** Runs the load through the chosen page. */
   cluster(load: Load): Promise<LoadResult>;
 }
@@ -22,30 +22,38 @@ export interface Stage {
 export type Through = 'leader' | 'follower';
 
 /** A hidden page of the lab. */
-export function hiddenLab({ lab }: BenchContext, cluster: ClusterTabs, floor: FloorTabs, page: Page): Stage {
-  return hidden('hidden', lab, floor, (what) => cluster.runHidden(page, what));
+export function hiddenLab(
+  { testbed }: BenchContext,
+  cluster: ClusterTabs,
+  baseline: BaselineTabs,
+  page: Page,
+): Stage {
+  return hidden('hidden', testbed, baseline, (what) => cluster.runHidden(page, what));
 }
 
 /** Opens the baseline's three tabs for `use`. */
-export async function withFloor<T>({ lab }: BenchContext, use: (floor: FloorTabs) => Promise<T>): Promise<T> {
-  const floor = await lab.openFloor(TABS);
+export async function withBaseline<T>(
+  { testbed }: BenchContext,
+  use: (baseline: BaselineTabs) => Promise<T>,
+): Promise<T> {
+  const baseline = await testbed.openBaseline(TABS);
   try {
-    return await use(floor);
+    return await use(baseline);
   } finally {
-    await floor.close();
+    await baseline.close();
   }
 }
 
 /** Measures through the library, in three hidden tabs that draw nothing. */
 export async function inLibrary<T>(
   context: BenchContext,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
   through: Through,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  const tabs = await context.lab.openApp();
+  const tabs = await context.testbed.openApp();
   try {
-    const stage = hidden('library', context.lab, floor, (what) => tabs.putLoad(through, what));
+    const stage = hidden('library', context.testbed, baseline, (what) => tabs.putLoad(through, what));
     await warm(context, stage);
     return await measure(stage);
   } finally {
@@ -56,15 +64,15 @@ export async function inLibrary<T>(
 /** Measures through the lab's page of the leader, which renders in the foreground. */
 export async function inForegroundLab<T>(
   context: BenchContext,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  const cluster = await context.lab.openCluster({ tabs: TABS });
+  const cluster = await context.testbed.openCluster({ tabs: TABS });
   try {
     const page = await cluster.leader();
     const stage: Stage = {
       name: 'lab in the foreground',
-      floor: (what) => floor.run(what),
+      baseline: (what) => baseline.run(what),
       cluster: (what) => cluster.run(page, what),
     };
     // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
@@ -82,19 +90,19 @@ export function named({ name }: Stage, figure: string): string {
 
 async function warm(context: BenchContext, stage: Stage): Promise<void> {
   const writes = warmUp(context);
-  await stage.floor(pageReplication({ durationMs: context.durationMs / 2 }, writes.inFlight));
+  await stage.baseline(pageReplication({ durationMs: context.durationMs / 2 }, writes.inFlight));
   await stage.cluster(writes);
 }
 
-function hidden(name: string, lab: Lab, floor: FloorTabs, run: Stage['cluster']): Stage {
+function hidden(name: string, testbed: Testbed, baseline: BaselineTabs, run: Stage['cluster']): Stage {
   return {
     name,
-    async floor(what) {
-      await lab.showEmptyPage();
-      return floor.runHidden(what);
+    async baseline(what) {
+      await testbed.showEmptyPage();
+      return baseline.runHidden(what);
     },
     async cluster(what) {
-      await lab.showEmptyPage();
+      await testbed.showEmptyPage();
       return run(what);
     },
   };

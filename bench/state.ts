@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import { statusOf, untilReady, watchReady, type ClusterTabs } from './cluster-tabs.ts';
-import type { FloorTabs } from './floor-tabs.ts';
+import type { BaselineTabs } from './baseline-tabs.ts';
 import { collectGarbage } from './garbage.ts';
 import { load } from './loads.ts';
 import { addIdleWorker, watchNextPauses, watchPauses } from './pauses.ts';
@@ -53,10 +53,10 @@ values, the table has the bytes that one tab needs for each key.`,
     const rows: Row[] = [];
     for (const each of context.isQuick ? STATES_IF_QUICK : STATES) {
       context.checkInterrupt();
-      await context.lab.endBrowser();
+      await context.testbed.endBrowser();
       rows.push(
-        ...(await context.lab.withBoth({ tabs: TABS }, (cluster, floor) =>
-          measure(context, cluster, floor, each),
+        ...(await context.testbed.withBoth({ tabs: TABS }, (cluster, baseline) =>
+          measure(context, cluster, baseline, each),
         )),
       );
     }
@@ -67,7 +67,7 @@ values, the table has the bytes that one tab needs for each key.`,
 interface Scene {
   readonly context: BenchContext;
   readonly cluster: ClusterTabs;
-  readonly floor: FloorTabs;
+  readonly baseline: BaselineTabs;
   readonly state: State;
   /** The size of all keys and values. */
   readonly bytes: number;
@@ -76,10 +76,10 @@ interface Scene {
 async function measure(
   context: BenchContext,
   cluster: ClusterTabs,
-  floor: FloorTabs,
+  baseline: BaselineTabs,
   state: State,
 ): Promise<Row[]> {
-  const scene = { context, cluster, floor, state, bytes: state.keys * (KEY_BYTES + state.valueBytes) };
+  const scene = { context, cluster, baseline, state, bytes: state.keys * (KEY_BYTES + state.valueBytes) };
   const rows: Row[] = [];
   for (const step of [write, reload, snapshot, join]) {
     for (const measured of await step(scene)) {
@@ -95,7 +95,7 @@ async function write(scene: Scene): Promise<Measured[]> {
   const { context, cluster, state } = scene;
   const leader = await cluster.leader();
   const { term } = await statusOf(leader);
-  await addIdleWorker(await context.lab.showEmptyPage());
+  await addIdleWorker(await context.testbed.showEmptyPage());
   const empty = await memoryOf(scene);
   const pauses = await pausesDuring(scene, 'while it is written', async () => {
     await cluster.run(leader, {
@@ -122,44 +122,44 @@ function memoryFigure(scene: Scene, figure: string, grownBytes: number): Measure
       figure: `${figure} for each key`,
       unit: 'bytes',
       values: [grownBytes / TABS / state.keys],
-      floor: { what: 'a key and its value', values: [bytes / state.keys] },
+      baseline: { what: 'a key and its value', values: [bytes / state.keys] },
     };
   return {
     figure,
     unit: 'MB',
     values: [grownBytes / 1e6],
-    floor: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
+    baseline: { what: 'the state, once a tab', values: [(TABS * bytes) / 1e6] },
     ...targetOfLarge(scene),
   };
 }
 
-function targetOfLarge({ state, bytes }: Scene): Pick<Measured, 'aim'> {
+function targetOfLarge({ state, bytes }: Scene): Pick<Measured, 'target'> {
   const isLarge = state.valueBytes >= LARGE_VALUE_BYTES && bytes >= LARGE_STATE_BYTES;
-  return isLarge ? { aim: { bound: 'at most', limit: 2 } } : {};
+  return isLarge ? { target: { bound: 'at most', limit: 2 } } : {};
 }
 
 /** The log is as long as the writes have left it. */
 async function reload(scene: Scene): Promise<Measured[]> {
-  const { context, cluster, floor, bytes } = scene;
+  const { context, cluster, baseline, bytes } = scene;
   const page = await cluster.follower();
   await watchReady(page);
-  const [floors, values]: [number[], number[]] = [[], []];
+  const [baselines, values]: [number[], number[]] = [[], []];
   while (values.length < Math.min(context.runs, RELOADS)) {
-    floors.push((await floor.run({ kind: 'read', bytes })).p50);
+    baselines.push((await baseline.run({ kind: 'read', bytes })).p50);
     await untilIdle(context);
     await page.bringToFront();
     values.push(await reloadUntilCaughtUp(page));
     await untilIdle(context);
   }
   // The watch takes time, so it has a reload of its own.
-  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  const endIdle = await watchPauses(await context.testbed.showEmptyPage());
   await page.bringToFront();
   const [end] = await Promise.all([watchNextPauses(page), reloadUntilCaughtUp(page)]);
   return [
     pauseOf('that starts', await end(), await endIdle()),
     {
       ...{ figure: 'a reload until it has caught up', unit: 'ms', values },
-      floor: { what: 'reading the same bytes', values: floors },
+      baseline: { what: 'reading the same bytes', values: baselines },
       ...targetOfLarge(scene),
     },
   ];
@@ -182,11 +182,11 @@ async function snapshot(scene: Scene): Promise<Measured[]> {
   return [{ figure: 'snapshot()', unit: 'ms', values }, pauses];
 }
 
-async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured[]> {
+async function join({ context, cluster, baseline, bytes }: Scene): Promise<Measured[]> {
   await untilIdle(context);
-  const sent = await floor.run({ kind: 'transfer', bytes });
+  const sent = await baseline.run({ kind: 'transfer', bytes });
   const { commitIndex, term } = await statusOf(await cluster.leader());
-  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  const endIdle = await watchPauses(await context.testbed.showEmptyPage());
   const endSender = await watchPauses(await cluster.leader());
   const begun = performance.now();
   const page = await cluster.addTab();
@@ -198,7 +198,7 @@ async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured
   return [
     {
       ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [ms] },
-      floor: { what: 'the same bytes through a channel', values: [sent.p50] },
+      baseline: { what: 'the same bytes through a channel', values: [sent.p50] },
     },
     pauseOf('that sends the state', await endSender(), idle),
     pauseOf('that gets the state', await endReceiver(), idle),
@@ -207,8 +207,8 @@ async function join({ context, cluster, floor, bytes }: Scene): Promise<Measured
 }
 
 function termsOf(when: string, changes: number): Measured {
-  const aim = { bound: 'at most', limit: 0, of: 'value' } as const;
-  return { figure: `new terms ${when}`, unit: 'terms', values: [changes], aim };
+  const target = { bound: 'at most', limit: 0, of: 'value' } as const;
+  return { figure: `new terms ${when}`, unit: 'terms', values: [changes], target };
 }
 
 /** The worst of all workers counts. */
@@ -217,7 +217,7 @@ async function pausesDuring(
   when: string,
   work: () => Promise<void>,
 ): Promise<Measured> {
-  const endIdle = await watchPauses(await context.lab.showEmptyPage());
+  const endIdle = await watchPauses(await context.testbed.showEmptyPage());
   const ends = await Promise.all(cluster.pages.map(watchPauses));
   await work();
   const longest = Math.max(...(await Promise.all(ends.map((end) => end()))));
@@ -227,15 +227,15 @@ async function pausesDuring(
 function pauseOf(when: string, longest: number, idle: number): Measured {
   return {
     ...{ figure: `longest pause of a worker ${when}`, unit: 'ms', values: [longest] },
-    floor: { what: 'a worker that does nothing', values: [idle] },
-    aim: { bound: 'at most', limit: MAX_PAUSE_MS, of: 'value' },
+    baseline: { what: 'a worker that does nothing', values: [idle] },
+    target: { bound: 'at most', limit: MAX_PAUSE_MS, of: 'value' },
   };
 }
 
 /** Hides all tabs, and waits until they have written their snapshots. */
-async function untilIdle({ lab }: BenchContext): Promise<void> {
-  await lab.showEmptyPage();
-  const { pid } = await lab.browser();
+async function untilIdle({ testbed }: BenchContext): Promise<void> {
+  await testbed.showEmptyPage();
+  const { pid } = await testbed.browser();
   const usedMs = async (): Promise<number> =>
     (await reportedUnder(pid)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   for (let waitedMs = 0; waitedMs < LONGEST_WAIT_MS; waitedMs += IDLE_PERIOD_MS) {
@@ -253,7 +253,7 @@ interface Memory {
 }
 
 async function memoryOf({ context, cluster }: Scene): Promise<Memory> {
-  const { pid } = await context.lab.browser();
+  const { pid } = await context.testbed.browser();
   const resident = async (): Promise<number> =>
     (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0);
   const residentBytes = await resident();

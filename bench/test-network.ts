@@ -10,12 +10,16 @@ the import of the kit is not counted.`,
     let seed = 0;
     const simulated = (): Promise<number> => timed(() => inSimulatedTabs((seed += 1)));
     const first = await simulated();
-    await (await context.lab.openApp('people')).close(); // starts the browser and builds the page
-    const { floors, values } = await interleave(context, () => timed(() => inRealTabs(context)), simulated);
+    await (await context.testbed.openApp('people')).close(); // starts the browser and builds the page
+    const { baselines, values } = await interleave(
+      context,
+      () => timed(() => inRealTabs(context)),
+      simulated,
+    );
     const common = {
       unit: 'ms',
-      floor: { what: 'real tabs', values: floors },
-      aim: { bound: 'at most', limit: 0.1 },
+      baseline: { what: 'real tabs', values: baselines },
+      target: { bound: 'at most', limit: 0.1 },
     } as const;
     return [
       rowOf('test-network', { ...common, figure: 'a test', values }),
@@ -42,10 +46,10 @@ async function inSimulatedTabs(seed: number): Promise<() => void> {
   return () => network.close();
 }
 
-async function inRealTabs({ lab }: BenchContext): Promise<() => Promise<void>> {
-  const tabs = await lab.openApp('people');
+async function inRealTabs({ testbed }: BenchContext): Promise<() => Promise<void>> {
+  const tabs = await testbed.openApp('people');
   await tabs.follower.evaluate(() => window.app.keepWriting());
-  await (await lab.browser()).crash(tabs.leader);
+  await (await testbed.browser()).crash(tabs.leader);
   await tabs.follower.evaluate(() => window.app.longestPause());
   return () => tabs.close();
 }

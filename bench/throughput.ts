@@ -1,6 +1,6 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { load, PAGE_REPLICATION, pageReplication, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, withFloor, type Stage } from './stage.ts';
+import { inForegroundLab, inLibrary, named, withBaseline, type Stage } from './stage.ts';
 
 interface Depth {
   readonly inFlight: number;
@@ -25,12 +25,12 @@ export const throughput: Benchmark = {
     loads: DEPTHS.map((depth) => ({ ...depth, figure: nameOf(depth), of: 'perSecond' })),
   },
   run: (context) =>
-    withFloor(context, async (floor) => {
+    withBaseline(context, async (baseline) => {
       const rows: Row[] = [];
-      await inLibrary(context, floor, 'leader', async (stage) => {
+      await inLibrary(context, baseline, 'leader', async (stage) => {
         for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
       });
-      const [rate] = await inForegroundLab(context, floor, (stage) =>
+      const [rate] = await inForegroundLab(context, baseline, (stage) =>
         throughputRows(context, stage, LAB_DEPTH),
       );
       return [...rows, rate];
@@ -46,9 +46,9 @@ async function throughputRows(context: BenchContext, stage: Stage, depth: Depth)
   const { inFlight, bytes, limit } = depth;
   const what = named(stage, nameOf(depth));
   context.tell(what);
-  const { floors, values } = await interleave(
+  const { baselines, values } = await interleave(
     context,
-    () => stage.floor(pageReplication(context, inFlight, bytes)),
+    () => stage.baseline(pageReplication(context, inFlight, bytes)),
     () => stage.cluster(load(context, 'put', inFlight, bytes)),
   );
   return [
@@ -56,14 +56,14 @@ async function throughputRows(context: BenchContext, stage: Stage, depth: Depth)
       figure: what,
       unit: 'writes/s',
       values: values.map(({ perSecond }) => perSecond),
-      floor: { what: PAGE_REPLICATION, values: floors.map(({ perSecond }) => perSecond) },
-      ...(limit !== undefined && { aim: { bound: 'at least', limit } }),
+      baseline: { what: PAGE_REPLICATION, values: baselines.map(({ perSecond }) => perSecond) },
+      ...(limit !== undefined && { target: { bound: 'at least', limit } }),
     }),
     rowOf('throughput', {
       figure: `${what}: p99`,
       unit: 'ms',
       values: values.map(({ p99 }) => p99),
-      floor: { what: PAGE_REPLICATION, values: floors.map(({ p99 }) => p99) },
+      baseline: { what: PAGE_REPLICATION, values: baselines.map(({ p99 }) => p99) },
     }),
   ];
 }

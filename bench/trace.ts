@@ -27,17 +27,17 @@ export const trace: Benchmark = {
   run: async (context) => {
     const runs = MORE_RUNS * context.runs;
     const values: number[] = [];
-    const floors: number[] = [];
+    const baselines: number[] = [];
     for (const order of ORDERS) {
       const half = await compare({ ...context, runs }, order);
       values.push(...half.values);
-      floors.push(...half.floors);
+      baselines.push(...half.baselines);
     }
     return [
       rowOf('trace', {
         ...{ figure: `${IN_FLIGHT} in flight`, unit: 'writes/s', values },
-        floor: { what: 'without a trace', values: floors },
-        aim: { bound: 'at least', limit: 0.95 },
+        baseline: { what: 'without a trace', values: baselines },
+        target: { bound: 'at least', limit: 0.95 },
       }),
     ];
   },
@@ -48,7 +48,7 @@ async function compare(
   context: BenchContext,
   order: readonly string[],
 ): Promise<Interleaved<number, number>> {
-  const { lab } = context;
+  const { testbed } = context;
   const clusters = new Map<string, ClusterTabs>();
   const measure = async (query: string): Promise<number> => {
     const cluster = clusters.get(query);
@@ -56,8 +56,8 @@ async function compare(
     return (await cluster.runHidden(await cluster.leader(), load(context, 'put', IN_FLIGHT))).perSecond;
   };
   try {
-    for (const query of order) clusters.set(query, await lab.openCluster({ tabs: TABS, query }));
-    await lab.showEmptyPage();
+    for (const query of order) clusters.set(query, await testbed.openCluster({ tabs: TABS, query }));
+    await testbed.showEmptyPage();
     for (const query of order) await measure(query);
     return await interleave(
       context,

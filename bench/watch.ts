@@ -14,8 +14,8 @@ export const watch: Benchmark = {
   name: 'watch',
   about: 'from the end of a write in the leader’s tab until a watch in another tab reports the change',
   run: async (context) => {
-    const floor = await context.lab.openFloor(2);
-    const tabs = await context.lab.openApp();
+    const baseline = await context.testbed.openBaseline(2);
+    const tabs = await context.testbed.openApp();
     const { durationMs, isQuick } = context;
     const busy = { bytes: WRITE_BYTES, durationMs, pauseMs: 0 };
     const quiet = { ...busy, durationMs: isQuick ? durationMs : MIN_DURATION_MS, pauseMs: PAUSE_MS };
@@ -27,18 +27,20 @@ export const watch: Benchmark = {
         'quiet cluster': quiet,
       })) {
         context.tell(what);
-        const { floors, values } = await interleave(
+        const { baselines, values } = await interleave(
           context,
-          () => floor.run(roundTrip(context)),
+          () => baseline.run(roundTrip(context)),
           () => delays(tabs, load),
         );
-        const halves = floors.map(({ p50, p99 }) => ({ p50: p50 / 2, p99: p99 / 2 }));
-        rows.push(...latencyRows('watch', { what, values, floor: 'half a round trip', floors: halves }));
+        const halves = baselines.map(({ p50, p99 }) => ({ p50: p50 / 2, p99: p99 / 2 }));
+        rows.push(
+          ...latencyRows('watch', { what, values, baseline: 'half a round trip', baselines: halves }),
+        );
       }
       return rows;
     } finally {
       await tabs.close();
-      await floor.close();
+      await baseline.close();
     }
   },
 };

@@ -9,7 +9,7 @@ import { writeCircuitFrame } from '../../signaling/circuit-frames.ts';
 export type ForwarderKind = 'bare' | 'relay';
 
 export interface ForwarderUse {
-  readonly processorMs: number;
+  readonly cpuMs: number;
   /** The heap and the buffers. */
   readonly memoryBytes: number;
 }

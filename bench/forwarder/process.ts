@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { createSignalingServer } from '../../signaling/index.ts';
-import { processorMs } from '../processor.ts';
+import { cpuMs } from '../cpu-time.ts';
 import type { ForwarderUse } from './forwarder.ts';
 
 /** The server still counts every frame against these limits, but never reaches them. */
@@ -37,7 +37,7 @@ function use(isCollecting: boolean): ForwarderUse {
   // The second collection frees the buffers that the first has found.
   if (isCollecting) for (let round = 0; round < 2; round += 1) gc?.();
   const { heapUsed, external } = process.memoryUsage();
-  return { processorMs: processorMs(), memoryBytes: heapUsed + external };
+  return { cpuMs: cpuMs(), memoryBytes: heapUsed + external };
 }
 
 const server = createServer();

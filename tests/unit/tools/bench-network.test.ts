@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { NotFormedError } from '../../../bench/app-tabs.ts';
 import { ElectionCounter } from '../../../bench/app/elections.ts';
-import type { Lab } from '../../../bench/lab.ts';
+import type { Testbed } from '../../../bench/testbed.ts';
 import { badNetwork } from '../../../bench/network.ts';
 
 it('a follower loses its leader once, however long it has none', () => {
@@ -21,12 +21,12 @@ it('a follower loses its leader once, however long it has none', () => {
 });
 
 it('bad-network reports a cluster that does not form as a missed target', async () => {
-  const lab = { openAppOver: () => Promise.reject(new NotFormedError('too late')) } as unknown as Lab;
+  const testbed = { openAppOver: () => Promise.reject(new NotFormedError('too late')) } as unknown as Testbed;
   const rows = await badNetwork.run({
     isQuick: true,
     runs: 1,
     durationMs: 0,
-    lab,
+    testbed,
     tell: () => undefined,
     checkInterrupt: () => undefined,
   });

@@ -6,7 +6,7 @@ import { inPairs } from '../../../../bench/against.ts';
 import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
 import { keys } from '../../../../bench/keys.ts';
-import type { Lab } from '../../../../bench/lab.ts';
+import type { Testbed } from '../../../../bench/testbed.ts';
 import { comparisonOf, tableOf, type Results } from '../../../../bench/report.ts';
 import { save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
@@ -71,7 +71,7 @@ describe('npm run bench', () => {
 
 describe('a figure', () => {
   const measured = { figure: 'p50', unit: 'ms', values: [5, 3, 4, 9] };
-  const floor = { what: 'bare', values: [2, 4, 3] };
+  const baseline = { what: 'bare', values: [2, 4, 3] };
 
   it('a figure is the median, with the extremes', () => {
     expect(rowOf('commit', measured)).toEqual({
@@ -81,12 +81,14 @@ describe('a figure', () => {
 
   it('a figure is judged by its ratio to the baseline, or by itself', () => {
     const limit = 1.4;
-    expect(rowOf('commit', { ...measured, floor, aim: { bound: 'at most', limit } })).toMatchObject({
-      ...{ ratio: 1.5, aim: '≤ 1.4 ×', met: false },
+    expect(rowOf('commit', { ...measured, baseline, target: { bound: 'at most', limit } })).toMatchObject({
+      ...{ ratio: 1.5, target: '≤ 1.4 ×', met: false },
     });
-    expect(rowOf('commit', { ...measured, floor, aim: { bound: 'at least', limit } }).met).toBe(true);
-    expect(rowOf('commit', { ...measured, aim: { bound: 'at most', limit: 5, of: 'value' } })).toMatchObject({
-      ...{ aim: '≤ 5 ms', met: true },
+    expect(rowOf('commit', { ...measured, baseline, target: { bound: 'at least', limit } }).met).toBe(true);
+    expect(
+      rowOf('commit', { ...measured, target: { bound: 'at most', limit: 5, of: 'value' } }),
+    ).toMatchObject({
+      ...{ target: '≤ 5 ms', met: true },
     });
   });
 
@@ -95,11 +97,11 @@ describe('a figure', () => {
     const measure = async (what: string): Promise<number> => Promise.resolve(order.push(what));
     const counts = await interleave(
       { runs: 2, checkInterrupt: () => undefined },
-      () => measure('floor'),
+      () => measure('baseline'),
       () => measure('figure'),
     );
-    expect(order).toEqual(['floor', 'figure', 'floor', 'figure', 'floor']);
-    expect(counts).toEqual({ floors: [1, 3, 5], values: [2, 4] });
+    expect(order).toEqual(['baseline', 'figure', 'baseline', 'figure', 'baseline']);
+    expect(counts).toEqual({ baselines: [1, 3, 5], values: [2, 4] });
   });
 
   it('two builds take turns at running first', async () => {
@@ -111,7 +113,10 @@ describe('a figure', () => {
 
   it('a comparison shows both figures and their ratio, each with its range', () => {
     const ratios = { value: 1.5, min: 1.25, max: 2, runs: 3 };
-    const [headings, line] = comparisonOf([{ ...rowOf('commit', { ...measured, floor }), ratios }], 'main');
+    const [headings, line] = comparisonOf(
+      [{ ...rowOf('commit', { ...measured, baseline }), ratios }],
+      'main',
+    );
     expect(headings).toMatch(/this checkout +range +main +range +ratio +range$/);
     expect(line).toMatch(/^commit: p50 +4.5 ms +3 – 9 +3 ms +2 – 4 +1.50 × +1.25 – 2.00$/);
   });
@@ -130,10 +135,10 @@ describe('a figure', () => {
 
 it('the state machine is measured with and without ranges, beside a Map', async () => {
   const rows = await keys.run({
-    ...{ isQuick: true, runs: 1, durationMs: 0, lab: null as unknown as Lab },
+    ...{ isQuick: true, runs: 1, durationMs: 0, testbed: null as unknown as Testbed },
     ...{ tell: () => undefined, checkInterrupt: () => undefined },
   });
-  expect(rows.map(({ figure, floor }) => [figure, floor?.what])).toEqual([
+  expect(rows.map(({ figure, baseline }) => [figure, baseline?.what])).toEqual([
     ['a new key among 10,000', 'a Map'],
     ['a new value among 10,000', 'a Map'],
     ['the first range among 10,000', undefined],
@@ -151,8 +156,8 @@ describe('what is saved', () => {
   const row = (benchmark: string, value: number, figure = 'p50 & <more>'): Row =>
     rowOf(benchmark, {
       ...{ figure, unit: 'ms', values: [value] },
-      floor: { what: 'bare', values: [1] },
-      aim: { bound: 'at most', limit: 2 },
+      baseline: { what: 'bare', values: [1] },
+      target: { bound: 'at most', limit: 2 },
     });
   const saved = (): string[] =>
     (JSON.parse(readFileSync(join(directory, 'results.json'), 'utf8')) as Results).rows.map(

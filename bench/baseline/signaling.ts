@@ -1,4 +1,4 @@
-import type { FloorPlace } from './contract.ts';
+import type { BaselinePlace } from './contract.ts';
 
 type Signal =
   | { readonly type: 'here'; readonly from: number }
@@ -12,9 +12,9 @@ type Signal =
 type OnChannel = (peer: number, channel: RTCDataChannel) => void;
 
 /** Connects all tabs of a room. Of two tabs, the one with the smaller index dials. */
-export function connectAll(place: FloorPlace, onChannel: OnChannel): void {
+export function connectAll(place: BaselinePlace, onChannel: OnChannel): void {
   const { room, index } = place;
-  const bus = new BroadcastChannel(`floor-${room}`);
+  const bus = new BroadcastChannel(`baseline-${room}`);
   const connections = new Map<number, RTCPeerConnection>();
 
   const tell = (signal: Signal): void => bus.postMessage(signal);
@@ -29,7 +29,7 @@ export function connectAll(place: FloorPlace, onChannel: OnChannel): void {
     const connection = new RTCPeerConnection({ iceServers: [] });
     connections.set(peer, connection);
     // The handler transfers the channel in the task that created it. Browsers refuse a later transfer.
-    onChannel(peer, connection.createDataChannel('floor', { negotiated: true, id: 100 }));
+    onChannel(peer, connection.createDataChannel('baseline', { negotiated: true, id: 100 }));
     return connection;
   };
 

@@ -1,5 +1,5 @@
 /** The time that this process has used the CPU. Other programs of the machine hardly change it. */
-export function processorMs(): number {
+export function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }

@@ -1,13 +1,19 @@
 import { valueOf } from '../load/values.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
-import type { FloorLoad, FloorPlace, FromFloorWorker, PageRequest, ToFloorWorker } from './contract.ts';
-import { FloorDisk } from './disk.ts';
+import type {
+  BaselineLoad,
+  BaselinePlace,
+  FromBaselineWorker,
+  PageRequest,
+  ToBaselineWorker,
+} from './contract.ts';
+import { BaselineDisk } from './disk.ts';
 import { Follower } from './follower.ts';
 import { FrameLink, Kind, type Frame } from './frames.ts';
 import { Replication } from './replication.ts';
 import { together } from './together.ts';
 
-type Load<K extends FloorLoad['kind']> = Extract<FloorLoad, { kind: K }>;
+type Load<K extends BaselineLoad['kind']> = Extract<BaselineLoad, { kind: K }>;
 
 /** Handles the requests of the page. It calls `answer` for each completed one. */
 type Serve = (requests: readonly PageRequest[], answer: (number: number) => void) => void;
@@ -16,16 +22,16 @@ type Serve = (requests: readonly PageRequest[], answer: (number: number) => void
 const RECORD_BYTES = 131_072;
 
 /** One tab of the baseline: its disk, its channels and, in tab 0, the load. */
-class FloorWorker {
+class BaselineWorker {
   readonly #links = new Map<number, FrameLink>();
   #open = 0;
   #nextBatch = 1;
   #onFrame: (peer: number, frame: Frame) => void = () => undefined;
 
   constructor(
-    private readonly place: FloorPlace,
+    private readonly place: BaselinePlace,
     private readonly requests: MessagePort,
-    private readonly disk: FloorDisk,
+    private readonly disk: BaselineDisk,
   ) {}
 
   addLink(peer: number, channel: RTCDataChannel): void {
@@ -45,7 +51,7 @@ class FloorWorker {
     this.#links.set(peer, link);
   }
 
-  async run(load: FloorLoad): Promise<LoadResult | null> {
+  async run(load: BaselineLoad): Promise<LoadResult | null> {
     try {
       switch (load.kind) {
         case 'replicate':
@@ -217,16 +223,20 @@ async function closedLoop(
   return resultOf(latencies, performance.now() - begun);
 }
 
-function tell(message: FromFloorWorker): void {
+function tell(message: FromBaselineWorker): void {
   self.postMessage(message);
 }
 
-let worker: FloorWorker | null = null;
+let worker: BaselineWorker | null = null;
 
-async function onMessage(message: ToFloorWorker): Promise<void> {
+async function onMessage(message: ToBaselineWorker): Promise<void> {
   if (message.type === 'start') {
     const { place, requests } = message;
-    worker = new FloorWorker(place, requests, await FloorDisk.open(`floor-${place.room}-${place.index}`));
+    worker = new BaselineWorker(
+      place,
+      requests,
+      await BaselineDisk.open(`baseline-${place.room}-${place.index}`),
+    );
     tell({ type: 'started' });
     return;
   }
@@ -239,6 +249,6 @@ async function onMessage(message: ToFloorWorker): Promise<void> {
   }
 }
 
-self.onmessage = ({ data }: MessageEvent<ToFloorWorker>): void => {
+self.onmessage = ({ data }: MessageEvent<ToBaselineWorker>): void => {
   onMessage(data).catch((error: unknown) => tell({ type: 'failed', reason: String(error) }));
 };

@@ -1,7 +1,7 @@
 const STORE = 'batches';
 
 /** Stores batches. Each is one put in a strict transaction. */
-export class FloorDisk {
+export class BaselineDisk {
   #next = 1;
 
   private constructor(
@@ -9,10 +9,10 @@ export class FloorDisk {
     private readonly database: IDBDatabase,
   ) {}
 
-  static async open(name: string): Promise<FloorDisk> {
+  static async open(name: string): Promise<BaselineDisk> {
     const request = indexedDB.open(name, 1);
     request.onupgradeneeded = () => request.result.createObjectStore(STORE);
-    return new FloorDisk(name, await resultOf(request));
+    return new BaselineDisk(name, await resultOf(request));
   }
 
   /** Calls back once the batch is durable. A promise would add turns of the event loop to the time of the disk. */

@@ -1,4 +1,4 @@
-import type { FloorDisk } from './disk.ts';
+import type { BaselineDisk } from './disk.ts';
 import { Kind, type Frame, type FrameLink } from './frames.ts';
 
 /**
@@ -12,7 +12,7 @@ export class Follower {
   #isWriting = false;
 
   constructor(
-    private readonly disk: FloorDisk,
+    private readonly disk: BaselineDisk,
     private readonly link: FrameLink,
   ) {}
 

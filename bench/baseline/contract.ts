@@ -4,7 +4,7 @@ import type { LoadResult } from '../samples.ts';
  * A load for the baseline, which is the same tabs, channels and storage without Raft. Worker 0 drives. The others write
  * and answer.
  */
-export type FloorLoad =
+export type BaselineLoad =
   /** Bare replication. The requests come from the worker, or from the page through a port. */
   | {
       readonly kind: 'replicate';
@@ -28,27 +28,27 @@ export type FloorLoad =
   /** Sends this many bytes one way, as fast as the channel allows. */
   | { readonly kind: 'transfer'; readonly bytes: number };
 
-export interface FloorApi {
+export interface BaselineApi {
   /** Resolves with the time at which all channels were open, in milliseconds since the epoch. */
   ready(): Promise<number>;
-  run(load: FloorLoad): Promise<LoadResult>;
+  run(load: BaselineLoad): Promise<LoadResult>;
   /** Deletes what this tab has stored. */
   end(): Promise<void>;
 }
 
-export interface FloorPlace {
+export interface BaselinePlace {
   readonly room: string;
   readonly index: number;
   readonly tabs: number;
 }
 
-export type ToFloorWorker =
-  | { readonly type: 'start'; readonly place: FloorPlace; readonly requests: MessagePort }
+export type ToBaselineWorker =
+  | { readonly type: 'start'; readonly place: BaselinePlace; readonly requests: MessagePort }
   | { readonly type: 'link'; readonly peer: number; readonly channel: RTCDataChannel }
-  | { readonly type: 'run'; readonly load: FloorLoad }
+  | { readonly type: 'run'; readonly load: BaselineLoad }
   | { readonly type: 'end' };
 
-export type FromFloorWorker =
+export type FromBaselineWorker =
   /** The worker is ready to receive links. */
   | { readonly type: 'started' }
   /** All links are open. */

@@ -1,4 +1,4 @@
-import type { FloorDisk } from './disk.ts';
+import type { BaselineDisk } from './disk.ts';
 import { Kind, type FrameLink } from './frames.ts';
 
 export interface Request {
@@ -19,7 +19,7 @@ export class Replication {
 
   /** Batches are numbered from `next` on, so that late answers from an earlier run do not count. */
   constructor(
-    private readonly disk: FloorDisk,
+    private readonly disk: BaselineDisk,
     private readonly links: readonly FrameLink[],
     public next: number,
   ) {

@@ -12,14 +12,14 @@ import { AppTabs, type Link } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions, type ClusterTools } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
-import { FloorTabs } from './floor-tabs.ts';
+import { BaselineTabs } from './baseline-tabs.ts';
 import { servePage, type PageServer } from './page-server.ts';
 
 /**
  * Runs one browser, set up like a person's, for everything that is measured in tabs. Baseline and figure then have the
  * same conditions. Each part is created on first use.
  */
-export class Lab {
+export class Testbed {
   readonly #directory: Promise<string> = mkdtemp(join(tmpdir(), 'tabraft-bench-'));
   #browser: Promise<RealBrowser> | null = null;
   #emptyPage: Promise<Page> | null = null;
@@ -28,7 +28,7 @@ export class Lab {
   #productDir: Promise<string> | null = null;
   #loadScript: Promise<string> | null = null;
   #closing: Promise<void> | null = null;
-  #earlier: Lab | null = null;
+  #earlier: Testbed | null = null;
   #configs = 0;
 
   /** `root`: the directory with the sources to measure. */
@@ -37,13 +37,13 @@ export class Lab {
     private readonly root: string = ROOT,
   ) {}
 
-  /** Returns a lab for the sources of one earlier commit. It closes with this one. */
-  async earlier(commit: Commit): Promise<Lab> {
+  /** Returns a testbed for the sources of one earlier commit. It closes with this one. */
+  async earlier(commit: Commit): Promise<Testbed> {
     const root = join(await this.#directory, 'earlier');
     this.#checkOpen();
     if (this.#earlier === null) {
       extract(commit, root);
-      this.#earlier = new Lab((text) => this.tell(`${commit.name}: ${text}`), root);
+      this.#earlier = new Testbed((text) => this.tell(`${commit.name}: ${text}`), root);
     }
     return this.#earlier;
   }
@@ -96,29 +96,29 @@ export class Lab {
     return page;
   }
 
-  async openFloor(tabs: number): Promise<FloorTabs> {
-    const server = await this.serve('floor');
-    return FloorTabs.open(await this.browser(), server, tabs);
+  async openBaseline(tabs: number): Promise<BaselineTabs> {
+    const server = await this.serve('baseline');
+    return BaselineTabs.open(await this.browser(), server, tabs);
   }
 
   /** Returns how long the baseline's tabs take to open, in milliseconds. */
-  async timeFloor(tabs: number): Promise<number> {
-    const server = await this.serve('floor');
-    return FloorTabs.timeOpening(await this.browser(), server, tabs);
+  async timeBaseline(tabs: number): Promise<number> {
+    const server = await this.serve('baseline');
+    return BaselineTabs.timeOpening(await this.browser(), server, tabs);
   }
 
   /** Runs `use` with a cluster and a baseline that have the same number of tabs. */
   async withBoth<T>(
     options: ClusterOptions,
-    use: (cluster: ClusterTabs, floor: FloorTabs) => Promise<T>,
+    use: (cluster: ClusterTabs, baseline: BaselineTabs) => Promise<T>,
   ): Promise<T> {
-    const floor = await this.openFloor(options.tabs);
+    const baseline = await this.openBaseline(options.tabs);
     const cluster = await this.openCluster(options);
     try {
-      return await use(cluster, floor);
+      return await use(cluster, baseline);
     } finally {
       await cluster.close();
-      await floor.close();
+      await baseline.close();
     }
   }
 
@@ -185,7 +185,7 @@ export class Lab {
   }
 
   #checkOpen(): void {
-    if (this.#closing !== null) throw new Error('The laboratory is closed.');
+    if (this.#closing !== null) throw new Error('The testbed is closed.');
   }
 
   async #server(): Promise<Pick<ClusterTools, 'startServer'>> {

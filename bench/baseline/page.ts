@@ -1,18 +1,18 @@
 import { resultOf, type LoadResult } from '../samples.ts';
 import type {
-  FloorApi,
-  FloorLoad,
-  FloorPlace,
-  FromFloorWorker,
+  BaselineApi,
+  BaselineLoad,
+  BaselinePlace,
+  FromBaselineWorker,
   PageRequest,
-  ToFloorWorker,
+  ToBaselineWorker,
 } from './contract.ts';
 import { connectAll } from './signaling.ts';
 import { together } from './together.ts';
 
 declare global {
   interface Window {
-    floor: FloorApi;
+    baseline: BaselineApi;
   }
 }
 
@@ -21,8 +21,8 @@ const worker = new Worker(new URL('./worker.ts', import.meta.url), { type: 'modu
 const { port1: requests, port2 } = new MessageChannel();
 const opened = answer('open').then(() => performance.timeOrigin + performance.now());
 
-window.floor = { ready: () => opened, run, end };
-document.title = `Floor ${place.index}`;
+window.baseline = { ready: () => opened, run, end };
+document.title = `Baseline ${place.index}`;
 void start();
 
 async function start(): Promise<void> {
@@ -32,7 +32,7 @@ async function start(): Promise<void> {
   connectAll(place, (peer, channel) => tell({ type: 'link', peer, channel }, [channel]));
 }
 
-async function run(load: FloorLoad): Promise<LoadResult> {
+async function run(load: BaselineLoad): Promise<LoadResult> {
   const done = answer('done');
   tell({ type: 'run', load });
   const own = 'from' in load && load.from === 'page' ? await ask(load) : null;
@@ -53,7 +53,7 @@ async function ask({
   inFlight,
   bytes,
   durationMs,
-}: Extract<FloorLoad, { from: string }>): Promise<LoadResult> {
+}: Extract<BaselineLoad, { from: string }>): Promise<LoadResult> {
   const latencies: number[] = [];
   const askedAt: number[] = [];
   const begun = performance.now();
@@ -84,16 +84,16 @@ async function ask({
   return resultOf(latencies, elapsed);
 }
 
-function tell(message: ToFloorWorker, transfer: Transferable[] = []): void {
+function tell(message: ToBaselineWorker, transfer: Transferable[] = []): void {
   worker.postMessage(message, transfer);
 }
 
-type Answer<T extends FromFloorWorker['type']> = Extract<FromFloorWorker, { type: T }>;
+type Answer<T extends FromBaselineWorker['type']> = Extract<FromBaselineWorker, { type: T }>;
 
 /** Resolves with the worker's next message of this type. */
-async function answer<T extends FromFloorWorker['type']>(type: T): Promise<Answer<T>> {
+async function answer<T extends FromBaselineWorker['type']>(type: T): Promise<Answer<T>> {
   return new Promise((resolve, reject) => {
-    const listen = ({ data }: MessageEvent<FromFloorWorker>): void => {
+    const listen = ({ data }: MessageEvent<FromBaselineWorker>): void => {
       if (data.type === type) resolve(data as Answer<T>);
       else if (data.type === 'failed') reject(new Error(data.reason));
       else return;
@@ -103,7 +103,7 @@ async function answer<T extends FromFloorWorker['type']>(type: T): Promise<Answe
   });
 }
 
-function placeOf(params: URLSearchParams): FloorPlace {
+function placeOf(params: URLSearchParams): BaselinePlace {
   const room = params.get('room') ?? '';
   return { room, index: Number(params.get('index')), tabs: Number(params.get('tabs')) };
 }
