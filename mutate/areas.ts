@@ -30,7 +30,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ...data('lease-guard'),
   ],
   snapshots: [
-    'src/core/kv/pieces.ts',
+    'src/core/kv/chunks.ts',
     'src/core/session/restoring.ts',
     'src/core/raft/snapshots.ts',
     'src/core/raft/snapshot-sender.ts',
@@ -38,7 +38,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/runtime/snapshot-taker.ts',
     'src/runtime/snapshot-receiver.ts',
     ['src/runtime/driver.ts', /^(#sendPart|snapshotDeps)$/],
-    'src/storage/pieces.ts',
+    'src/storage/chunks.ts',
     ['src/storage/wal/log.ts', /^(stage|discard|read|#readPiece|snapshotOf)$/],
     'src/node/load-state.ts',
   ],

@@ -1,6 +1,6 @@
 import { CAS_REFUSED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
 import { FailedConfigurations, type Configuration } from './failed.ts';
-import { Foresight } from './foresight.ts';
+import { Foresight } from './lookahead.ts';
 import type { RegisterOperation } from './history.ts';
 import { LongestOrders, orderOf, type Placed } from './orders.ts';
 import { Timeline } from './timeline.ts';

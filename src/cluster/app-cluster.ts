@@ -7,7 +7,7 @@ import type { PageEvent } from './platform.ts';
 import { AppHandle } from './supervisor/app-handle.ts';
 import type { NetworkOptions, RunOptions } from './supervisor/node-handle.ts';
 import { Redirects } from './successors/redirects.ts';
-import { Signposts } from './successors/signpost.ts';
+import { Signposts } from './successors/successor-redirect.ts';
 import { choiceOf, FreshStart, type Choice } from './successors/start-anew.ts';
 import { StandIns } from './supervisor/stand-ins.ts';
 import { compareLogs, electionTimeoutOf } from './supervisor/votes.ts';

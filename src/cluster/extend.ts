@@ -58,7 +58,7 @@ export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts
 export type { LinkChannel, PathKind } from './mesh/path.ts';
 export { WITHOUT_NODE, type LinkHost } from './mesh/remote-context.ts';
 export { createSecret, deriveKeys, SECRET_BYTES } from './mesh/secret.ts';
-export type { Acquaintance } from './mesh/switchboard.ts';
+export type { Acquaintance } from './mesh/control-router.ts';
 export { FEW_TABS } from './mesh/topology.ts';
 
 /** Few pages connect without a signaling server, so that code is loaded on demand. */

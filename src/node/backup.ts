@@ -1,5 +1,5 @@
 import { KeyValueMachine } from '../core/kv/machine.ts';
-import { LEVEL } from '../core/level.ts';
+import { LEVEL } from '../core/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
 import { SessionMachine } from '../core/session/machine.ts';
 import type { NodeConfig } from '../config/node-config.ts';

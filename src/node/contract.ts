@@ -175,7 +175,7 @@ export interface NodeReport<S extends NodeStatus> {
 }
 
 /**
- * What a node reads: the log up to `level` (`core/level.ts`), and frames up to version `frames`. `observers`: it supplies
+ * What a node reads: the log up to `level` (`core/cluster-version.ts`), and frames up to version `frames`. `observers`: it supplies
  * observers, so it reads what they send. Earlier releases do not say that.
  */
 export interface Capabilities {

@@ -1,6 +1,6 @@
 import type { MemberId } from '../core/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../core/raft/configuration.ts';
-import type { Wish } from '../core/raft/placement.ts';
+import type { Wish } from '../runtime/departures/placement.ts';
 import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../core/raft/state.ts';
 import type { VotingPolicy } from '../core/session/voting.ts';
 import { EndedLeases } from '../runtime/departures/ended-leases.ts';

@@ -1,9 +1,9 @@
-import { LEVEL } from '../core/level.ts';
-import { storedLevel } from '../core/raft/levels.ts';
+import { LEVEL } from '../core/cluster-version.ts';
+import { storedLevel } from '../core/raft/cluster-versions.ts';
 import { readState } from '../runtime/snapshot-receiver.ts';
 import { applyEntry } from '../runtime/state-machine.ts';
 import { newerVersion } from '../storage/errors.ts';
-import { PIECE_BYTES } from '../storage/pieces.ts';
+import { PIECE_BYTES } from '../storage/chunks.ts';
 import type { Storage } from '../storage/storage.ts';
 import { inShortTasks } from '../storage/tasks.ts';
 import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';

@@ -1,11 +1,11 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
-import { FULL_DISK_LEVEL } from '../core/level.ts';
+import { FULL_DISK_LEVEL } from '../core/cluster-version.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember, voters } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { joinRefusal } from '../core/raft/membership.ts';
-import { levelInForce, levelOf } from '../core/raft/levels.ts';
+import { levelInForce, levelOf } from '../core/raft/cluster-versions.ts';
 import { timeoutsFor } from '../core/raft/pace.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';

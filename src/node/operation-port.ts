@@ -1,5 +1,5 @@
 import { Reader } from '../core/bytes.ts';
-import { writtenTogether } from '../transport/written-together.ts';
+import { writtenTogether } from '../transport/batch-writer.ts';
 import type { OperationHandlers, OperationAnswer, PageRequest } from './contract.ts';
 import { readCall, writeAnswer, writeBug } from './operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';

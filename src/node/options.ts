@@ -1,13 +1,13 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { ticksOf } from '../config/ticks.ts';
 import type { MemberId } from '../core/ids.ts';
-import { LEVEL, VOTING_LEVEL } from '../core/level.ts';
+import { LEVEL, VOTING_LEVEL } from '../core/cluster-version.ts';
 import { firstConfiguration } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../core/raft/log-entry.ts';
 import { mixSeed } from '../core/random.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
-import { PIECE_BYTES } from '../storage/pieces.ts';
+import { PIECE_BYTES } from '../storage/chunks.ts';
 import type { Storage } from '../storage/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 

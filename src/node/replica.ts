@@ -13,7 +13,7 @@ import { Driver, type DriverEvent } from '../runtime/driver.ts';
 import { Expiry } from '../runtime/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../runtime/held-locks.ts';
 import type { RegisterRouter } from '../runtime/register-router.ts';
-import { Relay } from '../runtime/relay.ts';
+import { Relay } from '../runtime/observer-proxy.ts';
 import { NodeSession, type Request } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage, StoredState } from '../storage/storage.ts';

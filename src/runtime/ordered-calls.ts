@@ -8,7 +8,7 @@ import type { Failure } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 import { refuseTooNew } from './version-gate.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
-import { COORDINATION_LEVEL } from '../core/level.ts';
+import { COORDINATION_LEVEL } from '../core/cluster-version.ts';
 import { allMembers } from '../core/raft/configuration.ts';
 
 export interface OrderedCallsDeps {

@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import { hasJsonConditions, withStringConditions } from '../core/kv/json-fallback.ts';
-import { JSON_LEVEL, ORDER_LEVEL } from '../core/level.ts';
+import { JSON_LEVEL, ORDER_LEVEL } from '../core/cluster-version.ts';
 import { encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';

@@ -1,5 +1,5 @@
 import { concatenate } from '../core/bytes.ts';
-import { FIRST_LEVEL, levelOfSnapshot } from '../core/level.ts';
+import { FIRST_LEVEL, levelOfSnapshot } from '../core/cluster-version.ts';
 import type { Input } from '../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
 import type { Restoring } from '../core/session/restoring.ts';

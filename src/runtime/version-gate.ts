@@ -1,7 +1,7 @@
 import { checkTransaction } from '../core/kv/instruction.ts';
 import { withStringConditions } from '../core/kv/json-fallback.ts';
-import { LEVEL, NotYetError } from '../core/level.ts';
-import { levelInForce } from '../core/raft/levels.ts';
+import { LEVEL, NotYetError } from '../core/cluster-version.ts';
+import { levelInForce } from '../core/raft/cluster-versions.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Failure } from './results.ts';
 

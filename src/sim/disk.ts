@@ -11,9 +11,9 @@ import {
   type StoredState,
   type WriteBatch,
 } from '../storage/storage.ts';
-import type { Pieces } from '../storage/pieces.ts';
+import type { Pieces } from '../storage/chunks.ts';
 import { SimLog, type SimLogOptions, type StagedPiece } from './log.ts';
-import { SimPieces } from './pieces.ts';
+import { SimPieces } from './chunks.ts';
 import type { Process, Scheduler } from './scheduler.ts';
 
 export interface DiskOptions {

@@ -1,5 +1,5 @@
 import type { Reader, Writer } from '../core/bytes.ts';
-import { LEVEL } from '../core/level.ts';
+import { LEVEL } from '../core/cluster-version.ts';
 import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
 
 /**

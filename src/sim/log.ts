@@ -7,7 +7,7 @@ import { readHead } from '../storage/wal/format.ts';
 import { Log, type LogFiles } from '../storage/wal/log.ts';
 import { isDeepEqual } from './deep-equal.ts';
 import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
-import { digestOf } from './pieces.ts';
+import { digestOf } from './chunks.ts';
 
 /** Index and offset of a piece, and its bytes. */
 export type StagedPiece = readonly [number, number, Uint8Array];

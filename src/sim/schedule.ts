@@ -1,4 +1,4 @@
-import { FIRST_LEVEL, LEVEL, ORDER_LEVEL } from '../core/level.ts';
+import { FIRST_LEVEL, LEVEL, ORDER_LEVEL } from '../core/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
 import { MAX_MEMBERS } from '../core/raft/log-entry.ts';
 import { LATER_LEVEL } from './later-release.ts';

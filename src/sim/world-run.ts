@@ -1,7 +1,7 @@
 import { electorates, isQuorum } from '../core/raft/configuration.ts';
 import type { MemberId } from '../core/ids.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
-import { LEVEL } from '../core/level.ts';
+import { LEVEL } from '../core/cluster-version.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
 import { drawOne, createRandom, nextFraction, nextInteger } from '../core/random.ts';
 import { judgeHistory } from './judge.ts';

@@ -2,13 +2,13 @@ import { deleteDB, unwrap, wrap, type IDBPObjectStore } from 'idb';
 import { encodeRegister } from '../core/abd/codec.ts';
 import { NO_REGISTERS, type StoredRegisters } from '../core/abd/register.ts';
 import { encodeEntries, encodeSnapshotMetadata } from '../core/raft/entry-codec.ts';
-import { FIRST_LEVEL } from '../core/level.ts';
-import { storedLevel } from '../core/raft/levels.ts';
+import { FIRST_LEVEL } from '../core/cluster-version.ts';
+import { storedLevel } from '../core/raft/cluster-versions.ts';
 import type { Entry, HardState, HeldSnapshot } from '../core/raft/log-entry.ts';
 import { corrupt, databaseError } from './errors.ts';
 import { checkBatch, type LogExtent } from './extent.ts';
 import { stageInRoom, writeInRoom, type SpaceSources } from './full-disk.ts';
-import { DatabasePieces, type PieceDatabase } from './indexeddb-pieces.ts';
+import { DatabasePieces, type PieceDatabase } from './indexeddb-chunks.ts';
 import { reclaimSpace } from './indexeddb-reclaim.ts';
 import {
   databaseName,
@@ -20,7 +20,7 @@ import {
   type NodeSchema,
   type OpenVersion,
 } from './member-database.ts';
-import { digestOf, PIECE_BYTES, stageInTurn, type StoredPiece } from './pieces.ts';
+import { digestOf, PIECE_BYTES, stageInTurn, type StoredPiece } from './chunks.ts';
 import {
   StorageError,
   type Storage,

@@ -2,7 +2,7 @@ import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction, type Op
 import type { ReplicaState } from '../core/abd/register.ts';
 import type { HardState } from '../core/raft/log-entry.ts';
 import { anotherMembers, databaseError, deleted, olderVersion, takenAway } from './errors.ts';
-import type { PiecewiseSnapshot } from './indexeddb-pieces.ts';
+import type { PiecewiseSnapshot } from './indexeddb-chunks.ts';
 import { StorageError, type StoreIdentity } from './storage.ts';
 import type { StoredRun, StoredSnapshot } from './stored.ts';
 

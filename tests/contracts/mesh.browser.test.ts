@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { LEVEL } from '../../src/core/level.ts';
+import { LEVEL } from '../../src/core/cluster-version.ts';
 import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { Pairing } from '../../src/cluster/mesh/pairing.ts';

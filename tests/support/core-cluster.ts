@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from '../../src/core/raft/log-entry.ts';
 import type { Operation, OperationResult, RaftMessage } from '../../src/core/raft/message.ts';
-import { FIRST_LEVEL } from '../../src/core/level.ts';
+import { FIRST_LEVEL } from '../../src/core/cluster-version.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import { step } from '../../src/core/raft/raft.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { NewerVersionError } from '../../src/core/level.ts';
+import { NewerVersionError } from '../../src/core/cluster-version.ts';
 import '../../src/lab/shell/banner-list.ts';
 import '../../src/lab/shell/library.ts';
 import '../../src/lab/shell/theme.css';

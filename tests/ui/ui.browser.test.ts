@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import jsQR from 'jsqr';
 import { page, userEvent } from 'vitest/browser';
-import { NewerVersionError } from '../../src/core/level.ts';
+import { NewerVersionError } from '../../src/core/cluster-version.ts';
 import { TraceInvariants } from '../../src/check/trace-invariants.ts';
 import { RUN_LENGTH, type TraceEvent } from '../../src/trace/event.ts';
 import indexHtml from '../../index.html?raw';

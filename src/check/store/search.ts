@@ -7,7 +7,7 @@ import { Timeline } from '../timeline.ts';
 import { Successors, type Successor } from './successors.ts';
 import { Names } from './names.ts';
 import { States, type Known } from './states.ts';
-import { Turns } from './turns.ts';
+import { Turns } from './revision-order.ts';
 
 const CHECK_EVERY = 256;
 

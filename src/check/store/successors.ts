@@ -4,7 +4,7 @@ import type { Timeline } from '../timeline.ts';
 import type { Names } from './names.ts';
 import { differencesTo, type State } from './state.ts';
 import type { Known, States } from './states.ts';
-import type { Turns } from './turns.ts';
+import type { Turns } from './revision-order.ts';
 
 /** An operation with an answer that can be next, behind some of unknown outcome. */
 export interface Successor {

@@ -17,7 +17,7 @@ import { Remote } from './remote.ts';
 import type { LinkHost, LinkState, RemoteContext } from './remote-context.ts';
 import { seal, unseal, type ClusterKeys } from './secret.ts';
 import { SignalingClient, type SignalingState } from './signaling-client.ts';
-import { Switchboard, type Acquaintance } from './switchboard.ts';
+import { Switchboard, type Acquaintance } from './control-router.ts';
 import type { KnownMember, ObserverPlace } from './topology.ts';
 
 export interface MeshOptions {

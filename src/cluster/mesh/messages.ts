@@ -1,6 +1,6 @@
 import type { SignalData } from 'simple-peer';
 import * as v from 'valibot';
-import { FIRST_LEVEL, LEVEL } from '../../core/level.ts';
+import { FIRST_LEVEL, LEVEL } from '../../core/cluster-version.ts';
 import type { Capabilities } from '../../node/contract.ts';
 import { FRAME_VERSIONS } from '../../transport/framing.ts';
 

@@ -1,4 +1,4 @@
-import type { Wish } from '../../core/raft/placement.ts';
+import type { Wish } from '../../runtime/departures/placement.ts';
 import type { DepartureHint, NodeStatus, VotingStatus } from '../../node/contract.ts';
 import { MAX_PAGES } from '../mesh/messages.ts';
 import type { PageMesh, Platform } from '../platform.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { WISHES } from '../../core/raft/placement.ts';
+import { WISHES } from '../../runtime/departures/placement.ts';
 import { Id, MAX_PAGES } from '../mesh/messages.ts';
 import type { PageMesh } from '../platform.ts';
 

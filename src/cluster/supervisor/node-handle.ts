@@ -16,7 +16,7 @@ import type { IceServers } from '../mesh/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
-import type { Acquaintance } from '../mesh/switchboard.ts';
+import type { Acquaintance } from '../mesh/control-router.ts';
 import type { SignalingState } from '../mesh/signaling-client.ts';
 import { NodeCalls, NodeGone, nullIfGone } from './node-calls.ts';
 import { RELOAD, type NodeWorker, type PageMesh, type Platform } from '../platform.ts';

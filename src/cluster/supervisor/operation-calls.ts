@@ -1,7 +1,7 @@
 import { Reader } from '../../core/bytes.ts';
 import { IntegerMap } from '../../core/integer-map.ts';
 import type { Failure } from '../../runtime/results.ts';
-import { writtenTogether } from '../../transport/written-together.ts';
+import { writtenTogether } from '../../transport/batch-writer.ts';
 import type { CallOf, OperationName, ResultOf, NodeEvent, PageRequest } from '../../node/contract.ts';
 import { readAnswer, writeCall } from '../../node/operation-codec.ts';
 import type { Clock } from '../../runtime/clock.ts';

@@ -7,7 +7,7 @@ import {
   NotYetError,
   PREFIX_LEVEL,
   UnknownKindError,
-} from '../level.ts';
+} from '../cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES } from './lock-mode.ts';
 import type { LockWish } from './locks.ts';

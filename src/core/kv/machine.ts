@@ -1,5 +1,5 @@
 import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
-import { COORDINATION_LEVEL, judgeUndecodable, SHORT_REPLY_LEVEL } from '../level.ts';
+import { COORDINATION_LEVEL, judgeUndecodable, SHORT_REPLY_LEVEL } from '../cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
 import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
@@ -7,7 +7,7 @@ import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
-import { ArrivingItems, followedBy, itemPieces } from './pieces.ts';
+import { ArrivingItems, followedBy, itemPieces } from './chunks.ts';
 import type { KeyRange } from './range.ts';
 import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
 

@@ -1,7 +1,7 @@
 import { unreachable } from '../assert.ts';
 import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL, UNKNOWN_LEVEL } from '../level.ts';
+import { FIRST_LEVEL, UNKNOWN_LEVEL } from '../cluster-version.ts';
 import {
   MAX_COMMAND_BYTES,
   MAX_MEMBERS,

@@ -1,9 +1,9 @@
 import { haveChildrenToWait } from './children.ts';
 import { allMembers } from './configuration.ts';
-import { nextLevel } from './levels.ts';
+import { nextLevel } from './cluster-versions.ts';
 import { crowdTicks, idleHeartbeatTicks, patienceTicks } from './pace.ts';
 import { configurationInForce, ownKind, type Leadership, type Parent, type Raft } from './state.ts';
-import { dueChanges, isAway } from './upkeep.ts';
+import { dueChanges, isAway } from './server-placement.ts';
 
 /**
  * What an idle cluster leaves out (docs/decisions/0020). A leader sends fewer heartbeats once its followers have

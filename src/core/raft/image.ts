@@ -1,5 +1,5 @@
 import { IntegerMap } from '../integer-map.ts';
-import { FIRST_LEVEL } from '../level.ts';
+import { FIRST_LEVEL } from '../cluster-version.ts';
 import { RaftLog } from './log.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';

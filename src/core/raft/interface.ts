@@ -210,7 +210,7 @@ export interface RaftOptions {
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */
   readonly removeLearnerTicks: number | null;
-  /** The highest level that this server reads (`core/level.ts`). */
+  /** The highest level that this server reads (`core/cluster-version.ts`). */
   readonly level: number;
   /** The display names of the first members. */
   readonly memberNames: readonly string[];

@@ -1,7 +1,7 @@
 import type { MemberId } from '../ids.ts';
 import { hearObserver, mayPropose } from './children.ts';
 import { allMembers, applyChanges, findMember, isVoter, leaveJoint, voters } from './configuration.ts';
-import { keepsOut } from './levels.ts';
+import { keepsOut } from './cluster-versions.ts';
 import type { Configuration } from './log-entry.ts';
 import { JOIN_REQUEST, type ConfigurationChange, type JoinRequest, type RemovedNotice } from './message.ts';
 import { appendAsLeader, broadcastHeartbeat, tellCommitIndexToAll } from './replication.ts';
@@ -19,7 +19,7 @@ import {
   type Leadership,
   type Raft,
 } from './state.ts';
-import { dueChanges, longestAway } from './upkeep.ts';
+import { dueChanges, longestAway } from './server-placement.ts';
 
 /** Membership: joint consensus, learners, replacement of lost voters (dissertation, chapter 4). */
 

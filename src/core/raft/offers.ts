@@ -1,5 +1,5 @@
-import { OFFER_LEVEL } from '../level.ts';
-import { levelInForce, levelOf } from './levels.ts';
+import { OFFER_LEVEL } from '../cluster-version.ts';
+import { levelInForce, levelOf } from './cluster-versions.ts';
 import { MAX_PLACEMENTS, type CommitOffer } from './message.ts';
 import { configurationInForce, send, waitFor, type Leadership, type Origin, type Raft } from './state.ts';
 

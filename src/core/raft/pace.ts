@@ -1,12 +1,12 @@
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL } from '../level.ts';
-import { levelOf } from './levels.ts';
+import { FIRST_LEVEL } from '../cluster-version.ts';
+import { levelOf } from './cluster-versions.ts';
 import { placeInCrowd } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
 import type { Progress } from './progress.ts';
 import { configurationInForce, type Raft } from './state.ts';
-import { isAway } from './upkeep.ts';
+import { isAway } from './server-placement.ts';
 
 /** How often a leader sends heartbeats, and how long a follower waits for them. */
 

@@ -3,7 +3,7 @@ import { forgetSilent, hearChild, supplyChildren } from './children.ts';
 import * as election from './election.ts';
 import type { Answer, Effect, Input } from './interface.ts';
 import { entryBytes } from './log.ts';
-import { handleLevel, nextLevel } from './levels.ts';
+import { handleLevel, nextLevel } from './cluster-versions.ts';
 import * as membership from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import * as observer from './observer.ts';

@@ -4,7 +4,7 @@ import { allMembers, findMember, isQuorum } from './configuration.ts';
 import { isHeldBack } from './idle-learners.ts';
 import { totalBytes } from './log.ts';
 import type { Entry, Payload } from './log-entry.ts';
-import { checkEntries, isOutdated, newerNotice } from './levels.ts';
+import { checkEntries, isOutdated, newerNotice } from './cluster-versions.ts';
 import type {
   AppendRequest,
   AppendResponse,
@@ -32,7 +32,7 @@ import {
   type Leadership,
   type Raft,
 } from './state.ts';
-import { isAway } from './upkeep.ts';
+import { isAway } from './server-placement.ts';
 
 // ── The log of this server ──────────────────────────────────────────────────────────────────────
 

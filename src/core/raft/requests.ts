@@ -1,7 +1,7 @@
 import { unreachable } from '../assert.ts';
 import type { MemberId, RequestId } from '../ids.ts';
 import { findMember } from './configuration.ts';
-import { levelInForce } from './levels.ts';
+import { levelInForce } from './cluster-versions.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import { changeConfiguration, handleJoinRefusal } from './membership.ts';
 import { JOIN_REQUEST } from './message.ts';
@@ -35,7 +35,7 @@ import {
   type Raft,
 } from './state.ts';
 import { beginTransfer } from './transfer.ts';
-import { isCaughtUp, isSpareLearner, withSuccessor } from './upkeep.ts';
+import { isCaughtUp, isSpareLearner, withSuccessor } from './server-placement.ts';
 
 function own(raft: Raft, request: RequestId, attempt = 0): Origin {
   return { node: raft.id, request, attempt };

@@ -1,9 +1,9 @@
 import { concatenate } from '../bytes.ts';
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL, isNotice, levelOfSnapshot } from '../level.ts';
+import { FIRST_LEVEL, isNotice, levelOfSnapshot } from '../cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { findMember } from './configuration.ts';
-import { checkLevel } from './levels.ts';
+import { checkLevel } from './cluster-versions.ts';
 import { MAX_SNAPSHOT_BYTES, type HeldSnapshot, type SnapshotMetadata } from './log-entry.ts';
 import type { SnapshotRequest } from './message.ts';
 import { followLeader, respondAccepted } from './replication.ts';

@@ -1,6 +1,6 @@
 import type { MemberId, RequestId } from '../ids.ts';
 import { IntegerMap } from '../integer-map.ts';
-import { FIRST_LEVEL, levelOfSnapshot } from '../level.ts';
+import { FIRST_LEVEL, levelOfSnapshot } from '../cluster-version.ts';
 import { createRandom, nextInteger, type Random } from '../random.ts';
 import { EMPTY_CONFIGURATION, findMember, isVoter } from './configuration.ts';
 import type { Effect, InitialState, RaftEvent, RaftOptions, RaftRole } from './interface.ts';

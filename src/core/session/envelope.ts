@@ -7,7 +7,7 @@ import {
   ORDER_LEVEL,
   UnknownKindError,
   VOTING_LEVEL,
-} from '../level.ts';
+} from '../cluster-version.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 

@@ -9,10 +9,10 @@ import {
   SHORT_REPLY_LEVEL,
   VOTING_LEVEL,
   writeLevel,
-} from '../level.ts';
+} from '../cluster-version.ts';
 import type { EntryContext } from '../kv/draft.ts';
 import type { ArrivingState } from '../kv/machine.ts';
-import { followedBy } from '../kv/pieces.ts';
+import { followedBy } from '../kv/chunks.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { decodeEnvelope, encodeReply, type Envelope, type Reply } from './envelope.ts';
 import { PiecewiseRestoring, type Restoring } from './restoring.ts';

@@ -1,5 +1,5 @@
 import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/extend.ts';
-import { isNewerVersion } from '../../core/level.ts';
+import { isNewerVersion } from '../../core/cluster-version.ts';
 import { openTab } from '../common/texts/actions.ts';
 import { hasEnded, type PageView } from '../view.ts';
 import type { Banner, Offer } from './banner.ts';

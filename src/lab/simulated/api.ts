@@ -9,7 +9,7 @@ import { EVER, exportRange } from '../../trace/export.ts';
 import type { Instruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
 import { createOperations, type OperationDeps } from '../api/operations.ts';
 import { describeEntry } from '../node/log-view.ts';
-import { SEED_RULE, type Observer } from './observer.ts';
+import { SEED_RULE, type Observer } from './world-view.ts';
 import type { Player } from './player.ts';
 import * as text from './texts/player.ts';
 

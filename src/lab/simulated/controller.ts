@@ -17,7 +17,7 @@ import { pageTime } from '../page-time.ts';
 import { stateOf, type LessonAct, type PageController, type PageView } from '../view.ts';
 import { createSimulatedApi } from './api.ts';
 import type { SimulatedView, Steer } from './contract.ts';
-import { Observer } from './observer.ts';
+import { Observer } from './world-view.ts';
 import { FIRST_SETUP, Player } from './player.ts';
 import * as text from './texts/player.ts';
 

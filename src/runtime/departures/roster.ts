@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/ids.ts';
-import type { Wish } from '../../core/raft/placement.ts';
+import type { Wish } from './placement.ts';
 import type { Clock } from '../clock.ts';
 
 /** What a tab tells the others about itself and its browser. */

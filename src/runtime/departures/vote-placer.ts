@@ -1,12 +1,12 @@
 import type { MemberId } from '../../core/ids.ts';
-import { VOTING_LEVEL } from '../../core/level.ts';
-import { levelOf } from '../../core/raft/levels.ts';
+import { VOTING_LEVEL } from '../../core/cluster-version.ts';
+import { levelOf } from '../../core/raft/cluster-versions.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../core/raft/message.ts';
-import { nextStep, wantedVoters, type Placed } from '../../core/raft/placement.ts';
+import { nextStep, wantedVoters, type Placed } from './placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../core/raft/state.ts';
-import { isCaughtUp, silentTicks } from '../../core/raft/upkeep.ts';
+import { isCaughtUp, silentTicks } from '../../core/raft/server-placement.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { Clock } from '../clock.ts';
 import type { Pinger } from '../pinger.ts';

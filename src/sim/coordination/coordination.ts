@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../check/history.ts';
 import type { Random } from '../../core/random.ts';
-import type { AssembledParts } from '../assembled-parts.ts';
+import type { AssembledParts } from '../assembled-chunks.ts';
 import type { SimNode } from '../node.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { Claims } from './claims.ts';

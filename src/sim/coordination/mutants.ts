@@ -4,7 +4,7 @@ import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
 import type { LockRules } from '../../runtime/held-locks.ts';
 import { resultOf } from '../../runtime/session.ts';
-import type { AssembledParts } from '../assembled-parts.ts';
+import type { AssembledParts } from '../assembled-chunks.ts';
 
 /** What a mutant can change of locks, sessions and watches. */
 export interface CoordinationMutant {

@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/ids.ts';
-import { LEVEL } from '../../core/level.ts';
+import { LEVEL } from '../../core/cluster-version.ts';
 import type { DriverEvent } from '../../runtime/driver.ts';
 import type { ProxyAct, TraceEvent } from '../../trace/event.ts';
 import type { Violation } from '../invariants.ts';

@@ -4,7 +4,7 @@ import { decodeSnapshotMetadata } from '../../core/raft/entry-codec.ts';
 import type { HardState } from '../../core/raft/log-entry.ts';
 import { corrupt } from '../errors.ts';
 import type { LogExtent } from '../extent.ts';
-import { missingPiece, type StoredPiece } from '../pieces.ts';
+import { missingPiece, type StoredPiece } from '../chunks.ts';
 import type { RecordContent } from './record.ts';
 
 /** A range of bytes in a file. */

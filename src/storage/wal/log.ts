@@ -1,12 +1,12 @@
 import { concatenate } from '../../core/bytes.ts';
 import type { StoredRegisters } from '../../core/abd/register.ts';
-import { FIRST_LEVEL } from '../../core/level.ts';
+import { FIRST_LEVEL } from '../../core/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
-import { storedLevel } from '../../core/raft/levels.ts';
+import { storedLevel } from '../../core/raft/cluster-versions.ts';
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
 import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../errors.ts';
 import { checkBatch } from '../extent.ts';
-import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from '../pieces.ts';
+import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from '../chunks.ts';
 import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../storage.ts';
 import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../stored.ts';
 import { writeAll } from '../private-files.ts';

@@ -8,7 +8,7 @@ import {
   writeMemberId,
 } from '../../core/raft/entry-codec.ts';
 import type { HardState } from '../../core/raft/log-entry.ts';
-import type { StoredPiece } from '../pieces.ts';
+import type { StoredPiece } from '../chunks.ts';
 import type { WriteBatch } from '../storage.ts';
 import type { StoredRun, StoredSnapshot } from '../stored.ts';
 import { FRAME_BYTES } from './format.ts';

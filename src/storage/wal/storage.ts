@@ -1,7 +1,7 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import { storageError, takenAway } from '../errors.ts';
 import { stageInRoom, writeInRoom, type SpaceSources } from '../full-disk.ts';
-import { digestOf, stageInTurn } from '../pieces.ts';
+import { digestOf, stageInTurn } from '../chunks.ts';
 import {
   StorageError,
   type MakeRoom,

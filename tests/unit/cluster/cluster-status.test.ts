@@ -1,4 +1,4 @@
-import { LEVEL } from '../../../src/core/level.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../src/cluster/supervisor/phase.ts';
 import { clusterStatus, type ClusterStatus, type StatusSources } from '../../../src/cluster/status.ts';

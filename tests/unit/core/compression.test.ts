@@ -5,7 +5,7 @@ import { concatenate, DecodeError, encoded, Reader } from '../../../src/core/byt
 import { compress, readCompressed } from '../../../src/core/compression.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { COMPRESSION_LEVEL, FIRST_LEVEL } from '../../../src/core/level.ts';
+import { COMPRESSION_LEVEL, FIRST_LEVEL } from '../../../src/core/cluster-version.ts';
 import {
   compressEnvelope,
   decodeEnvelope,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../../src/core/ids.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { storedLevel } from '../../../src/core/raft/levels.ts';
+import { storedLevel } from '../../../src/core/raft/cluster-versions.ts';
 import type { Payload } from '../../../src/core/raft/log-entry.ts';
 import { configurationInForce, createRaft } from '../../../src/core/raft/state.ts';
 import { encodeEpochCommand } from '../../../src/core/abd/epochs.ts';

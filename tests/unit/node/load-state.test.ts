@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parseConfig } from '../../../src/config/schema.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import { createRandom } from '../../../src/core/random.ts';

@@ -5,7 +5,7 @@ import { SessionMachine } from '../../../src/core/session/machine.ts';
 import { inShortTasks } from '../../../src/storage/tasks.ts';
 import { encodeTransaction, type Instruction } from '../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../src/core/kv/transaction.ts';
-import { LEVEL } from '../../../src/core/level.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
 import { firstConfiguration } from '../../../src/core/raft/configuration.ts';
 import { createRandom } from '../../../src/core/random.ts';
 import { readBackup } from '../../../src/node/backup.ts';

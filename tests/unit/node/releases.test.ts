@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { LEVEL } from '../../../src/core/level.ts';
-import { levelInForce } from '../../../src/core/raft/levels.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { levelInForce } from '../../../src/core/raft/cluster-versions.ts';
 import type { Member } from '../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, type Release } from '../../support/release-cluster.ts';
 import { NODE_DEFAULTS } from '../../../src/config/node-config.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
 import type { NodeEvent, WatchScope } from '../../../src/node/contract.ts';
 import type { Replica } from '../../../src/node/replica.ts';
 import { Subscriptions } from '../../../src/node/subscriptions.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
 import type { WatchAnswer, WatchMessage, WatchScope } from '../../../src/node/contract.ts';
 import { Watches, type WatchPort } from '../../../src/node/watches.ts';
 import { captured, restore } from '../../support/captured.ts';

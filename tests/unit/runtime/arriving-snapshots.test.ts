@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Effect, Input } from '../../../src/core/raft/interface.ts';
 import type { Snapshot } from '../../../src/core/raft/log-entry.ts';

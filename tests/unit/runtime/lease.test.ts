@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../src/core/level.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
 import type { Operation, OperationResult } from '../../../src/core/raft/message.ts';
 import {
   decodeEnvelope,

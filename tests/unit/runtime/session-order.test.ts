@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { ORDER_LEVEL } from '../../../src/core/level.ts';
+import { ORDER_LEVEL } from '../../../src/core/cluster-version.ts';
 import type { FailureCode, OperationResult } from '../../../src/core/raft/message.ts';
 import { createRandom, drawOne, nextInteger } from '../../../src/core/random.ts';
 import { MAX_REPLIES } from '../../../src/core/session/machine.ts';

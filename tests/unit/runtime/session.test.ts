@@ -8,7 +8,7 @@ import {
 } from '../../../src/core/session/envelope.ts';
 import { NodeSession, type Request } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { LEVEL } from '../../../src/core/level.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
 
 interface Asked {
   readonly envelope: Envelope;

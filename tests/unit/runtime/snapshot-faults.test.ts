@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/level.ts';
+import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
 import type { Input } from '../../../src/core/raft/interface.ts';
 import type { SnapshotMetadata } from '../../../src/core/raft/log-entry.ts';
 import { readState, SnapshotReceiver } from '../../../src/runtime/snapshot-receiver.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { concatenate, DecodeError } from '../../../src/core/bytes.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../src/core/level.ts';
+import { LEVEL } from '../../../src/core/cluster-version.ts';
 import { crc32, joinedChecksum } from '../../../src/core/raft/checksum.ts';
 import type { Input } from '../../../src/core/raft/interface.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';

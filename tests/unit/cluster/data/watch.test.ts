@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Watch } from '../../../../src/cluster/data/watch.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../../src/core/level.ts';
+import { LEVEL } from '../../../../src/core/cluster-version.ts';
 import type { WatchScope } from '../../../../src/node/contract.ts';
 import { Watches, MAX_BACKLOG } from '../../../../src/node/watches.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { concatenate, DecodeError, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
 import { ItemTable, type TableView } from '../../../../src/core/kv/item-table.ts';
 import { entryBytes, type Item } from '../../../../src/core/kv/item.ts';
-import { ArrivingItems, itemPieces } from '../../../../src/core/kv/pieces.ts';
+import { ArrivingItems, itemPieces } from '../../../../src/core/kv/chunks.ts';
 import { RecordBlock } from '../../../../src/core/kv/record-block.ts';
 
 const ALL = { from: '', to: null, limit: Number.POSITIVE_INFINITY, isReversed: false };

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '../../../../src/core/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
 import {
   checkTransaction,
   decodeTransaction,

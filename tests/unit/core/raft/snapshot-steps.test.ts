@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
+import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { MAX_SNAPSHOT_BYTES, type SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';

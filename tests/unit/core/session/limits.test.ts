@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../../src/core/kv/transaction.ts';
-import { LEVEL } from '../../../../src/core/level.ts';
+import { LEVEL } from '../../../../src/core/cluster-version.ts';
 import {
   decodeReply,
   encodeEnvelope,

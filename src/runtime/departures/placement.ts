@@ -1,6 +1,6 @@
-import type { MemberId } from '../ids.ts';
-import type { VotingPolicy } from '../session/voting.ts';
-import type { ConfigurationChange, LeaderOperation } from './message.ts';
+import type { MemberId } from '../../core/ids.ts';
+import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { ConfigurationChange, LeaderOperation } from '../../core/raft/message.ts';
 
 /**
  * Decides which tabs should vote, and the next step towards that (docs/decisions/0049). The inputs are hints. A step is an

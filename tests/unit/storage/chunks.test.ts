@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { SnapshotMetadata } from '../../../src/core/raft/log-entry.ts';
-import { checkPieces, Pieces, stageInTurn, type StoredPiece } from '../../../src/storage/pieces.ts';
+import { checkPieces, Pieces, stageInTurn, type StoredPiece } from '../../../src/storage/chunks.ts';
 
 const pieceOf = (id: number, digest: string): StoredPiece => ({ id, bytes: 10, digest, checksum: 1 });
 

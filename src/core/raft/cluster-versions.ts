@@ -1,11 +1,11 @@
 import type { MemberId } from '../ids.ts';
-import { encodeNotice, FIRST_LEVEL, levelOfSnapshot, NewerVersionError } from '../level.ts';
+import { encodeNotice, FIRST_LEVEL, levelOfSnapshot, NewerVersionError } from '../cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { allMembers } from './configuration.ts';
 import { MAX_MEMBERS, type Entry, type HeldSnapshot, type Snapshot } from './log-entry.ts';
 import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
-import { silentTicks } from './upkeep.ts';
+import { silentTicks } from './server-placement.ts';
 
 /** The cluster's level: when the leader raises it, and who is kept out (docs/decisions/0032). */
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { concatenate, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { ArrivingItems } from '../../../../src/core/kv/pieces.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/level.ts';
+import { ArrivingItems } from '../../../../src/core/kv/chunks.ts';
+import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { PiecewiseRestoring } from '../../../../src/core/session/restoring.ts';
 import { entryAt } from '../../../support/entry-context.ts';

@@ -1,5 +1,5 @@
 import type { MemberId, RequestId } from '../core/ids.ts';
-import { levelInForce } from '../core/raft/levels.ts';
+import { levelInForce } from '../core/raft/cluster-versions.ts';
 import type { ForwardRequest, OperationResult, RaftMessage, ReadIndexRequest } from '../core/raft/message.ts';
 import { refused } from '../core/raft/requests.ts';
 import type { Raft } from '../core/raft/state.ts';

@@ -1,7 +1,7 @@
 import { concatenate } from '../core/bytes.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import type { Snapshot } from '../core/raft/log-entry.ts';
-import { Pieces, type StoredPiece } from '../storage/pieces.ts';
+import { Pieces, type StoredPiece } from '../storage/chunks.ts';
 import type { WriteBatch } from '../storage/storage.ts';
 import { TraceHash } from '../trace/hash.ts';
 

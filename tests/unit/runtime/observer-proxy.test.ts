@@ -10,7 +10,7 @@ import { RULES } from '../../../src/core/raft/rules.ts';
 import { createRaft } from '../../../src/core/raft/state.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
 import { whyUnreadable } from '../../../src/core/session/proposal.ts';
-import { Relay } from '../../../src/runtime/relay.ts';
+import { Relay } from '../../../src/runtime/observer-proxy.ts';
 import { bytes, id, options } from '../../support/core-cluster.ts';
 
 const OK: OperationResult = { outcome: 'ok', index: 7, term: 2, value: bytes(1) };

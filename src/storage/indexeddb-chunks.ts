@@ -3,7 +3,7 @@ import { concatenate } from '../core/bytes.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import type { HeldSnapshot } from '../core/raft/log-entry.ts';
 import { noSpace } from './errors.ts';
-import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from './pieces.ts';
+import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from './chunks.ts';
 import { decodeMetadata } from './stored.ts';
 
 /** A large snapshot. Its data is in pieces of their own. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberId } from '../../../../src/core/ids.ts';
-import { nextStep, wantedVoters, type Placed } from '../../../../src/core/raft/placement.ts';
-import type { VotingPolicy } from '../../../../src/core/session/voting.ts';
+import type { MemberId } from '../../../src/core/ids.ts';
+import { nextStep, wantedVoters, type Placed } from '../../../src/runtime/departures/placement.ts';
+import type { VotingPolicy } from '../../../src/core/session/voting.ts';
 
 const TRAITS: Record<string, Partial<Placed>> = {
   leader: { isLeader: true },
