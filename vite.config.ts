@@ -20,7 +20,7 @@ function signalingPlugin(): Plugin {
         // Vite's own upgrades, for hot reload, stay with its listener.
         ...(httpServer === null ? {} : { server: httpServer }),
       });
-      middlewares.use(config.base, (request, response, next) => services.answerData(request, response, next));
+      middlewares.use(config.base, (request, response, next) => services.serveData(request, response, next));
       httpServer?.on('close', () => void services.signaling.close());
     },
   };

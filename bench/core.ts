@@ -1,5 +1,5 @@
 import type { MemberId } from '../src/core/ids.ts';
-import { LEVEL } from '../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../src/core/cluster-version.ts';
 import type { Effect, Input, RaftOptions } from '../src/core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Configuration } from '../src/core/raft/log-entry.ts';
 import { step } from '../src/core/raft/raft.ts';
@@ -200,7 +200,7 @@ function raftOptions(id: MemberId): RaftOptions {
     targetVoters: 3,
     replaceVoterTicks: null,
     removeLearnerTicks: null,
-    level: LEVEL,
+    level: CLUSTER_VERSION,
     memberNames: ['A', 'B', 'C'],
   };
 }

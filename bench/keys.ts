@@ -1,5 +1,5 @@
 import { KeyValueMachine } from '../src/core/kv/machine.ts';
-import { LEVEL } from '../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../src/core/cluster-version.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 import { cpuMs } from './cpu-time.ts';
 
@@ -79,7 +79,7 @@ function measureMap(names: readonly string[], size: number): Costs {
 
 function measureMachine(names: readonly string[], size: number): MachineCosts {
   const machine = new KeyValueMachine();
-  const at = { level: LEVEL, revision: 0, hasSession: () => true };
+  const at = { clusterVersion: CLUSTER_VERSION, revision: 0, hasSession: () => true };
   const write = (written: readonly string[]): void => {
     for (const key of written) {
       at.revision += 1;

@@ -154,7 +154,7 @@ async function trafficRows(context: BenchContext, follower: Page, far: FarServer
   const perHour = (count: keyof Passed): number[] => perMs(count).map((bytes) => bytes * 3.6);
   const perWrite = (count: keyof Passed): number[] =>
     busy.map((run) => (run[count] - run.atMs * spreadOf(perMs(count)).value) / writes);
-  const packets = perMs('sentPieces').map((pieces) => 1000 * pieces);
+  const packets = perMs('sentPieces').map((chunks) => 1000 * chunks);
   return [
     { figure: 'an idle room: the server sends', unit: 'MB/h', values: perHour('sentBytes') },
     { figure: 'an idle room: the server receives', unit: 'MB/h', values: perHour('receivedBytes') },

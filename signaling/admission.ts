@@ -5,7 +5,7 @@ import type { Log } from './log.ts';
 import type { RefusalCode } from './protocol.ts';
 
 /** Why a request is refused. The reason says what to configure. */
-export interface Refusal {
+export interface Rejection {
   readonly code: RefusalCode;
   readonly reason: string;
 }
@@ -41,7 +41,7 @@ export class Admission {
   constructor(private readonly options: AdmissionOptions) {}
 
   /** Judges an upgrade to signaling. Null: it is admitted. */
-  judgePage(request: IncomingMessage): Refusal | null {
+  judgePage(request: IncomingMessage): Rejection | null {
     const { origin } = request.headers;
     if (origin === undefined) return null;
     const listed = this.options.origins();
@@ -59,7 +59,7 @@ export class Admission {
    * Judges the name by which a request reached the server. A foreign site can point a name of its own at this machine,
    * and then read what the server answers (DNS rebinding). It cannot do so with an address. Null: the name is known.
    */
-  judgeHost({ headers: { host } }: IncomingMessage): Refusal | null {
+  judgeHost({ headers: { host } }: IncomingMessage): Rejection | null {
     const { names, origins, advice, nameAdvice } = this.options;
     if (names === null || host === undefined) return null;
     const name = nameIn(`http://${host}`);
@@ -76,13 +76,13 @@ export class Admission {
   }
 
   /** Tells the server's operator once of each refusal. */
-  #log(refusal: Refusal): Refusal {
-    const { reason } = refusal;
+  #log(rejection: Rejection): Rejection {
+    const { reason } = rejection;
     if (this.#logged.size < MAX_LOGGED && !this.#logged.has(reason)) {
       this.#logged.add(reason);
       this.options.log.error(`tabraft refused a page: ${reason}`);
     }
-    return refusal;
+    return rejection;
   }
 }
 

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { mediaTypeOf } from './media-types.ts';
-import { answer } from './services.ts';
+import { respond } from './services.ts';
 
 /** The error codes for a path that leads to no file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
@@ -19,7 +19,7 @@ export class AppFiles {
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [, path = '', query = ''] = /^([^?]*)(.*)$/.exec(request.url ?? '') ?? [];
     if (HIDDEN.test(path.replace(/%2e/gi, '.').replace(/%2f|%5c|\\/gi, '/')) || !path.startsWith('/')) {
-      answer(response, 404, 'Not found\n');
+      respond(response, 404, 'Not found\n');
       return;
     }
     const name = decode(path);
@@ -35,7 +35,7 @@ export class AppFiles {
     // A missing script or image must not get a page. A route may have a dot too, but then a browser asks for HTML.
     const isRoute = !/\.[^/]*$/.test(name) || request.headers.accept?.includes('text/html') === true;
     if (!isRoute || !(await this.#send(['/index.html'], request, response)))
-      answer(response, 404, 'Not found\n');
+      respond(response, 404, 'Not found\n');
   }
 
   /** Sends the first of these files that exists. Returns false if none does. */

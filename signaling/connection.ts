@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws';
-import type { Refusal } from './admission.ts';
+import type { Rejection } from './admission.ts';
 import type { Counts } from './counts.ts';
 import type { PeerPlace } from './fleet-messages.ts';
 import type { SignalingLimits } from './options.ts';
@@ -95,8 +95,8 @@ export class Connection {
   /** Closes the connection unless the client joins a room in time. */
   expectJoin(): void {
     const { joinTimeoutMs } = this.limits;
-    const refusal: Refusal = { code: 'join-timeout', reason: `no join within ${joinTimeoutMs} ms` };
-    this.#timer = setTimeout(() => this.dismiss(refusal), joinTimeoutMs);
+    const rejection: Rejection = { code: 'join-timeout', reason: `no join within ${joinTimeoutMs} ms` };
+    this.#timer = setTimeout(() => this.dismiss(rejection), joinTimeoutMs);
   }
 
   settle(): void {
@@ -119,27 +119,27 @@ export class Connection {
     else this.socket.terminate();
   }
 
-  refuse({ code, reason }: Refusal): void {
-    this.counts.refuse(code);
+  reject({ code, reason }: Rejection): void {
+    this.counts.reject(code);
     this.send({ type: 'refused', code, reason });
   }
 
   /** Sends a refusal that many frames in a row may cause, unless the page has just had it. */
-  notify(refusal: Refusal): void {
+  notify(rejection: Rejection): void {
     const nowMs = performance.now();
-    if (nowMs - (this.#noticedAtMs[refusal.code] ?? -Infinity) < NOTICE_MS) return;
-    this.#noticedAtMs[refusal.code] = nowMs;
-    this.refuse(refusal);
+    if (nowMs - (this.#noticedAtMs[rejection.code] ?? -Infinity) < NOTICE_MS) return;
+    this.#noticedAtMs[rejection.code] = nowMs;
+    this.reject(rejection);
   }
 
   /** Sends a refusal and closes the connection. Terminates it if it does not close in time. */
-  dismiss(refusal: Refusal): void {
+  dismiss(rejection: Rejection): void {
     if (this.#isDismissed) return;
-    this.refuse(refusal);
+    this.reject(rejection);
     this.#isDismissed = true;
     clearTimeout(this.#timer);
     this.throttle.release();
-    this.socket.close(CLOSE_CODES[refusal.code] ?? POLICY_VIOLATION, refusal.code);
+    this.socket.close(CLOSE_CODES[rejection.code] ?? POLICY_VIOLATION, rejection.code);
     this.#timer = setTimeout(() => this.socket.terminate(), this.limits.closeGraceMs);
   }
 }

@@ -1,5 +1,5 @@
 import type { DropReason } from './fleet-messages.ts';
-import { type ClientMessage, REFUSAL_CODES, type RefusalCode } from './protocol.ts';
+import { type ClientMessage, REJECTION_CODES, type RefusalCode } from './protocol.ts';
 
 /** The state of a signaling server, for a health check. */
 export interface SignalingHealth {
@@ -50,15 +50,15 @@ export class Counts {
     ...{ pauses: { room: 0, address: 0, server: 0 }, closedReaders: 0, queuedBytes: 0 },
   };
   readonly stun: StunCounts = { answered: 0, limited: 0, ignored: 0 };
-  readonly #refused = new Map<RefusalCode, number>();
+  readonly #rejected = new Map<RefusalCode, number>();
   readonly #messages: Record<ClientMessage['type'], number> = { join: 0, relay: 0, leave: 0, ping: 0 };
 
   get refused(): SignalingHealth['refused'] {
-    return Object.fromEntries(this.#refused);
+    return Object.fromEntries(this.#rejected);
   }
 
-  refuse(code: RefusalCode): void {
-    this.#refused.set(code, (this.#refused.get(code) ?? 0) + 1);
+  reject(code: RefusalCode): void {
+    this.#rejected.set(code, (this.#rejected.get(code) ?? 0) + 1);
   }
 
   receive(type: ClientMessage['type']): void {
@@ -67,7 +67,7 @@ export class Counts {
 
   /** The counts and the state of a server in the text format of Prometheus. */
   toMetrics({ connections, rooms, peers, relay, stun }: SignalingHealth, otherServers: number): string {
-    const refused = REFUSAL_CODES.map((code) => [code, this.#refused.get(code) ?? 0] as const);
+    const rejected = REJECTION_CODES.map((code) => [code, this.#rejected.get(code) ?? 0] as const);
     return [
       ...gauge('tabraft_connections', 'Open connections of pages.', connections),
       ...gauge('tabraft_rooms', 'Rooms with at least one page. Each cluster has one.', rooms),
@@ -79,7 +79,7 @@ export class Counts {
         'type',
         Object.entries(this.#messages),
       ),
-      ...counter('tabraft_refusals_total', 'Refused messages and connections.', 'code', refused),
+      ...counter('tabraft_refusals_total', 'Refused messages and connections.', 'code', rejected),
       ...total('tabraft_relay_frames_total', 'Frames that pages have sent to the relay.', relay.frames),
       ...total('tabraft_relay_bytes_total', 'Bytes that pages have sent to the relay.', relay.bytes),
       ...counter('tabraft_relay_drops_total', 'Dropped frames.', 'reason', Object.entries(relay.drops)),

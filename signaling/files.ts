@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { mediaTypeOf } from './media-types.ts';
-import { answer } from './services.ts';
+import { respond } from './services.ts';
 
 /** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
 const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
@@ -45,11 +45,11 @@ export class PageFiles {
     if (copy === 'changing' || (copy === 'missing' && name === '/index.html')) {
       response.setHeader('Retry-After', REFRESH_SECONDS);
       response.setHeader('Refresh', REFRESH_SECONDS);
-      answer(response, 503, 'The page is being built. It loads by itself once it is there.\n');
+      respond(response, 503, 'The page is being built. It loads by itself once it is there.\n');
     } else if (copy === 'missing' && ENCODED_LINK.test(path)) {
       response.writeHead(302, { Location: path.replace(ENCODED_LINK, './#') }).end();
     } else if (copy === 'missing') {
-      answer(response, 404, 'Not found\n');
+      respond(response, 404, 'Not found\n');
     } else {
       response.setHeader('ETag', copy.tag);
       response.setHeader('Cache-Control', 'no-cache');

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { readCircuitFrame, writeCircuitFrame } from './circuit-frames.ts';
-import { Id, Payload, REFUSAL_CODES } from './protocol.ts';
+import { Id, Payload, REJECTION_CODES } from './protocol.ts';
 
 /** What the servers of one fleet tell each other. A server ignores types that it does not know. */
 
@@ -41,7 +41,7 @@ const FleetMessageSchema = v.variant('type', [
   /** Why a relay of the peer `to` did not arrive. */
   v.object({
     ...{ type: v.literal('refused'), from: Id, room: Id, to: Id },
-    ...{ code: v.picklist(REFUSAL_CODES), reason: v.string() },
+    ...{ code: v.picklist(REJECTION_CODES), reason: v.string() },
   }),
   /** A frame of the peer `sender` did not arrive. */
   v.object({

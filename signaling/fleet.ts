@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { Refusal } from './admission.ts';
+import type { Rejection } from './admission.ts';
 import {
   type DropReason,
   type FleetMessage,
@@ -17,9 +17,9 @@ export interface OwnRooms {
   onJoinedElsewhere(place: PeerPlace): void;
   onLeftElsewhere(room: string, peer: string): void;
   /** Passes a message on to a peer of this server, or says why not. */
-  deliver(room: string, from: string, to: string, payload: string): Refusal | null;
+  deliver(room: string, from: string, to: string, payload: string): Rejection | null;
   /** A message of a peer of this server did not arrive. */
-  onUndelivered(room: string, peer: string, refusal: Refusal): void;
+  onUndelivered(room: string, peer: string, rejection: Rejection): void;
 }
 
 /** The relay of this server, as the fleet uses it. */
@@ -114,11 +114,11 @@ export class Fleet {
   relay(room: string, sender: string, to: string, payload: string): boolean {
     const server = this.#find(room, to)?.server;
     if (server === undefined) return false;
-    const refuse = (): void => {
+    const reject = (): void => {
       const reason = `${to} is at another server, which cannot be reached now`;
       this.own.onUndelivered(room, sender, { code: 'no-such-peer', reason });
     };
-    this.#publish(server, { type: 'relay', from: this.#id, room, sender, to, payload }).catch(refuse);
+    this.#publish(server, { type: 'relay', from: this.#id, room, sender, to, payload }).catch(reject);
     return true;
   }
 
@@ -221,9 +221,9 @@ export class Fleet {
         return;
       case 'relay': {
         const { room, sender, to, payload } = message;
-        const refusal = this.own.deliver(room, sender, to, payload);
-        if (refusal !== null)
-          this.#send(message.from, { type: 'refused', from: this.#id, room, to: sender, ...refusal });
+        const rejection = this.own.deliver(room, sender, to, payload);
+        if (rejection !== null)
+          this.#send(message.from, { type: 'refused', from: this.#id, room, to: sender, ...rejection });
         return;
       }
       case 'dropped':

@@ -8,9 +8,9 @@ import { AppFiles, isInside } from './app-files.ts';
 import { PageFiles } from './files.ts';
 import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
-import { answer, readConfig, startServices, wrongConfig } from './services.ts';
+import { respond, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
-import { refuseUpgrade } from './upgrades.ts';
+import { rejectUpgrade } from './upgrades.ts';
 
 export interface ServerOptions {
   /** 0: any free port. */
@@ -64,7 +64,7 @@ export class StartProblem extends Error {
 export const AUTHORITY_PATH = '/authority.crt';
 
 /** How long a server that stops waits for a page that is being loaded. */
-const ANSWER_TIMEOUT_MS = 5000;
+const RESPONSE_TIMEOUT_MS = 5000;
 
 /**
  * How long an idle connection stays open. A load balancer must close it first, or it may send a request just as the server
@@ -116,14 +116,15 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
       for (const [name, value] of headers) response.setHeader(name, value);
-      if (request.method !== 'GET' && request.method !== 'HEAD') answer(response, 405, 'Only GET and HEAD\n');
-      else if (request.url === AUTHORITY_PATH && authority !== null) answerAuthority(authority, response);
-      else services.answerData(request, response, () => void answerPage(files, request, response, log));
+      if (request.method !== 'GET' && request.method !== 'HEAD')
+        respond(response, 405, 'Only GET and HEAD\n');
+      else if (request.url === AUTHORITY_PATH && authority !== null) serveAuthority(authority, response);
+      else services.serveData(request, response, () => void servePage(files, request, response, log));
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
     server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.on('upgrade', (request, socket, head) => {
-      if (!signaling.handleUpgrade(request, socket, head)) refuseUpgrade(socket);
+      if (!signaling.handleUpgrade(request, socket, head)) rejectUpgrade(socket);
     });
     return server;
   };
@@ -146,7 +147,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
         (server) => new Promise((resolve) => NetServer.prototype.close.call(server, resolve)),
       );
       await signaling.close();
-      await unanswered.settled(ANSWER_TIMEOUT_MS);
+      await unanswered.settled(RESPONSE_TIMEOUT_MS);
       for (const server of servers) server.closeAllConnections();
       await Promise.all(closed);
     },
@@ -169,7 +170,7 @@ function throwStunProblem(error: unknown): never {
   throw new StartProblem(`${messageOf(error)}. Stop what uses it, or choose another`, '--stun 3480');
 }
 
-function answerAuthority(authority: string, response: ServerResponse): void {
+function serveAuthority(authority: string, response: ServerResponse): void {
   const { raw } = new X509Certificate(authority);
   response.writeHead(200, {
     'Content-Type': 'application/x-x509-ca-cert',
@@ -179,7 +180,7 @@ function answerAuthority(authority: string, response: ServerResponse): void {
   response.end(raw);
 }
 
-async function answerPage(
+async function servePage(
   files: PageFiles | AppFiles,
   request: IncomingMessage,
   response: ServerResponse,
@@ -190,7 +191,7 @@ async function answerPage(
   } catch (error) {
     log.error(`${request.url ?? ''} cannot be read: ${messageOf(error)}`);
     if (response.headersSent) response.destroy();
-    else answer(response, 500, 'The file cannot be read\n');
+    else respond(response, 500, 'The file cannot be read\n');
   }
 }
 

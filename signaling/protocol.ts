@@ -21,7 +21,7 @@ export const MAX_PAYLOAD_CHARS = 48 * 1024;
 const MAX_PEERS = 1024;
 const MAX_REASON_CHARS = 500;
 
-export const REFUSAL_CODES = [
+export const REJECTION_CODES = [
   /** The message is not JSON, has no type, or has an invalid field. */
   'malformed',
   /** The server does not know the type of the message, because the client is newer. The connection goes on. */
@@ -59,7 +59,7 @@ export const REFUSAL_CODES = [
   'relay-server-rate',
 ] as const;
 /** Why a signaling server refuses a message or a connection. */
-export type RefusalCode = (typeof REFUSAL_CODES)[number];
+export type RefusalCode = (typeof REJECTION_CODES)[number];
 
 /** The id of a room or a peer, in base64url or hex. Clients create it. */
 export const Id = v.pipe(
@@ -115,7 +115,7 @@ const ServerMessageSchema = v.variant('type', [
   v.object({ type: v.literal('pong'), ice: v.exactOptional(IceSchema) }),
   v.object({
     type: v.literal('refused'),
-    code: v.picklist(REFUSAL_CODES),
+    code: v.picklist(REJECTION_CODES),
     reason: v.pipe(v.string(), v.maxLength(MAX_REASON_CHARS)),
   }),
 ]);

@@ -1,4 +1,4 @@
-import type { Refusal } from './admission.ts';
+import type { Rejection } from './admission.ts';
 import { ByteRate } from './byte-rate.ts';
 import { MAX_CIRCUIT_FRAME_BYTES, writeCircuitFrame } from './circuit-frames.ts';
 import type { Connection } from './connection.ts';
@@ -9,7 +9,7 @@ import type { SignalingLimits } from './options.ts';
 import { FRAME_COST_BYTES, RelayQueues } from './relay-queues.ts';
 import type { Rooms } from './rooms.ts';
 
-const TOO_LARGE: Refusal = {
+const TOO_LARGE: Rejection = {
   code: 'too-large',
   reason: `a binary frame has at most ${MAX_CIRCUIT_FRAME_BYTES} bytes`,
 };
@@ -39,7 +39,7 @@ export class Relay implements OwnRelay {
   }
 
   /** Takes a frame of a page that has joined with circuits. It may overwrite the frame. */
-  forward(sender: Connection, { room, peer: from }: PeerPlace, frame: Buffer): Refusal | null {
+  forward(sender: Connection, { room, peer: from }: PeerPlace, frame: Buffer): Rejection | null {
     if (frame.length > MAX_CIRCUIT_FRAME_BYTES) return TOO_LARGE;
     this.counts.frames += 1;
     this.counts.bytes += frame.length;

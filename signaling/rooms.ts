@@ -1,4 +1,4 @@
-import type { Refusal } from './admission.ts';
+import type { Rejection } from './admission.ts';
 import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from './fleet.ts';
 import type { PeerPlace } from './fleet-messages.ts';
@@ -12,7 +12,7 @@ interface Offer {
   readonly ice?: Ice;
 }
 
-const REPLACED: Refusal = { code: 'replaced', reason: 'the same peer connected again' };
+const REPLACED: Rejection = { code: 'replaced', reason: 'the same peer connected again' };
 
 /**
  * Keeps rooms of peers, and relays messages between the peers of one room. A room's name is a hash, and the server
@@ -39,7 +39,7 @@ export class Rooms implements OwnRooms {
   }
 
   /** `offer`: what the answer tells the page besides its peers. */
-  join(connection: Connection, name: string, peer: string, offer: Offer): Refusal | null {
+  join(connection: Connection, name: string, peer: string, offer: Offer): Rejection | null {
     const { rooms, peersPerRoom } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
     const room: Room = this.#rooms.get(name) ?? new Map<string, Connection>();
@@ -65,7 +65,7 @@ export class Rooms implements OwnRooms {
     return null;
   }
 
-  relay({ place }: Connection, to: string, payload: string): Refusal | null {
+  relay({ place }: Connection, to: string, payload: string): Rejection | null {
     if (place === null) return { code: 'not-joined', reason: 'relay before join' };
     const { room, peer } = place;
     const isHere = this.#rooms.get(room)?.has(to) === true;
@@ -115,7 +115,7 @@ export class Rooms implements OwnRooms {
     if (this.#rooms.get(room)?.has(peer) !== true) this.#tell(room, peer, { type: 'peer-left', peer });
   }
 
-  deliver(room: string, from: string, to: string, payload: string): Refusal | null {
+  deliver(room: string, from: string, to: string, payload: string): Rejection | null {
     const receiver = this.#rooms.get(room)?.get(to);
     if (receiver === undefined) return { code: 'no-such-peer', reason: `${to} is not in the room` };
     if (!receiver.hasRoomFor(payload.length)) {
@@ -125,8 +125,8 @@ export class Rooms implements OwnRooms {
     return null;
   }
 
-  onUndelivered(room: string, peer: string, refusal: Refusal): void {
-    this.#rooms.get(room)?.get(peer)?.refuse(refusal);
+  onUndelivered(room: string, peer: string, rejection: Rejection): void {
+    this.#rooms.get(room)?.get(peer)?.reject(rejection);
   }
 
   /**
@@ -156,7 +156,7 @@ export class Rooms implements OwnRooms {
     return [...times].sort(([a, atA], [b, atB]) => atA - atB || (a < b ? -1 : 1)).map(([peer]) => peer);
   }
 
-  get #roomFull(): Refusal {
+  get #roomFull(): Rejection {
     return { code: 'room-full', reason: `a room has at most ${this.limits.peersPerRoom} peers` };
   }
 

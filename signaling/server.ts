@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
-import { Admission, type Refusal } from './admission.ts';
+import { Admission, type Rejection } from './admission.ts';
 import { MAX_CIRCUIT_FRAME_BYTES } from './circuit-frames.ts';
 import { Connection } from './connection.ts';
 import { Counts, type SignalingHealth } from './counts.ts';
@@ -36,7 +36,7 @@ const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
 /** Credentials for TURN last a day, so a page always has some that last for most of one. */
 const ICE_RENEWAL_MS = 60 * 60 * 1000;
 
-const SHUTTING_DOWN: Refusal = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
+const SHUTTING_DOWN: Rejection = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
 
 /** A running signaling server. */
 export interface SignalingServer {
@@ -144,11 +144,11 @@ export class Server implements SignalingServer {
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
     if (!this.#paths.includes(request.url?.split('?')[0] ?? '')) return false;
-    const refusal = this.surroundings.admission.judgePage(request);
+    const rejection = this.surroundings.admission.judgePage(request);
     // A refused page gets a connection all the same: browsers tell a page nothing about an upgrade that fails.
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      if (refusal === null) this.#accept(webSocket, request.socket.remoteAddress ?? 'unknown');
-      else this.#open(webSocket, null).dismiss(refusal);
+      if (rejection === null) this.#accept(webSocket, request.socket.remoteAddress ?? 'unknown');
+      else this.#open(webSocket, null).dismiss(rejection);
     });
     return true;
   }
@@ -217,29 +217,29 @@ export class Server implements SignalingServer {
     else this.#perAddress.set(connection.address, others);
   }
 
-  #dismiss(connection: Connection, refusal: Refusal): void {
-    connection.dismiss(refusal);
+  #dismiss(connection: Connection, rejection: Rejection): void {
+    connection.dismiss(rejection);
     this.#rooms.vacate(connection);
   }
 
   #onFrame(connection: Connection, data: RawData, isBinary: boolean): void {
     if (connection.isDismissed) return;
     connection.hear();
-    const refusal = this.#read(connection, data, isBinary);
-    if (refusal === null) return;
-    if (refusal.code === 'too-large') {
-      this.#dismiss(connection, refusal);
+    const rejection = this.#read(connection, data, isBinary);
+    if (rejection === null) return;
+    if (rejection.code === 'too-large') {
+      this.#dismiss(connection, rejection);
       return;
     }
-    connection.refuse(refusal);
-    if (VIOLATIONS.has(refusal.code)) connection.violations += 1;
+    connection.reject(rejection);
+    if (VIOLATIONS.has(rejection.code)) connection.violations += 1;
     if (connection.violations > this.#limits.violations) {
       const reason = `${connection.violations} messages that a correct client never sends`;
       this.#dismiss(connection, { code: 'too-many-violations', reason });
     }
   }
 
-  #read(connection: Connection, data: RawData, isBinary: boolean): Refusal | null {
+  #read(connection: Connection, data: RawData, isBinary: boolean): Rejection | null {
     const { place } = connection;
     // The relay has byte rates in place of the rate of messages.
     if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
@@ -259,7 +259,7 @@ export class Server implements SignalingServer {
     return this.#onMessage(connection, parsed.message);
   }
 
-  #onMessage(connection: Connection, message: ClientMessage): Refusal | null {
+  #onMessage(connection: Connection, message: ClientMessage): Rejection | null {
     switch (message.type) {
       case 'ping': {
         const isIceOld = Date.now() - connection.iceAtMs > ICE_RENEWAL_MS;

@@ -32,7 +32,7 @@ export interface ServiceOptions extends Pick<SignalingOptions, 'server' | 'path'
 export interface Services {
   readonly signaling: Server;
   /** Answers `/healthz`, `/metrics` and the lab's `/config.json`, and passes all other requests to `next`. */
-  answerData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
+  serveData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
 }
 
 /** Starts what a server offers beside the page: signaling, configuration and health. The dev server uses it too. */
@@ -66,30 +66,30 @@ export function startServices(services: ServiceOptions): Services {
   const signaling = new Server(checkOptions(withConfig(options, currentConfig())), { admission, ice, log });
   const startedAtMs = performance.now();
   /** Reads the file for each request, so that an edit needs no restart. */
-  const answerConfig = (request: IncomingMessage, response: ServerResponse): void => {
-    const refusal = admission.judgeHost(request);
-    if (refusal !== null) {
-      signaling.counts.refuse('unknown-host');
-      answer(response, 403, { problems: [refusal.reason] });
+  const serveConfig = (request: IncomingMessage, response: ServerResponse): void => {
+    const rejection = admission.judgeHost(request);
+    if (rejection !== null) {
+      signaling.counts.reject('unknown-host');
+      respond(response, 403, { problems: [rejection.reason] });
       return;
     }
     const checked = readConfig(configFile, turnSecret);
     if (checked.ok) {
-      answer(response, 200, forPages(checked.config));
+      respond(response, 200, forPages(checked.config));
       return;
     }
     log.error(wrongConfig(configFile, ` ${checked.problems.join('; ')}`));
-    answer(response, 500, { problems: checked.problems });
+    respond(response, 500, { problems: checked.problems });
   };
   return {
     signaling,
-    answerData(request, response, next) {
+    serveData(request, response, next) {
       const path = request.url?.split('?')[0];
       if (path === '/config.json' && !isApp) {
-        answerConfig(request, response);
+        serveConfig(request, response);
       } else if (path === '/healthz') {
         const uptimeSeconds = Math.floor((performance.now() - startedAtMs) / 1000);
-        answer(response, 200, { status: 'ok', uptimeSeconds, signaling: signaling.health() });
+        respond(response, 200, { status: 'ok', uptimeSeconds, signaling: signaling.health() });
       } else if (path === '/metrics') {
         response.writeHead(200, {
           'Content-Type': 'text/plain; version=0.0.4; charset=utf-8',
@@ -152,7 +152,7 @@ export function wrongConfig(configFile: string | null, problems: string): string
   return `${basename(configFile ?? 'The built-in configuration')} is wrong:${problems}`;
 }
 
-export function answer(response: ServerResponse, status: number, body: string | object): void {
+export function respond(response: ServerResponse, status: number, body: string | object): void {
   const isText = typeof body === 'string';
   response.writeHead(status, {
     'Content-Type': isText ? 'text/plain; charset=utf-8' : 'application/json; charset=utf-8',

@@ -12,7 +12,7 @@ export class StunResponder {
   port: number | null = null;
   #socket: Socket | null = null;
   /** The answers in the current second, by source. Only an answer adds an entry, so the server's rate bounds the size. */
-  readonly #answers = new Map<string, number>();
+  readonly #responses = new Map<string, number>();
   #answersOfAll = 0;
   #secondEndsAtMs = 0;
 
@@ -60,7 +60,7 @@ export class StunResponder {
   #onPacket(socket: Socket, packet: Buffer, { address, port }: RemoteInfo): void {
     if (!isBindingRequest(packet) || port === 0) {
       this.counts.ignored += 1;
-    } else if (this.#mayAnswer(address)) {
+    } else if (this.#mayRespond(address)) {
       this.counts.answered += 1;
       socket.send(bindingResponse(packet, address, port), port, address);
     } else {
@@ -68,17 +68,17 @@ export class StunResponder {
     }
   }
 
-  #mayAnswer(address: string): boolean {
+  #mayRespond(address: string): boolean {
     const nowMs = performance.now();
     if (nowMs >= this.#secondEndsAtMs) {
       this.#secondEndsAtMs = nowMs + 1000;
-      this.#answers.clear();
+      this.#responses.clear();
       this.#answersOfAll = 0;
     }
-    const answers = this.#answers.get(address) ?? 0;
-    if (answers >= this.limits.stunAddressRequestsPerSecond) return false;
+    const responses = this.#responses.get(address) ?? 0;
+    if (responses >= this.limits.stunAddressRequestsPerSecond) return false;
     if (this.#answersOfAll >= this.limits.stunServerRequestsPerSecond) return false;
-    this.#answers.set(address, answers + 1);
+    this.#responses.set(address, responses + 1);
     this.#answersOfAll += 1;
     return true;
   }

@@ -30,16 +30,16 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
   emitter.emit = emitRest;
 
   // Node reports upgrades only to a server that has a listener for them.
-  const refuseRest = (_request: IncomingMessage, socket: Duplex): void => {
+  const rejectRest = (_request: IncomingMessage, socket: Duplex): void => {
     const listeners = server.listeners('upgrade');
-    if (listeners[0] === refuseRest && listeners.every((one) => ownListeners.has(one))) refuseUpgrade(socket);
+    if (listeners[0] === rejectRest && listeners.every((one) => ownListeners.has(one))) rejectUpgrade(socket);
   };
-  ownListeners.add(refuseRest);
-  server.on('upgrade', refuseRest);
+  ownListeners.add(rejectRest);
+  server.on('upgrade', rejectRest);
 
   return () => {
     isOver = true;
-    server.off('upgrade', refuseRest);
+    server.off('upgrade', rejectRest);
     // Code that has replaced `emit` since then still calls this one, which from here on only passes events on.
     if (emitter.emit !== emitRest) return;
     if (hadOwnEmit) emitter.emit = emit;
@@ -48,7 +48,7 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
 }
 
 /** Answers an upgrade that no listener takes. */
-export function refuseUpgrade(socket: Duplex): void {
+export function rejectUpgrade(socket: Duplex): void {
   socket.on('error', () => socket.destroy());
   socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n');
 }

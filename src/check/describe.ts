@@ -46,8 +46,8 @@ function describeOfStore(operation: StoreOperation): string {
       const { if: conditions, then, else: otherwise } = input;
       const when = conditions.length === 0 ? '' : `if ${conditions.map(describeCondition).join(' and ')}: `;
       const instead = otherwise.length === 0 ? '' : `, else ${describeChanges(otherwise)}`;
-      const answer = isKnown ? (applied ? '' : ', did not apply') : doubtOf(operation);
-      return `${when}${describeChanges(then)}${instead}${answer}${at && `,${at}`}`;
+      const response = isKnown ? (applied ? '' : ', did not apply') : doubtOf(operation);
+      return `${when}${describeChanges(then)}${instead}${response}${at && `,${at}`}`;
     }
     case 'entries': {
       const read = (output ?? []).map((item) => `${show(item.key)} ${show(item.value)}`).join(', ');

@@ -8,7 +8,7 @@ export const APPEND = 2;
 /** A cas whose comparison succeeded. */
 export const CAS_APPLIED = 3;
 /** A cas whose comparison failed. */
-export const CAS_REFUSED = 4;
+export const CAS_REJECTED = 4;
 /** A cas of unknown outcome. */
 export const CAS_UNKNOWN = 5;
 
@@ -34,7 +34,7 @@ export class Effects {
   /** The state that a put leaves, or a cas that applies. */
   readonly left: Int32Array;
   readonly hasAppends: boolean;
-  readonly hasRefusals: boolean;
+  readonly hasRejections: boolean;
   /** An estimate of the memory for values that appends have made. */
   bytes = 0;
   readonly #values: (string | null)[] = [INITIAL, null];
@@ -46,7 +46,7 @@ export class Effects {
   constructor(private readonly operations: readonly RegisterOperation[]) {
     this.kinds = Uint8Array.from(operations, kindOf);
     this.hasAppends = this.kinds.includes(APPEND);
-    this.hasRefusals = this.kinds.includes(CAS_REFUSED);
+    this.hasRejections = this.kinds.includes(CAS_REJECTED);
     this.expected = Int32Array.from(operations, (operation) => {
       if (operation.f === 'get') return this.#add(operation.output);
       return operation.f === 'cas' ? this.#add(casParts(operation)[0]) : NONE;
@@ -73,7 +73,7 @@ export class Effects {
         return this.#append(operation, state);
       case CAS_APPLIED:
         return isExpected ? (this.left[operation] ?? NONE) : NONE;
-      case CAS_REFUSED:
+      case CAS_REJECTED:
         return isExpected ? NONE : state;
       default:
         return isExpected ? (this.left[operation] ?? NONE) : state;
@@ -142,5 +142,5 @@ export class Effects {
 function kindOf({ f, outcome, applied }: RegisterOperation): number {
   if (f !== 'cas') return f === 'get' ? GET : f === 'put' ? PUT : APPEND;
   if (outcome !== 'ok') return CAS_UNKNOWN;
-  return applied ? CAS_APPLIED : CAS_REFUSED;
+  return applied ? CAS_APPLIED : CAS_REJECTED;
 }

@@ -1,5 +1,5 @@
 import { TextError, type TextPlace } from '../text/place.ts';
-import type { Item, LockWish, Transaction } from './store/request.ts';
+import type { Item, LockParameters, Transaction } from './store/request.ts';
 
 /**
  * Histories: what clients requested, and what answers they got. The events are similar to Jepsen's
@@ -46,7 +46,7 @@ export type StoreRequest =
   /** Null until the entries are read. */
   | { readonly f: 'entries'; readonly value: readonly Item[] | null }
   /** The answer is the token. */
-  | { readonly f: 'acquire'; readonly value: LockWish | number | null }
+  | { readonly f: 'acquire'; readonly value: LockParameters | number | null }
   /** The value is the token. */
   | { readonly f: 'release' | 'lose'; readonly value: number | null };
 
@@ -88,7 +88,7 @@ export type StoreOperation = OperationBase &
     /** `output`: what an `ok` one has read. */
     | { readonly f: 'entries'; readonly input: null; readonly output: readonly Item[] | null }
     /** `output`: the token of an `ok` one that got the lock. */
-    | { readonly f: 'acquire'; readonly input: LockWish | null; readonly output: number | null }
+    | { readonly f: 'acquire'; readonly input: LockParameters | null; readonly output: number | null }
     | { readonly f: 'release' | 'lose'; readonly input: number; readonly output: null }
   );
 
@@ -185,8 +185,8 @@ export class OperationsBuilder {
       throw new TextError(place, `process ${process} has no operation in progress`);
     if (operation.f !== f || operation.key !== key)
       throw new TextError(place, `process ${process} began a ${operation.f} of "${operation.key}"`);
-    const isAnswer = ANSWERED.includes(f) && (type === 'ok' || f === 'get');
-    if (!isAnswer && value !== null && JSON.stringify(value) !== JSON.stringify(operation.input))
+    const isResponse = ANSWERED.includes(f) && (type === 'ok' || f === 'get');
+    if (!isResponse && value !== null && JSON.stringify(value) !== JSON.stringify(operation.input))
       throw new TextError(place, `process ${process} began a ${f} with another value`);
     this.#open.delete(process);
     operation.outcome = type;
@@ -196,6 +196,6 @@ export class OperationsBuilder {
     operation.returnTime = time;
     operation.applied = applied ?? true;
     operation.revision = revision ?? null;
-    if (type === 'ok' && isAnswer) operation.output = value;
+    if (type === 'ok' && isResponse) operation.output = value;
   }
 }

@@ -11,7 +11,7 @@ import type { RegisterOperation } from './history.ts';
  *
  * With appends, a value may also grow into the observed one. Then only the next observation counts.
  */
-export class Foresight {
+export class Lookahead {
   readonly #observations: Groups;
   readonly #sources: Groups;
   /** The lengths of the values that sources leave. Only if there are appends. */

@@ -17,7 +17,7 @@ const VALUES: Record<OperationName, string> = {
 };
 
 /** The operations that can be refused, although they return. */
-const REFUSABLE: readonly HistoryEvent['f'][] = ['cas', 'transact', 'acquire'];
+const REJECTABLE: readonly HistoryEvent['f'][] = ['cas', 'transact', 'acquire'];
 
 /** Checks an event that was parsed from JSON. `position` is its number if it has none. Throws an `EventError`. */
 export function eventOf(event: unknown, position: number): HistoryEvent {
@@ -48,7 +48,7 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
   if (f === 'transact' && name !== '') throw expected('key: a transact names its keys in its value');
   if (applied !== undefined && typeof applied !== 'boolean')
     throw expected('applied: expected true or false');
-  if (applied !== undefined && (!REFUSABLE.includes(f) || type !== 'ok'))
+  if (applied !== undefined && (!REJECTABLE.includes(f) || type !== 'ok'))
     throw expected('applied: only an ok of a cas, transact or acquire may have it');
   if (isOfStore) {
     const named = revisionOf(f, type, revision);

@@ -1,6 +1,6 @@
-import { CAS_REFUSED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
+import { CAS_REJECTED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
 import { FailedConfigurations, type Configuration } from './failed.ts';
-import { Foresight } from './lookahead.ts';
+import { Lookahead } from './lookahead.ts';
 import type { RegisterOperation } from './history.ts';
 import { LongestOrders, orderOf, type Placed } from './orders.ts';
 import { Timeline } from './timeline.ts';
@@ -50,7 +50,7 @@ const CHECK_EVERY = 1024;
  * - An operation with an unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
  * - A configuration need not be tried if a failed one differs only in having placed fewer operations with an unknown
  *   outcome. Every continuation of the new one also continues the failed one.
- * - A value that is still to be seen is not given up unless it can come back (`Foresight`).
+ * - A value that is still to be seen is not given up unless it can come back (`Lookahead`).
  *
  * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the
  * longest orders without it.
@@ -77,7 +77,7 @@ class Search {
   readonly #timeline: Timeline;
   readonly #isPlaced: Uint8Array;
   readonly #unknown: UnknownOutcomes;
-  readonly #foresight: Foresight;
+  readonly #lookahead: Lookahead;
   readonly #failed: FailedConfigurations;
   readonly #configuration: Configuration;
   #state = INITIAL_STATE;
@@ -100,14 +100,14 @@ class Search {
     const { returned, slotCount } = this.#timeline;
     this.#left = returned.length;
     this.#unknown = new UnknownOutcomes(operations, this.#effects, this.#isPlaced);
-    this.#foresight = new Foresight(operations, this.#effects, returned, unexplained, this.#isPlaced);
+    this.#lookahead = new Lookahead(operations, this.#effects, returned, unexplained, this.#isPlaced);
     const open = new Uint32Array(Math.ceil(slotCount / 32));
     this.#configuration = { first: 0, state: 0, open, spent: this.#unknown.spent };
     this.#failed = new FailedConfigurations(open.length, this.#unknown.spent.length, limits.maxBytes);
   }
 
   run(): SearchResult {
-    if (!this.#foresight.isPossible()) return this.#end('not linearizable');
+    if (!this.#lookahead.isPossible()) return this.#end('not linearizable');
     let from = NONE;
     while (this.#left > 0) {
       this.#steps += 1;
@@ -147,7 +147,9 @@ class Search {
     for (let node = this.#timeline.first(); node < count; node = this.#timeline.after(node)) {
       const kind = this.#kinds[node];
       if (
-        kind === GET ? expected[node] === this.#state : kind === CAS_REFUSED && expected[node] !== this.#state
+        kind === GET
+          ? expected[node] === this.#state
+          : kind === CAS_REJECTED && expected[node] !== this.#state
       )
         return node;
     }
@@ -164,7 +166,7 @@ class Search {
         node = this.#timeline.after(node)
       ) {
         const state = this.#effects.after(node, this.#state);
-        if (state !== NONE && this.#foresight.allows(node, this.#state, state) && this.#isFirstPut(node))
+        if (state !== NONE && this.#lookahead.allows(node, this.#state, state) && this.#isFirstPut(node))
           return node;
       }
     }
@@ -173,7 +175,7 @@ class Search {
       return (
         state !== this.#state &&
         this.#isOfUse(operation, state) &&
-        this.#foresight.allows(operation, this.#state, state)
+        this.#lookahead.allows(operation, this.#state, state)
       );
     });
   }
@@ -182,8 +184,8 @@ class Search {
   #isFirstPut(put: number): boolean {
     if (this.#kinds[put] !== PUT) return true;
     const count = this.operations.length;
-    const { left, hasAppends, hasRefusals } = this.#effects;
-    const isSeen = left[put] !== UNSEEN && !hasAppends && !hasRefusals;
+    const { left, hasAppends, hasRejections } = this.#effects;
+    const isSeen = left[put] !== UNSEEN && !hasAppends && !hasRejections;
     const end = this.operations[put]?.return ?? 0;
     for (let node = this.#timeline.first(); node < count; node = this.#timeline.after(node)) {
       if (node === put || this.#kinds[node] !== PUT) continue;
@@ -245,7 +247,7 @@ class Search {
       } else {
         this.#unknown.giveBack(operation);
       }
-      this.#foresight.wasTakenBack(operation);
+      this.#lookahead.wasTakenBack(operation);
       this.#state = stateBefore;
       if (!isForced) return operation;
     }

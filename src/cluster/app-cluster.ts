@@ -7,7 +7,7 @@ import type { PageEvent } from './platform.ts';
 import { AppHandle } from './supervisor/app-handle.ts';
 import type { NetworkOptions, RunOptions } from './supervisor/node-handle.ts';
 import { Redirects } from './successors/redirects.ts';
-import { Signposts } from './successors/successor-redirect.ts';
+import { SuccessorRedirects } from './successors/successor-redirect.ts';
 import { choiceOf, FreshStart, type Choice } from './successors/start-anew.ts';
 import { StandIns } from './supervisor/stand-ins.ts';
 import { compareLogs, electionTimeoutOf } from './supervisor/votes.ts';
@@ -53,7 +53,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #standIns: StandIns;
   /** The run that fetches a successor's data for `startAnew`. */
   #fetching: AppHandle | null = null;
-  readonly #signposts: Signposts;
+  readonly #successorRedirects: SuccessorRedirects;
   readonly #redirects: Redirects<V>;
   readonly #electionTimer: ElectionTimer;
   /** The node restarts after the page was frozen or cached. One return brings several events. */
@@ -86,7 +86,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#signposts = new Signposts(setup, (twin) => {
+    this.#successorRedirects = new SuccessorRedirects(setup, (twin) => {
       tab.supervisor.run?.survivors?.setForked(true, twin);
       this.#onChange();
     });
@@ -220,7 +220,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** The stand-ins end last, because the hand-over may need their votes. */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
-    this.#signposts.update(null);
+    this.#successorRedirects.update(null);
     await this.#tab.close(end);
     await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
     this.#electionTimer.update(null);
@@ -270,7 +270,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#standIns.setHost(status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
-    this.#signposts.update(speaks && this.#fetching === null ? keys : null);
+    this.#successorRedirects.update(speaks && this.#fetching === null ? keys : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
     const next = isClosed ? this.#status : this.#buildStatus(this.#isSettled());
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);

@@ -52,13 +52,13 @@ export {
 } from './mesh/fragment.ts';
 export { IceServers } from './mesh/ice-servers.ts';
 export { Mesh, type MeshHandlers, type MeshOptions, type PeerView } from './mesh/mesh.ts';
-export { Id, OWN_READS } from './mesh/messages.ts';
+export { Id, OWN_CAPABILITIES } from './mesh/messages.ts';
 export { isLocalHost, missingPermission } from './mesh/network-permission.ts';
 export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
 export type { LinkChannel, PathKind } from './mesh/path.ts';
 export { WITHOUT_NODE, type LinkHost } from './mesh/remote-context.ts';
 export { createSecret, deriveKeys, SECRET_BYTES } from './mesh/secret.ts';
-export type { Acquaintance } from './mesh/control-router.ts';
+export type { KnownPeer } from './mesh/control-router.ts';
 export { FEW_TABS } from './mesh/topology.ts';
 
 /** Few pages connect without a signaling server, so that code is loaded on demand. */

@@ -62,7 +62,7 @@ export type PageMesh = Pick<
   | 'leaveRoom'
   | 'listedMembers'
   | 'connectedPages'
-  | 'acquaintances'
+  | 'knownPeers'
   | 'setMembers'
   | 'isHeardByOthers'
   | 'onLink'

@@ -153,11 +153,11 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
 }
 
 function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {
-  if (room === 'short' || fullMembers === undefined) return ROOM_MESSAGES[room];
+  if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
   return `The browser of tab ${fullMembers.join(', ')} has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }
 
-const ROOM_MESSAGES = {
+const QUOTA_MESSAGES = {
   ample: null,
   low: 'This browser has used most of the space that it allows this site. Delete data that is no longer needed, or free space on this device.',
   short:

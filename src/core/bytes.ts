@@ -293,9 +293,9 @@ let shared = new Writer(SHARED_BYTES);
 
 /**
  * Like `encoded`, for small results that come by the thousand and live about equally long. They share a buffer, and
- * each keeps the whole buffer alive. `write` must not call `encodedTogether`.
+ * each keeps the whole buffer alive. `write` must not call `encodePooled`.
  */
-export function encodedTogether(write: (writer: Writer) => void): Uint8Array {
+export function encodePooled(write: (writer: Writer) => void): Uint8Array {
   shared.clear();
   write(shared);
   if (shared.length <= MAX_SHARE_BYTES) return shared.cut();

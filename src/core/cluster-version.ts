@@ -6,43 +6,43 @@ import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
  */
 
 /** What release 0.0.1 reads. No entry says it, and no snapshot. */
-export const FIRST_LEVEL = 1;
+export const FIRST_CLUSTER_VERSION = 1;
 
 /**
  * The highest level that this release reads. A new command, kind of entry or section of a snapshot needs the next one,
  * and is used only once the cluster has that level.
  */
-export const LEVEL = 5;
+export const CLUSTER_VERSION = 5;
 
 /** From this level on there are revisions, keys that go with a session, and locks. */
-export const COORDINATION_LEVEL = 2;
+export const COORDINATION_VERSION = 2;
 
 /** From this level on, large commands are compressed. */
-export const COMPRESSION_LEVEL = 3;
+export const COMPRESSION_VERSION = 3;
 
 /** From this level on, a command can name the command of its session that must take effect before it. */
-export const ORDER_LEVEL = 4;
+export const ORDER_VERSION = 4;
 
 /** From this level on, a condition can compare JSON values. */
-export const JSON_LEVEL = 4;
+export const JSON_VERSION = 4;
 
 /** From this level on, the reply to a failed condition holds only the start of each string. */
-export const SHORT_REPLY_LEVEL = 4;
+export const SHORT_REPLY_VERSION = 4;
 
 /** A server that reads this level also reads pings that report a full disk. */
-export const FULL_DISK_LEVEL = 4;
+export const FULL_DISK_VERSION = 4;
 
 /** From this level on, a cluster stores its voting policy. A server that reads this level also places votes. */
-export const VOTING_LEVEL = 5;
+export const VOTING_VERSION = 5;
 
 /** From this level on, one instruction deletes all keys with a prefix. */
-export const PREFIX_LEVEL = 5;
+export const PREFIX_VERSION = 5;
 
 /** From this level on, a leader sends commit offers. */
-export const OFFER_LEVEL = 5;
+export const OFFER_VERSION = 5;
 
 /** The level of an entry of unknown kind. Only a later release can know it. */
-export const UNKNOWN_LEVEL = Number.MAX_SAFE_INTEGER;
+export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;
 
 /** The node must stop, because it cannot read what its cluster uses. Its message is for the person at the page. */
 export class NewerVersionError extends Error {
@@ -74,9 +74,10 @@ export class NotYetError extends DecodeError {
  * leader, lets it in. On later levels leaders refuse such commands, so one of unknown kind shows that this node is too
  * old.
  */
-export function judgeUndecodable(error: unknown, level: number): string {
+export function judgeUndecodable(error: unknown, clusterVersion: number): string {
   if (!(error instanceof DecodeError)) throw error;
-  if (error instanceof UnknownKindError && level > FIRST_LEVEL) throw new NewerVersionError();
+  if (error instanceof UnknownKindError && clusterVersion > FIRST_CLUSTER_VERSION)
+    throw new NewerVersionError();
   return error.message;
 }
 
@@ -88,31 +89,31 @@ export function judgeUndecodable(error: unknown, level: number): string {
  */
 const MARK = new Uint8Array(8).fill(0xff);
 
-export function writeLevel(writer: Writer, level: number): void {
-  if (level === FIRST_LEVEL) return;
+export function writeClusterVersion(writer: Writer, clusterVersion: number): void {
+  if (clusterVersion === FIRST_CLUSTER_VERSION) return;
   writer.raw(MARK);
-  writer.integer(level);
+  writer.integer(clusterVersion);
 }
 
-/** Reads what `writeLevel` wrote, and leaves the rest of the snapshot unread. */
-export function readLevel(reader: Reader): number {
-  if (!reader.skip(MARK)) return FIRST_LEVEL;
-  const level = reader.integer();
-  if (level <= FIRST_LEVEL) throw new DecodeError('a snapshot has an invalid level');
-  return level;
+/** Reads what `writeClusterVersion` wrote, and leaves the rest of the snapshot unread. */
+export function readClusterVersion(reader: Reader): number {
+  if (!reader.skip(MARK)) return FIRST_CLUSTER_VERSION;
+  const clusterVersion = reader.integer();
+  if (clusterVersion <= FIRST_CLUSTER_VERSION) throw new DecodeError('a snapshot has an invalid level');
+  return clusterVersion;
 }
 
 /** The cluster's level at a snapshot, from the snapshot's data. */
-export function levelOfSnapshot(data: Uint8Array): number {
-  return readLevel(new Reader(data));
+export function versionOfSnapshot(data: Uint8Array): number {
+  return readClusterVersion(new Reader(data));
 }
 
 /** In place of a snapshot, for a server that reads less than `level`: it cannot restore this, and stops. */
-export function encodeNotice(level: number): Uint8Array {
-  return encoded((writer) => writeLevel(writer, level));
+export function encodeVersionOnlySnapshot(clusterVersion: number): Uint8Array {
+  return encoded((writer) => writeClusterVersion(writer, clusterVersion));
 }
 
-export function isNotice(data: Uint8Array): boolean {
+export function isVersionOnlySnapshot(data: Uint8Array): boolean {
   const reader = new Reader(data);
-  return readLevel(reader) > FIRST_LEVEL && reader.isAtEnd;
+  return readClusterVersion(reader) > FIRST_CLUSTER_VERSION && reader.isAtEnd;
 }

@@ -458,11 +458,11 @@ function readCommitOffer(reader: Reader, envelope: Envelope): Message {
 function readSnapshotRequest(reader: Reader, envelope: Envelope): Message {
   const metadata = readSnapshotMetadata(reader);
   const offset = reader.integer();
-  const part = reader.bytes(MAX_COMMAND_BYTES);
+  const chunk = reader.bytes(MAX_COMMAND_BYTES);
   if (metadata.term > envelope.term) throw new DecodeError('a snapshot is newer than the leader’s term');
-  if (part.length === 0 || offset + part.length > metadata.bytes)
+  if (chunk.length === 0 || offset + chunk.length > metadata.bytes)
     throw new DecodeError('a part is not within its snapshot');
-  return { type: 'snapshotRequest', ...envelope, metadata, offset, part };
+  return { type: 'snapshotRequest', ...envelope, metadata, offset, part: chunk };
 }
 
 function writeAppendResult(writer: Writer, result: AppendResult): void {

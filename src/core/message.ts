@@ -7,7 +7,7 @@ interface Probe {
   readonly to: MemberId;
   /** A pong repeats the nonce of its ping. */
   readonly nonce: number;
-  /** The sender's browser has no space left. Only servers that read `FULL_DISK_LEVEL` get this. */
+  /** The sender's browser has no space left. Only servers that read `FULL_DISK_VERSION` get this. */
   readonly isDiskFull?: true;
 }
 

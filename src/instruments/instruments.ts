@@ -6,7 +6,7 @@ import type { Effect, Input } from '../core/raft/interface.ts';
 import type { Raft } from '../core/raft/state.ts';
 import { MessageProxy, type FaultCount, type ProxyOptions } from '../faults/proxy.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { NodeObserver } from '../node/replica.ts';
+import type { NodeHooks } from '../node/replica.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -38,7 +38,7 @@ interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
  * What the lab and the test kits add to a node: faults for outgoing messages, a trace of what the node does, and a recording of its
  * inputs.
  */
-export class Instruments implements NodeObserver {
+export class Instruments implements NodeHooks {
   readonly proxy: MessageProxy<Outgoing>;
   readonly trace: NodeTrace | null;
   #recording: Recording | null = null;

@@ -83,7 +83,7 @@ export class NodeTrace {
         this.tracer.record({ kind: event.kind });
         return;
       case 'overflow':
-        this.onRefused('overflow', null, event.what);
+        this.onRejected('overflow', null, event.what);
         return;
       default:
     }
@@ -93,7 +93,7 @@ export class NodeTrace {
     this.tracer.proxied(ACT_OF[what], message, stamp);
   }
 
-  onRefused(what: string, from: MemberId | null, reason: string): void {
+  onRejected(what: string, from: MemberId | null, reason: string): void {
     this.tracer.record({ kind: 'refused', what, from, reason });
   }
 

@@ -4,7 +4,7 @@ import type { Raft } from '../core/raft/state.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { NodeExtension } from '../node/networked-replica.ts';
 import type { Follow } from '../node/node-operations.ts';
-import type { NodeObserver } from '../node/replica.ts';
+import type { NodeHooks } from '../node/replica.ts';
 import { traceStamps } from '../trace/stamps.ts';
 import type { Stamp } from '../trace/tracer.ts';
 import { Instruments, type InstrumentParts } from './instruments.ts';
@@ -46,7 +46,7 @@ export class InstrumentPlug implements NodeExtension<Stamp> {
     this.instruments.proxy.setRules(rules);
   }
 
-  observe(raft: Raft, deliver: InstrumentParts['deliver']): NodeObserver {
+  observe(raft: Raft, deliver: InstrumentParts['deliver']): NodeHooks {
     const { proxySeed: seed } = this.plugParts;
     const proxy = { seed, maxDelayed: MAX_DELAYED_MESSAGES, maxHeld: MAX_HELD_MESSAGES };
     const instruments = new Instruments(raft, { ...this.plugParts, deliver, proxy });
@@ -72,7 +72,7 @@ export class InstrumentPlug implements NodeExtension<Stamp> {
     this.instruments.trace?.onLinks(linked);
   }
 
-  onRefused(what: 'frames' | 'messages', reason: string, _isFirst: boolean): void {
-    if (what === 'frames') this.instruments.trace?.onRefused('frame', null, reason);
+  onRejected(what: 'frames' | 'messages', reason: string, _isFirst: boolean): void {
+    if (what === 'frames') this.instruments.trace?.onRejected('frame', null, reason);
   }
 }

@@ -17,7 +17,7 @@ import { takeFounding } from './classroom/founding.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
 import { Tests } from './consistency/page-tests.ts';
-import { Keeping } from './persistence.ts';
+import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './lab-handle.ts';
 import { Lessons } from './learn/lessons/player.ts';
 import type { StatesExcerpt } from './node/contract.ts';
@@ -25,7 +25,7 @@ import { NoticeLog } from './notice-log.ts';
 import type { OfflineCopy } from './offline/offline-copy.ts';
 import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
-import { OwnSight } from './tabs/visibility.ts';
+import { PageVisibility } from './tabs/visibility.ts';
 import type { LessonAct, PageController, PageView } from './view.ts';
 import { takeWorker } from './node-worker.ts';
 
@@ -47,8 +47,8 @@ export class LabController implements PageController {
   readonly #lessons: Lessons;
   readonly #notices: NoticeLog;
   #wasDiscarded = document.wasDiscarded === true;
-  readonly #sight = new OwnSight(() => this.#member?.tell());
-  readonly #keeping = new Keeping(() => this.#changed());
+  readonly #sight = new PageVisibility(() => this.#member?.tell());
+  readonly #keeping = new StoragePersistence(() => this.#changed());
   readonly #listeners = new Set<() => void>();
   /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
   readonly #awaiting = new Set<() => void>();
@@ -165,7 +165,7 @@ export class LabController implements PageController {
         ({ keys } = options);
         const handle = new LabHandle(options, this.signalingUrl, {
           onCall: (method, args) => invoke(this.api, method, args),
-          testUnderWay: () => this.#tests.underWay ?? this.#lessons.underWay,
+          runningTest: () => this.#tests.running ?? this.#lessons.running,
           sight: () => this.#sight.now,
           onTestAbandoned: () => this.#healAfterTest(),
         });
@@ -186,8 +186,7 @@ export class LabController implements PageController {
       isFounding: () => this.tab.supervisor.isFounding,
       restart: (wipe) => this.tab.supervisor.restart(wipe),
       startAnew: () => this.tab.supervisor.startAnew(),
-      isTesting: () =>
-        (this.#tests.underWay ?? this.#lessons.underWay) !== null || this.#testers().length > 0,
+      isTesting: () => (this.#tests.running ?? this.#lessons.running) !== null || this.#testers().length > 0,
       tests: () => this.#tests,
       onWarning: (text) => this.#notify({ level: 'warning', text }),
       onChange: (listener) => {
@@ -202,9 +201,9 @@ export class LabController implements PageController {
       port,
       ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),
-      lessonUnderWay: () => this.#lessons.underWay,
+      runningLesson: () => this.#lessons.running,
       onChange: () => this.#changed(),
-      onUnderWay: () => this.#member?.tell(),
+      onRunning: () => this.#member?.tell(),
     });
   }
 
@@ -222,7 +221,7 @@ export class LabController implements PageController {
       ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),
       onChange: () => this.#changed(),
-      onUnderWay: () => {
+      onRunning: () => {
         this.#look();
         this.#member?.tell();
       },
@@ -233,7 +232,7 @@ export class LabController implements PageController {
 
   /** A hidden page does not watch the nodes, unless a lesson does. */
   get #isWatching(): boolean {
-    return document.visibilityState === 'visible' || this.#lessons.underWay !== null;
+    return document.visibilityState === 'visible' || this.#lessons.running !== null;
   }
 
   readonly #look = (): void => this.#member?.setWatching(this.#isWatching);

@@ -2,7 +2,7 @@ import {
   NodeHandle,
   type PageMessages,
   Mesh,
-  type Acquaintance,
+  type KnownPeer,
   type Pairing,
   nullIfGone,
   loadPairing,
@@ -21,7 +21,7 @@ import { LiveFeed } from './tabs/live.ts';
 import {
   isLabMessage,
   parseLabMessage,
-  type CallAnswer,
+  type CallResponse,
   type CallMethod,
   type Device,
   type LabMessage,
@@ -36,9 +36,9 @@ import {
 
 export interface LabHandlers {
   /** Another tab calls this page's `window.tabraft`. */
-  onCall(method: CallMethod, args: readonly unknown[]): Promise<CallAnswer>;
+  onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** The consistency test or the lesson that this page runs. Null: none. */
-  testUnderWay(): string | null;
+  runningTest(): string | null;
   /** What this page knows of its tab. */
   sight(): Sight;
   /** A tab that ran a consistency test or a lesson closed before the end. */
@@ -248,7 +248,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onMessage: (page, value, use) => {
         if (!isLabMessage(value)) return false;
         const message = parseLabMessage(value);
-        if (message === null) this.onRefused('control', `a control message of ${page} does not parse`);
+        if (message === null) this.onRejected('control', `a control message of ${page} does not parse`);
         else this.#onMessage(page, message, use);
         return true;
       },
@@ -264,8 +264,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   #open(mesh: PageMesh): void {
     this.#onMesh(mesh);
     this.#remotes = new RemoteNodes({
-      connectedPages: () => mesh.acquaintances().map(({ page }) => page),
-      pageOf: (id) => mesh.acquaintances().find(({ memberId }) => memberId === id)?.page ?? null,
+      connectedPages: () => mesh.knownPeers().map(({ page }) => page),
+      pageOf: (id) => mesh.knownPeers().find(({ memberId }) => memberId === id)?.page ?? null,
       send: (page, message) => mesh.send(page, message),
       refresh: () => this.refresh(),
       report: () => this.#report(),
@@ -277,7 +277,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.#gossip = new FaultGossip(this.options.config.proxy.rules, {
       self: mesh.self,
       connectedPages: () => mesh.connectedPages(),
-      allPages: () => mesh.acquaintances().map(({ page }) => page),
+      allPages: () => mesh.knownPeers().map(({ page }) => page),
       send: (page, entries, token) => say(page, { type: 'rules', token, entries: [...entries] }),
       confirm: (page, token) => say(page, { type: 'rules-ack', token }),
       apply: async (rules) => {
@@ -293,7 +293,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   #onMessage(page: string, message: LabMessage, use: () => void): void {
-    const memberId = this.#acquaintances.find((other) => other.page === page)?.memberId ?? null;
+    const memberId = this.#knownPeers.find((other) => other.page === page)?.memberId ?? null;
     switch (message.type) {
       case 'rules':
         // Use the link only once the rules are in force here: nobody may hear a tab across a partition.
@@ -312,7 +312,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
         void this.#remotes?.onCall(page, message);
         return;
       case 'answer':
-        this.#remotes?.onAnswer(message);
+        this.#remotes?.onResponse(message);
         return;
       case 'watch':
         void this.live.onWatch(page, message);
@@ -346,25 +346,23 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       others: () => this.#drawn(),
       send: (page, message) => this.mesh?.send(page, message) ?? false,
       onChange: () => this.options.onChange(),
-      onRefused: (reason) => this.onRefused('trace', reason),
+      onRejected: (reason) => this.onRejected('trace', reason),
     });
   }
 
   /** The members whose tabs are other tabs of this browser. */
   neighbours(): string[] {
-    const local = this.#acquaintances.filter(({ isLocal }) => isLocal);
+    const local = this.#knownPeers.filter(({ isLocal }) => isLocal);
     return local.flatMap(({ memberId }) => memberId ?? []);
   }
 
-  get #acquaintances(): readonly Acquaintance[] {
-    return this.mesh?.acquaintances() ?? [];
+  get #knownPeers(): readonly KnownPeer[] {
+    return this.mesh?.knownPeers() ?? [];
   }
 
   /** The members whose pages are connected, directly or through others. */
   #others(): { page: string; memberId: string }[] {
-    return this.#acquaintances.flatMap(({ page, memberId }) =>
-      memberId === null ? [] : [{ page, memberId }],
-    );
+    return this.#knownPeers.flatMap(({ page, memberId }) => (memberId === null ? [] : [{ page, memberId }]));
   }
 
   /** The picture shows no observers, of which there may be hundreds. */
@@ -379,7 +377,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   #report(): NodeReport {
     const traffic = [...(this.status?.traffic ?? [])];
     const device = describeDevice(navigator);
-    const [test, sight] = [this.handlers.testUnderWay(), this.handlers.sight()];
+    const [test, sight] = [this.handlers.runningTest(), this.handlers.sight()];
     return { type: 'report', state: this.#state, traffic, test, device, sight, paths: this.#paths };
   }
 

@@ -18,14 +18,14 @@ export async function loadConfig(): Promise<PageConfig> {
 
 /** Reads `config.json` beside the page. A host without one gets the defaults. Throws a `StartError`. */
 async function fetchConfig(): Promise<Config> {
-  const answer = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
+  const response = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
     throw new UnreachableError('config.json cannot be loaded', [
       `The server does not answer: ${messageOf(error)}`,
     ]);
   });
   // A static host sends the file as it was saved.
-  const text = decodeText(new Uint8Array(await answer.arrayBuffer()));
-  const parsed = parseConfig(isMissing(answer, text) ? {} : await parseAnswer(answer, text));
+  const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+  const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
   if (parsed.config.signaling.turnSecret !== null)
     throw new StartError('config.json is not valid', [

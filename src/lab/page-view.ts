@@ -96,8 +96,8 @@ function signalingView(member: LabHandle | null, url: string): PageView['signali
   // The lab always has a signaling server.
   if (signaling.state === 'none') return { state: 'lost', url, detail: null };
   if (signaling.state === 'connected') return { state: 'connected', url, detail: null };
-  const refusal = signaling.state === 'lost' ? signaling.refusal : null;
-  const state = refusal === null ? signaling.state : refusal === 'full' ? 'full' : 'refused';
+  const rejection = signaling.state === 'lost' ? signaling.refusal : null;
+  const state = rejection === null ? signaling.state : rejection === 'full' ? 'full' : 'refused';
   return { state, url, detail: signaling.detail };
 }
 

@@ -1,7 +1,7 @@
 import { describeDevice } from './tabs/device.ts';
 
 /** How long the browser keeps what it has stored for this page. */
-export interface KeepingView {
+export interface PersistenceView {
   /**
    * `unknown`: the browser has not said, or does not say. `evictable`: it may delete the data when space runs short.
    * `refused`: the same, though the person has asked it to keep the data. `kept`: only the person deletes it.
@@ -12,8 +12,8 @@ export interface KeepingView {
 }
 
 /** Asks the browser to keep the data of this page when space runs short. */
-export class Keeping {
-  view: KeepingView = { state: 'unknown', isDeletedUnused: isDeletedUnused() };
+export class StoragePersistence {
+  view: PersistenceView = { state: 'unknown', isDeletedUnused: isDeletedUnused() };
 
   constructor(private readonly onChange: () => void) {}
 
@@ -36,7 +36,7 @@ export class Keeping {
     this.#set((await navigator.storage.persist()) ? 'kept' : 'refused');
   }
 
-  #set(state: KeepingView['state']): void {
+  #set(state: PersistenceView['state']): void {
     this.view = { ...this.view, state };
     this.onChange();
   }

@@ -5,7 +5,7 @@ import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/trace-invariants.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { Classroom } from './classroom/teacher.ts';
-import type { KeepingView } from './persistence.ts';
+import type { PersistenceView } from './persistence.ts';
 import type { SimulatedView, Steer } from './simulated/contract.ts';
 import { pageTime } from './page-time.ts';
 import type { LiveRole } from './node/live-role.ts';
@@ -228,7 +228,7 @@ export interface PageView {
   /** The last lesson of this page. Null: there was none. */
   lesson: LessonView | null;
   live: LiveView;
-  keeping: KeepingView;
+  keeping: PersistenceView;
   /** The browser had discarded this tab, and the person has not been told yet. */
   wasDiscarded: boolean;
   /** Absent: the nodes are real tabs. */

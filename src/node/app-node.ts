@@ -2,14 +2,14 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { readBackup, writeBackup } from './backup.ts';
 import type { NodeStatus } from './contract.ts';
 import { NetworkedReplica } from './networked-replica.ts';
-import { gistOf, type NodeKind } from './worker-main.ts';
+import { statusKeyOf, type NodeKind } from './worker-main.ts';
 
 export type AppKind = NodeKind<NetworkedReplica<unknown>, NodeStatus, NodeConfig>;
 
 /** An app's node has no faults, traces or registers. Only its page can stop or read it. */
 export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
-  gist: (status) => [gistOf(status), status.resent],
+  statusKey: (status) => [statusKeyOf(status), status.resent],
   backups: {
     write: ({ operations }, app, capture, { inShortTasks }) =>
       writeBackup(operations.takeCapture(capture), app, inShortTasks),

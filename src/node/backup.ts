@@ -1,5 +1,5 @@
 import { KeyValueMachine } from '../core/kv/machine.ts';
-import { LEVEL } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
 import { SessionMachine } from '../core/session/machine.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -49,9 +49,9 @@ export async function readBackup(
 ): Promise<BootstrapState> {
   const values = new KeyValueMachine();
   const machine = new SessionMachine(values);
-  machine.raise(LEVEL, 1);
+  machine.upgrade(CLUSTER_VERSION, 1);
   machine.voting = voting ?? null;
-  const at = { level: LEVEL, revision: 1, hasSession: () => false };
+  const at = { clusterVersion: CLUSTER_VERSION, revision: 1, hasSession: () => false };
   let stage: 'header' | 'keys' | 'end' = 'header';
   const problemOf = (record: Partial<Record<string, unknown>>): string | null => {
     const { format, version, key, value, end, keys } = record;

@@ -263,7 +263,7 @@ interface Results {
 export type OperationName = OperationCall['method'];
 export type CallOf<M extends OperationName> = OperationCall & { readonly method: M };
 export type ResultOf<M extends OperationName> = Results[M];
-export type OperationAnswer = Results[OperationName];
+export type OperationResponse = Results[OperationName];
 /** Each handler calls `done` exactly once. */
 export type OperationHandlers = {
   readonly [M in OperationName]: (
@@ -290,7 +290,7 @@ export type WatchMessage =
 
 /** The other messages of the page on the operation port. */
 export type PageRequest =
-  /** `port` carries `WatchMessage` and `WatchAnswer`. `isResumed`: an earlier node has already fed this watch. */
+  /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */
   | {
       readonly type: 'watch';
       readonly scope: WatchScope;
@@ -316,7 +316,7 @@ export type NodeEvent =
  * The page's answer: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
  * watched key has changed.
  */
-export type WatchAnswer = 'more' | 'end' | 'now';
+export type WatchResponse = 'more' | 'end' | 'now';
 
 /**
  * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of

@@ -1,6 +1,6 @@
 import type { MemberId } from '../core/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../core/raft/configuration.ts';
-import type { Wish } from '../runtime/departures/placement.ts';
+import type { DepartureIntent } from '../runtime/departures/placement.ts';
 import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../core/raft/state.ts';
 import type { VotingPolicy } from '../core/session/voting.ts';
 import { EndedLeases } from '../runtime/departures/ended-leases.ts';
@@ -89,7 +89,7 @@ export class Departures {
   }
 
   /** The page has told the other tabs of the same wish. */
-  async handOver(wish: Exclude<Wish, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
+  async handOver(wish: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
     const { list } = this.#siblings;
     const presence = { stored: [], closed: [], ...list, wish, ageMs: 0 };
     this.onHint({ type: 'presence', member: this.deps.core.raft.id, page: '', presence });

@@ -14,13 +14,13 @@ export interface LinkTableHandlers<S> {
   /** The set of members with an open link has changed. */
   onLinks(linked: readonly MemberId[]): void;
   /** The member's page has said what the node reads. */
-  onReads(member: MemberId, reads: Capabilities): void;
+  onCapabilities(member: MemberId, reads: Capabilities): void;
   /** The member must be asked for an answer now. */
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
   onHint?(hint: DepartureHint): void;
-  onRefused(reason: string): void;
+  onRejected(reason: string): void;
 }
 
 /**
@@ -102,7 +102,7 @@ export class LinkTable<S = never> {
         this.#use(command.link);
         return;
       case 'reads':
-        this.#onReads(command.link, command.reads);
+        this.#onCapabilities(command.link, command.reads);
         return;
       case 'probe':
         this.#probe(command.link);
@@ -134,7 +134,7 @@ export class LinkTable<S = never> {
           else this.#onOpen(link, member);
         },
         onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
-        onRefused: (reason) => this.handlers.onRefused(reason),
+        onRejected: (reason) => this.handlers.onRejected(reason),
         onClose: () => this.#onClosed(link, session),
       },
     );
@@ -153,17 +153,17 @@ export class LinkTable<S = never> {
     for (const [message, stamp] of withheld) this.handlers.onMessage(message, stamp);
   }
 
-  #onReads(link: string, reads: Capabilities): void {
+  #onCapabilities(link: string, reads: Capabilities): void {
     this.#reads.set(link, reads);
     const session = this.#sessions.get(link);
     session?.setNewestVersion(reads.frames);
     const member = session?.member ?? null;
-    if (member !== null) this.handlers.onReads(member, reads);
+    if (member !== null) this.handlers.onCapabilities(member, reads);
   }
 
   #onOpen(link: string, member: MemberId): void {
     const reads = this.#reads.get(link);
-    if (reads !== undefined) this.handlers.onReads(member, reads);
+    if (reads !== undefined) this.handlers.onCapabilities(member, reads);
     // The newest link to a member carries its messages. An older one is about to close.
     this.#byMember.set(member, link);
     this.#changed();

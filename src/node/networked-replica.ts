@@ -1,11 +1,11 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
-import { FULL_DISK_LEVEL } from '../core/cluster-version.ts';
+import { FULL_DISK_VERSION } from '../core/cluster-version.ts';
 import type { Message } from '../core/message.ts';
 import { allMembers, findMember, voters } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
-import { joinRefusal } from '../core/raft/membership.ts';
-import { levelInForce, levelOf } from '../core/raft/cluster-versions.ts';
+import { joinRejection } from '../core/raft/membership.ts';
+import { versionInForce, versionOf } from '../core/raft/cluster-versions.ts';
 import { timeoutsFor } from '../core/raft/pace.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
@@ -21,7 +21,7 @@ import {
   createReplica,
   type Replica,
   type CreateMachine,
-  type NodeObserver,
+  type NodeHooks,
   type NodeParts,
 } from './replica.ts';
 import { LinkTable } from './links.ts';
@@ -62,14 +62,14 @@ export interface NodeExtension<S> extends Pick<NodeParts, 'registers' | 'rules'>
   readonly seed: number;
   readonly createStamps: () => LinkStamps<S>;
   /** Called once the core exists. `deliver` puts a message on its link. It returns false if it cannot. */
-  observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeObserver;
+  observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeHooks;
   readonly follow: Follow | null;
   /** Receives every message that the node sends, and is responsible for its delivery. */
   send(message: Message): void;
   onReceived(message: Message, stamp: S | null): void;
   onLinks(linked: readonly MemberId[]): void;
   /** A frame or message from another tab was dropped. `isFirst`: it is the first of its kind. */
-  onRefused(what: 'frames' | 'messages', reason: string, isFirst: boolean): void;
+  onRejected(what: 'frames' | 'messages', reason: string, isFirst: boolean): void;
 }
 
 /** A node with real links, and its status. */
@@ -90,7 +90,7 @@ export class NetworkedReplica<S = never> {
   #resent = 0;
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
-  #room: QuotaState | null = null;
+  #quota: QuotaState | null = null;
 
   static async start<S = never>(
     parts: RunningParts,
@@ -122,10 +122,11 @@ export class NetworkedReplica<S = never> {
         extension?.onLinks(linked);
       },
       onHint: (hint) => this.#departures?.onHint(hint),
-      onReads: (member, { level, observers = false }) => this.core.driver.setLevel(member, level, observers),
+      onCapabilities: (member, { level, observers = false }) =>
+        this.core.driver.setMemberVersion(member, level, observers),
       onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
       roundTripMs: (member) => this.pinger.typicalMs(member),
-      onRefused: (reason) => this.#refused('frames', reason),
+      onRejected: (reason) => this.#rejected('frames', reason),
     });
     const send = (message: Message): void => {
       if (message.type === 'forwardRequest' && message.attempt > 1 && message.operation.kind === 'command')
@@ -148,7 +149,7 @@ export class NetworkedReplica<S = never> {
     });
     this.#fullDisks = new FullDisks({
       clock,
-      readsReports: (member) => levelOf(this.core.raft, member) >= FULL_DISK_LEVEL,
+      readsReports: (member) => versionOf(this.core.raft, member) >= FULL_DISK_VERSION,
       pingAll: () => this.pinger.pingAll(),
       onChange: () => this.#onFullDisks(),
     });
@@ -176,7 +177,7 @@ export class NetworkedReplica<S = never> {
    * Changes when the role, leader, members, links or state of the node change. The page hears of such a change at
    * once.
    */
-  get standing(): string {
+  get urgentStatusKey(): string {
     const { raft, driver } = this.core;
     const { role, leader, parent, removed } = raft;
     const { index } = configurationInForce(raft);
@@ -209,17 +210,17 @@ export class NetworkedReplica<S = never> {
       removed: raft.removed,
       // Where the cluster places its votes, no person removes a member.
       removedWhileAway: raft.removed && (this.#wasAway || this.#departures !== null),
-      joinRefusal: joinRefusal(raft),
+      joinRefusal: joinRejection(raft),
       ...this.#arrival(),
       isFull: isFull(raft),
       parent: raft.parent?.id ?? null,
       stoppedReason: driver.stoppedReason ?? (raft.removed ? REMOVED : null),
       canRestart: driver.canRestart && !raft.removed,
-      ...(this.#room !== null && { room: this.#room }),
+      ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.#resent }),
-      level: levelInForce(raft),
+      level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
   }
@@ -252,10 +253,10 @@ export class NetworkedReplica<S = never> {
   }
 
   /** Called again and again while the room is short. A snapshot then frees what deleted keys have used. */
-  setRoom(room: QuotaState): void {
-    this.#room = room;
-    this.#fullDisks.setOwn(room === 'short');
-    if (room === 'short') this.core.driver.compact();
+  setQuota(quota: QuotaState): void {
+    this.#quota = quota;
+    this.#fullDisks.setOwn(quota === 'short');
+    if (quota === 'short') this.core.driver.compact();
     this.parts.onChange();
   }
 
@@ -316,7 +317,7 @@ export class NetworkedReplica<S = never> {
   }
 
   /** Adds this node's own handlers to the extension's observer. */
-  #observe(observer: NodeObserver): NodeObserver {
+  #observe(observer: NodeHooks): NodeHooks {
     return {
       storage: (storage) => observer.storage?.(storage) ?? storage,
       ...(observer.onStep && { onStep: (inputs, effects) => observer.onStep?.(inputs, effects) }),
@@ -337,7 +338,7 @@ export class NetworkedReplica<S = never> {
   }
 
   #onEvent(event: DriverEvent): void {
-    if (event.kind === 'refused') this.#refused('messages', `${event.what}: ${event.reason}`);
+    if (event.kind === 'refused') this.#rejected('messages', `${event.what}: ${event.reason}`);
     if (event.kind === 'overflow') this.count('overflows');
     // A new leader hands its unanswered commands to itself, without a message.
     if (event.kind === 'leader' && event.leader === this.parts.memberId)
@@ -345,9 +346,9 @@ export class NetworkedReplica<S = never> {
   }
 
   /** Counts every refusal. The extension reports only the first, because a broken peer would flood the notices. */
-  #refused(what: 'frames' | 'messages', reason: string): void {
+  #rejected(what: 'frames' | 'messages', reason: string): void {
     const isFirst = this.count(`refused-${what}`) === 1;
-    this.extension?.onRefused(what, reason, isFirst);
+    this.extension?.onRejected(what, reason, isFirst);
     this.parts.onChange();
   }
 

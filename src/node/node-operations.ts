@@ -2,7 +2,7 @@ import type { RegisterResult } from '../core/abd/interface.ts';
 import { assert } from '../core/assert.ts';
 import type { TableView } from '../core/kv/item-table.ts';
 import type { KeyRange } from '../core/kv/range.ts';
-import { decodeResult, type Refusal } from '../core/kv/transaction.ts';
+import { decodeResult, type Rejection } from '../core/kv/transaction.ts';
 import type { Consistency, Failure, WriteResult } from '../runtime/results.ts';
 import type { CommandResult } from '../runtime/session.ts';
 import type { CallOf, ItemsResult, OperationHandlers, ResultOf, LocksResult } from './contract.ts';
@@ -23,8 +23,8 @@ export interface NodeOperationDeps extends Replica {
 export type Follow = <T, R extends { readonly outcome: string }>(
   operation: string,
   about: string | null | Uint8Array,
-  answerOf: (result: T) => R,
-  done: (answer: R) => void,
+  responseOf: (result: T) => R,
+  done: (response: R) => void,
 ) => (result: T) => void;
 
 /** All keys at one revision. The state machine may change while a caller reads them. */
@@ -71,9 +71,9 @@ export class NodeOperations implements OperationHandlers {
       done(this.#items(of));
       return;
     }
-    const answerOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
+    const responseOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
     const about = 'limit' in of ? of.from : (of[0] ?? null);
-    this.deps.calls.read(timeoutMs, this.#traced('read', about, answerOf, done));
+    this.deps.calls.read(timeoutMs, this.#traced('read', about, responseOf, done));
   }
 
   /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
@@ -161,12 +161,12 @@ export class NodeOperations implements OperationHandlers {
   #traced<T, R extends { readonly outcome: string }>(
     f: string,
     about: string | null | Uint8Array,
-    answerOf: (result: T) => R,
+    responseOf: (result: T) => R,
     done: Done<R>,
   ): Done<T> {
     const { follow } = this.deps;
     // Creates only one closure, because thousands of them may wait for their answers.
-    return follow?.(f, about, answerOf, done) ?? ((result) => done(answerOf(result)));
+    return follow?.(f, about, responseOf, done) ?? ((result) => done(responseOf(result)));
   }
 }
 
@@ -192,11 +192,11 @@ function writeResultOf(result: CommandResult): WriteResult {
   return { outcome: 'failed', code, reason: reasonOf(transaction), index };
 }
 
-function reasonOf(refusal: Refusal): string {
-  const key = shown(refusal.key);
-  if (!('measure' in refusal))
-    return `${key} is ${shown(refusal.actual)}, not ${shown(refusal.expected)}: nothing was changed.`;
-  const { measure, actual } = refusal;
+function reasonOf(rejection: Rejection): string {
+  const key = shown(rejection.key);
+  if (!('measure' in rejection))
+    return `${key} is ${shown(rejection.actual)}, not ${shown(rejection.expected)}: nothing was changed.`;
+  const { measure, actual } = rejection;
   if (measure === 'session')
     return `This tab was out of touch with the cluster for too long to own ${key}: nothing was changed.`;
   if (measure === 'room') return 'Too many tabs wait for locks.';

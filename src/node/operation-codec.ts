@@ -2,7 +2,7 @@ import type { Reader, Writer } from '../core/bytes.ts';
 import type { KeyRange } from '../core/kv/range.ts';
 import type { SessionPlace } from '../core/session/client.ts';
 import type { Failure } from '../runtime/results.ts';
-import type { OperationCall, OperationAnswer, LocksResult } from './contract.ts';
+import type { OperationCall, OperationResponse, LocksResult } from './contract.ts';
 import type { ItemView } from './item-view.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { ItemView } from './item-view.ts';
  */
 
 const METHODS = ['locks', 'leave', 'transact', 'readRegister', 'writeRegister', 'items', 'capture'] as const;
-const ANSWERS = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
+const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
 /** Throws if a value has the wrong type. A part of the call may be written by then. */
@@ -71,12 +71,12 @@ export function readCall(reader: Reader): OperationCall {
   }
 }
 
-export function writeAnswer(writer: Writer, id: number, result: OperationAnswer): void {
+export function writeResponse(writer: Writer, id: number, result: OperationResponse): void {
   writer.integer(id);
   if (result.outcome !== 'ok') {
     writeFailure(writer, result);
   } else if ('items' in result) {
-    writer.byte(ANSWERS.indexOf('items'));
+    writer.byte(RESPONSES.indexOf('items'));
     writer.integer(result.commitIndex);
     writer.integer(result.lastIndex);
     writer.integer(result.items.length);
@@ -86,14 +86,14 @@ export function writeAnswer(writer: Writer, id: number, result: OperationAnswer)
       for (const number of [revision, createdRevision, version]) writer.integer(number);
     }
   } else if ('index' in result) {
-    writer.byte(ANSWERS.indexOf('written'));
+    writer.byte(RESPONSES.indexOf('written'));
     writer.integer(result.index);
     writer.integer(result.term);
   } else if ('queues' in result) {
-    writer.byte(ANSWERS.indexOf('queues'));
+    writer.byte(RESPONSES.indexOf('queues'));
     writer.text(JSON.stringify(result));
   } else {
-    writer.byte(ANSWERS.indexOf('value'));
+    writer.byte(RESPONSES.indexOf('value'));
     writer.textOrNull(result.value);
   }
 }
@@ -101,13 +101,13 @@ export function writeAnswer(writer: Writer, id: number, result: OperationAnswer)
 /** Writes an error in place of an answer. */
 export function writeBug(writer: Writer, id: number, error: unknown): void {
   writer.integer(id);
-  writer.byte(ANSWERS.indexOf('bug'));
+  writer.byte(RESPONSES.indexOf('bug'));
   writer.text(String(error));
 }
 
 /** Reads an answer. The caller has already read its id. */
-export function readAnswer(reader: Reader): OperationAnswer | Error {
-  const kind = ANSWERS[reader.byte()];
+export function readResponse(reader: Reader): OperationResponse | Error {
+  const kind = RESPONSES[reader.byte()];
   switch (kind) {
     case 'written':
       return { outcome: 'ok', index: reader.integer(), term: reader.integer() };
@@ -136,7 +136,7 @@ export function readAnswer(reader: Reader): OperationAnswer | Error {
 }
 
 function writeFailure(writer: Writer, { outcome, code, reason, index = 0 }: Failure): void {
-  writer.byte(ANSWERS.indexOf(outcome));
+  writer.byte(RESPONSES.indexOf(outcome));
   writer.text(code);
   writer.text(reason);
   writer.integer(index);

@@ -1,7 +1,7 @@
 import { Reader } from '../core/bytes.ts';
-import { writtenTogether } from '../transport/batch-writer.ts';
-import type { OperationHandlers, OperationAnswer, PageRequest } from './contract.ts';
-import { readCall, writeAnswer, writeBug } from './operation-codec.ts';
+import { createBatchWriter } from '../transport/batch-writer.ts';
+import type { OperationHandlers, OperationResponse, PageRequest } from './contract.ts';
+import { readCall, writeResponse, writeBug } from './operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 /**
@@ -13,7 +13,7 @@ export function serveOperations(
   handlers: OperationHandlers,
   subscriptions: Pick<Subscriptions, 'post' | 'handle'>,
 ): void {
-  const write = writtenTogether((bytes) => port.postMessage(bytes, [bytes.buffer]));
+  const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
   subscriptions.post = (event) => {
     write.flush();
     port.postMessage(event);
@@ -29,7 +29,8 @@ export function serveOperations(
       const timeoutMs = reader.integer();
       const call = readCall(reader);
       try {
-        const done = (result: OperationAnswer): void => write((writer) => writeAnswer(writer, id, result));
+        const done = (result: OperationResponse): void =>
+          write((writer) => writeResponse(writer, id, result));
         // The handler's name is the call's method, so the types match.
         const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
         handle.call(handlers, done, call as never, timeoutMs);

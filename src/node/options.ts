@@ -1,13 +1,13 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { ticksOf } from '../config/ticks.ts';
 import type { MemberId } from '../core/ids.ts';
-import { LEVEL, VOTING_LEVEL } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION, VOTING_VERSION } from '../core/cluster-version.ts';
 import { firstConfiguration } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../core/raft/log-entry.ts';
 import { mixSeed } from '../core/random.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
-import { PIECE_BYTES } from '../storage/chunks.ts';
+import { CHUNK_BYTES } from '../storage/chunks.ts';
 import type { Storage } from '../storage/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 
@@ -36,7 +36,7 @@ export function raftOptions(
     snapshotEntries: limits.snapshotEntries,
     snapshotBytes: limits.snapshotBytes,
     retainedEntries: limits.retainedEntries,
-    pieceBytes: PIECE_BYTES,
+    pieceBytes: CHUNK_BYTES,
     replaceVoterTicks: timing.replaceVoterMs === null ? null : ticks(timing.replaceVoterMs),
     removeLearnerTicks: timing.removeLearnerMs === null ? null : ticks(timing.removeLearnerMs),
     maxStateBytes: MAX_STATE_BYTES,
@@ -45,7 +45,7 @@ export function raftOptions(
     ...(voting !== undefined && { isPlacedByDriver: true }),
     commitsOnAnswers: true,
     offersCommit: true,
-    level: LEVEL,
+    level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };
 }
@@ -70,7 +70,7 @@ export async function foundCluster(
   const payloads: Payload[] = [{ kind: 'configuration', configuration: firstConfiguration(memberId, names) }];
   if (voting !== undefined && (voting.quorum !== 'fixed' || voting.voters !== servers.length)) {
     const command = encodeEnvelope({ kind: 'voting', policy: voting });
-    payloads.push({ kind: 'level', level: VOTING_LEVEL }, { kind: 'command', command, timeMs: 0 });
+    payloads.push({ kind: 'level', level: VOTING_VERSION }, { kind: 'command', command, timeMs: 0 });
   }
   await storage.write({
     hardState: { term: 1, votedFor: null, commitIndex: 0 },

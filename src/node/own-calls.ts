@@ -33,7 +33,7 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
   const { clock, raft, values, machine, request, session } = deps;
   const lease: Lease = new Lease(clock, request, {
     // A node that is behind does not know yet what its last writes own.
-    isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.answeredIndex,
+    isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
     onEnd: () => locks.onLeaseEnd(),
   });
   const isLeaseExpired = (): boolean =>

@@ -13,7 +13,7 @@ import { Driver, type DriverEvent } from '../runtime/driver.ts';
 import { Expiry } from '../runtime/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../runtime/held-locks.ts';
 import type { RegisterRouter } from '../runtime/register-router.ts';
-import { Relay } from '../runtime/observer-proxy.ts';
+import { ObserverProxy } from '../runtime/observer-proxy.ts';
 import { NodeSession, type Request } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage, StoredState } from '../storage/storage.ts';
@@ -49,16 +49,16 @@ export interface NodeParts {
   /** Has the state of the stored snapshot already, if that is in pieces. Absent: a new state. */
   readonly state?: NodeState;
   /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its level. */
-  readonly ahead?: { readonly appliedIndex: number; readonly snapshotLevel: number };
+  readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
   /** Called once the core exists, before anything runs. */
-  readonly observe?: (raft: Raft) => NodeObserver;
+  readonly observe?: (raft: Raft) => NodeHooks;
 }
 
 /**
  * Observes a node. The lab records traces with it, and the simulator checks invariants. An app's node has no
  * observer.
  */
-export interface NodeObserver {
+export interface NodeHooks {
   /** Returns a wrapper that observes the storage. */
   storage?(storage: Storage): Storage;
   /** Returns a wrapper that observes the state machine. */
@@ -113,11 +113,14 @@ export function createReplica(parts: NodeParts): Replica {
     storage.staging === undefined || pieceBytes === undefined ? others : { ...others, pieceBytes };
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
-  const { appliedIndex, snapshotLevel } = parts.ahead ?? { appliedIndex: 0, snapshotLevel: machine.level };
-  const raft: Raft = createRaft(options, { ...parts.stored, snapshotLevel }, rules);
-  const observer = parts.observe?.(raft) ?? {};
+  const { appliedIndex, snapshotVersion } = parts.ahead ?? {
+    appliedIndex: 0,
+    snapshotVersion: machine.clusterVersion,
+  };
+  const raft: Raft = createRaft(options, { ...parts.stored, snapshotVersion }, rules);
+  const hooks = parts.observe?.(raft) ?? {};
   const onEvent = (event: DriverEvent): void => {
-    observer.onEvent?.(event);
+    hooks.onEvent?.(event);
     if (event.kind === 'leader' && event.leader !== null) session.prepare(SESSION_TIMEOUT_MS);
   };
   const driver = new Driver(
@@ -130,30 +133,30 @@ export function createReplica(parts: NodeParts): Replica {
     },
     {
       clock,
-      storage: observer.storage?.(storage) ?? storage,
-      machine: observer.machine?.(machine) ?? machine,
+      storage: hooks.storage?.(storage) ?? storage,
+      machine: hooks.machine?.(machine) ?? machine,
       send: parts.send,
       onEvent,
-      onStep: (inputs, effects) => observer.onStep?.(inputs, effects),
+      onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),
       onTurn: () => {
         registers?.onLog();
         expiry.onTurn();
         onTurn();
-        observer.onTurn?.();
+        hooks.onTurn?.();
       },
       onStop: (reason) => {
         registers?.stop(reason);
-        own.applied.answerAll();
-        observer.onStop?.(reason);
+        own.applied.respondToAll();
+        hooks.onStop?.(reason);
       },
     },
   );
   const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
-  const registers = parts.registers?.({ ...surroundings, onStep: observer.onRegisterStep }) ?? null;
+  const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
   const request: Request = (operation, timeoutMs, onResult) =>
-    driver.request(proposalOf(operation, machine.level), timeoutMs, onResult);
+    driver.request(proposalOf(operation, machine.clusterVersion), timeoutMs, onResult);
   // An observer has compressed its commands by itself.
-  const relay = new Relay(
+  const proxy = new ObserverProxy(
     raft,
     (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
     (message) => driver.send(message),
@@ -162,7 +165,7 @@ export function createReplica(parts: NodeParts): Replica {
     clock,
     request,
     maxPending: options.maxPendingRequests,
-    level: () => machine.level,
+    clusterVersion: () => machine.clusterVersion,
     storedValue: (key) => values.get(key),
   });
   const expiry = new Expiry(clock, raft, machine, request);
@@ -179,7 +182,7 @@ export function createReplica(parts: NodeParts): Replica {
     clients: new ClientSessions(request),
     receive: (message) => {
       if (isRegisterMessage(message)) registers?.receive(message);
-      else if (isRaftMessage(message) && !relay.receive(message)) driver.receive(message);
+      else if (isRaftMessage(message) && !proxy.receive(message)) driver.receive(message);
     },
   };
 }

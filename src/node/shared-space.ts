@@ -11,7 +11,7 @@ export class SharedSpace {
   readonly #channel = new BroadcastChannel(CHANNEL);
   readonly #space: Space;
 
-  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onRoom'>) {
+  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onQuota'>) {
     this.#space = new Space({
       ...deps,
       clock: systemClock,
@@ -24,15 +24,15 @@ export class SharedSpace {
     };
   }
 
-  get room(): QuotaState {
-    return this.#space.room;
+  get quota(): QuotaState {
+    return this.#space.quota;
   }
 
   onState(): void {
     this.#space.onState();
   }
 
-  async makeRoom(): Promise<void> {
+  async freeSpace(): Promise<void> {
     await this.#space.onFull();
   }
 

@@ -29,15 +29,15 @@ export interface SpaceDeps {
   /** Tells the other tabs of this browser that there is no room left. */
   tellOthers(): void;
   /** Called after each look while the room is short, and whenever the room has changed. */
-  onRoom(room: QuotaState): void;
+  onQuota(quota: QuotaState): void;
 }
 
 /** A short run needs no reserve, and most of them are tests. */
-const FIRST_LOOK_MS = 10_000;
+const FIRST_CHECK_MS = 10_000;
 const PERIOD_MS = 30_000;
 const SHORT_PERIOD_MS = 10_000;
 /** After deletions, one look starts a snapshot, and the next ones find its effect. */
-const QUICK_LOOKS = 5;
+const QUICK_CHECKS = 5;
 const QUICK_PERIOD_MS = 1500;
 const LOW_SHARE = 0.8;
 const MIN_RESERVE_BYTES = 4 * 1024 * 1024;
@@ -52,24 +52,24 @@ const GROWTH_BYTES = 256 * 1024;
  * when a write finds no space, or when it cannot keep up with the state.
  */
 export class Space {
-  room: QuotaState = 'ample';
+  quota: QuotaState = 'ample';
   /** Cancels the next look. Null: a look is running. */
   #cancel: (() => void) | null = null;
   /** There was space for this part of `MIN_RESERVE_BYTES` only. */
   #divisor = 1;
   /** The size of the state at the last look. */
   #stateBytes = 0;
-  #quickLooks = 0;
+  #quickChecks = 0;
   #isClosed = false;
 
   constructor(private readonly deps: SpaceDeps) {
-    this.#lookIn(FIRST_LOOK_MS);
+    this.#checkIn(FIRST_CHECK_MS);
     void deps.reserve.isSpent().then(
       (isSpent) => {
         if (!isSpent) return;
         this.onShort();
         // The device may have had space again for days, and all tabs reject writes until the next look.
-        this.#lookIn(QUICK_PERIOD_MS);
+        this.#checkIn(QUICK_PERIOD_MS);
       },
       () => undefined, // the first look tells
     );
@@ -79,11 +79,11 @@ export class Space {
   onState(): void {
     if (this.#cancel === null) return;
     const bytes = this.deps.stateBytes();
-    if (this.room !== 'short') {
-      if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#look();
+    if (this.quota !== 'short') {
+      if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#check();
     } else if (bytes < 0.875 * this.#stateBytes) {
-      [this.#stateBytes, this.#quickLooks] = [bytes, QUICK_LOOKS];
-      this.#lookIn(QUICK_PERIOD_MS);
+      [this.#stateBytes, this.#quickChecks] = [bytes, QUICK_CHECKS];
+      this.#checkIn(QUICK_PERIOD_MS);
     } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
   }
 
@@ -98,7 +98,7 @@ export class Space {
   onShort(): void {
     if (this.#isClosed) return;
     this.#set('short');
-    this.#lookIn(SHORT_PERIOD_MS);
+    this.#checkIn(SHORT_PERIOD_MS);
   }
 
   close(): void {
@@ -107,30 +107,30 @@ export class Space {
     this.#cancel = null;
   }
 
-  #lookIn(ms: number): void {
+  #checkIn(ms: number): void {
     this.#cancel?.();
-    if (!this.#isClosed) this.#cancel = this.deps.clock.after(ms, () => void this.#look());
+    if (!this.#isClosed) this.#cancel = this.deps.clock.after(ms, () => void this.#check());
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     this.#cancel?.();
     this.#cancel = null;
     this.#stateBytes = this.deps.stateBytes();
-    const room = await this.#measure().catch(() => this.room); // a browser that cannot tell is asked again later
-    if (!this.#isLooking) return;
-    if (room === 'short' && this.room !== 'short') return this.onFull();
-    this.#set(room);
-    this.#quickLooks -= 1;
-    this.#lookIn(room !== 'short' ? PERIOD_MS : this.#quickLooks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
+    const quota = await this.#measure().catch(() => this.quota); // a browser that cannot tell is asked again later
+    if (!this.#isChecking) return;
+    if (quota === 'short' && this.quota !== 'short') return this.onFull();
+    this.#set(quota);
+    this.#quickChecks -= 1;
+    this.#checkIn(quota !== 'short' ? PERIOD_MS : this.#quickChecks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
   }
 
   /** False: the result of a running look is outdated, because a write has found no space meanwhile. */
-  get #isLooking(): boolean {
+  get #isChecking(): boolean {
     return this.#cancel === null && !this.#isClosed;
   }
 
   async #measure(): Promise<QuotaState> {
-    if (this.room === 'short') await this.deps.reclaim();
+    if (this.quota === 'short') await this.deps.reclaim();
     if (!(await this.#hasReserve(await this.deps.reserve.bytes()))) return 'short';
     const { usage = 0, quota = Number.POSITIVE_INFINITY } = await this.deps.estimate();
     return this.#divisor > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
@@ -143,7 +143,7 @@ export class Space {
     const fits = async (divisor: number): Promise<boolean> =>
       2 * held >= sizeWith(divisor) || this.deps.reserve.fill(sizeWith(divisor));
     if (2 * held >= sizeWith(this.#divisor)) return true;
-    if (this.room === 'short' && !(await fits(this.#divisor))) return false;
+    if (this.quota === 'short' && !(await fits(this.#divisor))) return false;
     for (const divisor of DIVISORS) {
       if (!(await fits(divisor))) continue;
       this.#divisor = divisor;
@@ -152,9 +152,9 @@ export class Space {
     return false;
   }
 
-  #set(room: QuotaState): void {
-    const isNews = room !== this.room;
-    this.room = room;
-    if (isNews || room === 'short') this.deps.onRoom(room);
+  #set(quota: QuotaState): void {
+    const isNews = quota !== this.quota;
+    this.quota = quota;
+    if (isNews || quota === 'short') this.deps.onQuota(quota);
   }
 }

@@ -3,7 +3,7 @@ import { deleteStoredMember, listStoredMembers, openIndexedDbStorage } from '../
 import { MemoryStorage } from '../storage/memory.ts';
 import { deleteOpfsMember, explained, listOpfsMembers } from '../storage/opfs.ts';
 import { whyNoPrivateFiles } from '../storage/private-files.ts';
-import type { MakeRoom, Storage, StorageError } from '../storage/storage.ts';
+import type { FreeSpace, Storage, StorageError } from '../storage/storage.ts';
 import type { StorageKind } from './contract.ts';
 import { loadOpfs } from './load-opfs.ts';
 
@@ -22,11 +22,11 @@ export interface StoreHandlers {
   /** The browser has closed or deleted the storage. */
   onLost(error: StorageError): void;
   /** A write has found no space. */
-  readonly makeRoom: MakeRoom;
+  readonly freeSpace: FreeSpace;
   /** Reports the kind of storage that the member uses. */
   onKind?(kind: StorageKind): void;
   /** Tells the person at the page about the choice of storage. */
-  onNotice(level: 'info' | 'warning', text: string): void;
+  onNotice(clusterVersion: 'info' | 'warning', text: string): void;
 }
 
 const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;
@@ -50,11 +50,11 @@ export async function openMember(
       return new MemoryStorage();
     case 'opfs': {
       const { openOpfsStorage } = await explained(loadOpfs);
-      const { makeRoom } = handlers;
-      return openOpfsStorage(identity, (error) => handlers.onLost(error), !isNew, undefined, makeRoom);
+      const { freeSpace } = handlers;
+      return openOpfsStorage(identity, (error) => handlers.onLost(error), !isNew, undefined, freeSpace);
     }
     case 'indexeddb':
-      return openIndexedDbStorage(identity, (error) => handlers.onLost(error), !isNew, handlers.makeRoom);
+      return openIndexedDbStorage(identity, (error) => handlers.onLost(error), !isNew, handlers.freeSpace);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { StoredChange } from '../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../core/kv/machine.ts';
 import { boundsOfPrefix } from '../core/kv/range.ts';
-import type { WatchAnswer, WatchMessage, WatchScope } from './contract.ts';
+import type { WatchResponse, WatchMessage, WatchScope } from './contract.ts';
 import { itemView } from './item-view.ts';
 
 /** The node's end of the way to a reader. */
@@ -71,7 +71,7 @@ class Watch {
     private readonly onEnd: () => void,
   ) {
     this.#catchUp(0);
-    port.onmessage = ({ data }: MessageEvent<WatchAnswer>) => {
+    port.onmessage = ({ data }: MessageEvent<WatchResponse>) => {
       if (data === 'end') {
         this.close();
         return;

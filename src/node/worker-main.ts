@@ -36,13 +36,13 @@ export interface HostedReplica<S extends NodeStatus> {
   readonly operations: OperationHandlers;
   readonly subscriptions: Subscriptions;
   /** The host reports at once when this changes. */
-  readonly standing: string;
+  readonly urgentStatusKey: string;
   readonly stateBytes: number;
   status(): S;
   bootstrapState(): BootstrapState | null;
   /** Absent: this kind of node keeps its vote when its tab closes. */
   readonly handOver?: NodeApi['handOver'];
-  setRoom(room: QuotaState): void;
+  setQuota(quota: QuotaState): void;
   fail(error: StorageError): void;
   close(): Promise<void>;
 }
@@ -63,7 +63,7 @@ export interface HostedParts<C extends NodeConfig> extends Identity {
 export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   start(parts: HostedParts<C>): Promise<N>;
   /** The parts of a status on which even a hidden page acts. Numbers that only grow are not among them. */
-  gist(status: S): unknown;
+  statusKey(status: S): unknown;
   /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
   readonly backups?: {
     write(node: N, app: string, capture: string, platform: WorkerPlatform): Promise<Blob>;
@@ -86,15 +86,15 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #notices: NodeNotice[] = [];
   /** Cancels the next report. */
   #reporting: (() => void) | null = null;
-  #standing = '';
-  #gist = '';
+  #urgentStatusKey = '';
+  #statusKey = '';
   #reports = 0;
 
   /** `isSeen`: the page is visible and shows numbers as they grow. */
   constructor(
     private readonly platform: WorkerPlatform,
     private readonly kind: NodeKind<N, S, C>,
-    private isSeen: boolean,
+    private isPageVisible: boolean,
   ) {}
 
   /** The calls that every page may make. The lab adds more. */
@@ -133,8 +133,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     return this.#node?.status() ?? null;
   }
 
-  setSeen(isSeen: boolean): void {
-    this.isSeen = isSeen;
+  setSeen(isPageVisible: boolean): void {
+    this.isPageVisible = isPageVisible;
     this.#scheduleReport();
   }
 
@@ -195,12 +195,12 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       this.platform.openMember(identity, claim.isNew, config.storage.kind, {
         onLost: (error) => this.#node?.fail(error),
         onKind: (kind) => (storageKind = kind),
-        onNotice: (level, text) => this.#notify({ level, text }),
-        makeRoom: async () => space?.makeRoom(),
+        onNotice: (clusterVersion, text) => this.#notify({ level: clusterVersion, text }),
+        freeSpace: async () => space?.freeSpace(),
       });
     const storage = await open().catch(async (error: unknown) => {
       if (!(error instanceof StorageError && error.kind === 'quota')) throw error;
-      await space?.makeRoom();
+      await space?.freeSpace();
       return open();
     });
     this.#storage = storage;
@@ -220,7 +220,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       onNotice: (notice) => this.#notify(notice),
     });
     serveOperations(ports.operations, this.#node.operations, this.#node.subscriptions);
-    if (space !== null) this.#node.setRoom(space.room);
+    if (space !== null) this.#node.setQuota(space.quota);
     this.#scheduleReport();
     return storageKind;
   }
@@ -230,7 +230,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       stateBytes: () => this.#node?.stateBytes ?? 0,
       // A storage that has failed cannot do this, and the node waits for space all the same.
       reclaim: async () => this.#storage?.reclaim?.().catch(() => undefined),
-      onRoom: (room) => this.#node?.setRoom(room),
+      onQuota: (quota) => this.#node?.setQuota(quota),
     });
     this.#space = space;
     return space;
@@ -264,10 +264,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }
 
   #scheduleReport(): void {
-    const standing = this.#node?.standing ?? '';
-    if (standing !== this.#standing) this.#reportIn(0);
-    else if (this.#reporting === null) this.#reportIn(this.isSeen ? REPORT_PERIOD_MS : UNSEEN_PERIOD_MS);
-    this.#standing = standing;
+    const urgentStatusKey = this.#node?.urgentStatusKey ?? '';
+    if (urgentStatusKey !== this.#urgentStatusKey) this.#reportIn(0);
+    else if (this.#reporting === null)
+      this.#reportIn(this.isPageVisible ? REPORT_PERIOD_MS : UNSEEN_PERIOD_MS);
+    this.#urgentStatusKey = urgentStatusKey;
   }
 
   #reportIn(delayMs: number): void {
@@ -281,10 +282,10 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #report(): void {
     const status = this.status();
     if (status === null) return;
-    const gist = JSON.stringify(this.kind.gist(status));
-    const isNews = this.#notices.length > 0 || gist !== this.#gist;
-    if (!isNews && !this.isSeen) return;
-    this.#gist = gist;
+    const statusKey = JSON.stringify(this.kind.statusKey(status));
+    const isNews = this.#notices.length > 0 || statusKey !== this.#statusKey;
+    if (!isNews && !this.isPageVisible) return;
+    this.#statusKey = statusKey;
     const notices = this.#notices;
     this.#notices = [];
     this.#ports?.reports.postMessage(this.#numbered(status, notices));
@@ -297,10 +298,32 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 }
 
 /** The parts of a status that every page acts on. */
-export function gistOf(status: NodeStatus): unknown[] {
+export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
   const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, voting } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
-  const standing = [name, role, term, leader, hasQuorum, members, links, paused, removed, stoppedReason];
-  return [...standing, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, voting];
+  const urgentStatusKey = [
+    name,
+    role,
+    term,
+    leader,
+    hasQuorum,
+    members,
+    links,
+    paused,
+    removed,
+    stoppedReason,
+  ];
+  return [
+    ...urgentStatusKey,
+    level,
+    joinRefusal,
+    isFull,
+    parent,
+    counters,
+    room,
+    fullMembers,
+    arriving,
+    voting,
+  ];
 }

@@ -35,7 +35,7 @@ export class AppliedWrites {
   }
 
   /** The node has stopped. */
-  answerAll(): void {
+  respondToAll(): void {
     for (const { answer } of this.#held.splice(0)) answer();
   }
 }

@@ -1,7 +1,7 @@
 import type { SessionResult } from './results.ts';
 import { encodeInSession, type SessionPlace } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder } from '../core/session/envelope.ts';
-import { refusal, resultOf, SESSION_TTL_MS, type OnResult, type Request } from './session.ts';
+import { rejection, resultOf, SESSION_TTL_MS, type OnResult, type Request } from './session.ts';
 
 /**
  * Sessions of clients outside this node. Such a client may repeat a write at another node. It numbers its writes
@@ -36,7 +36,7 @@ export class ClientSessions {
       }
       const reply = this.#replies.decode(result.value);
       if (reply.kind === 'done') onResult(resultOf(result, reply));
-      else onResult(refusal(reply, 'The client’s'));
+      else onResult(rejection(reply, 'The client’s'));
     });
   }
 }

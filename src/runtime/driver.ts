@@ -1,10 +1,10 @@
 import { unreachable } from '../core/assert.ts';
 import type { MemberId, RequestId } from '../core/ids.ts';
-import type { Answer, Effect, Input, RaftEvent } from '../core/raft/interface.ts';
+import type { CommandResponse, Effect, Input, RaftEvent } from '../core/raft/interface.ts';
 import type { Operation, OperationResult, RaftMessage } from '../core/raft/message.ts';
 import { step } from '../core/raft/raft.ts';
 import { uneventfulTicks } from '../core/raft/idle.ts';
-import { isRoomScarce } from '../core/raft/size-limit.ts';
+import { isSpaceScarce } from '../core/raft/size-limit.ts';
 import { isSameSnapshot, type Raft } from '../core/raft/state.ts';
 import { messageOf } from '../core/error-text.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
@@ -96,7 +96,7 @@ export class Driver {
     });
     this.#receiver = new SnapshotReceiver({
       ...snapshotDeps,
-      maxLevel: raft.options.level,
+      maxClusterVersion: raft.options.level,
       isComing: (metadata) =>
         this.#stopped === null && raft.incoming !== null && isSameSnapshot(raft.incoming.metadata, metadata),
     });
@@ -115,7 +115,7 @@ export class Driver {
       this.deps.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
       return;
     }
-    const isMeasured = message.type === 'forwardRequest' && isRoomScarce(this.raft);
+    const isMeasured = message.type === 'forwardRequest' && isSpaceScarce(this.raft);
     this.#feed({
       type: 'message',
       message: isMeasured ? { ...message, operation: this.#measured(message.operation) } : message,
@@ -127,8 +127,8 @@ export class Driver {
   }
 
   /** `member` has said that it reads everything up to `level`, and whether it supplies observers. */
-  setLevel(member: MemberId, level: number, observers: boolean): void {
-    this.#feed({ type: 'level', member, level, observers });
+  setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean): void {
+    this.#feed({ type: 'level', member, level: clusterVersion, observers });
   }
 
   /** The longest typical round trip to a voter. */
@@ -161,9 +161,9 @@ export class Driver {
    * within that call.
    */
   request(operation: Operation, timeoutMs: number, onResult: OnResult): void {
-    const refusal = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
-    if (refusal !== null) {
-      onResult({ outcome: 'failed', code: 'not-running', reason: refusal });
+    const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
+    if (rejection !== null) {
+      onResult({ outcome: 'failed', code: 'not-running', reason: rejection });
       return;
     }
     const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult);
@@ -177,7 +177,7 @@ export class Driver {
   }
 
   #measured<O extends Operation>(operation: O): O {
-    if (operation.kind !== 'command' || !isRoomScarce(this.raft)) return operation;
+    if (operation.kind !== 'command' || !isSpaceScarce(this.raft)) return operation;
     return { ...operation, growth: this.deps.machine.growthBy(operation.command) };
   }
 
@@ -209,8 +209,8 @@ export class Driver {
   }
 
   /** Ticks that have passed without the core being told. They change nothing but tick counters. */
-  get untoldTicks(): number {
-    return this.#ticker.untold;
+  get deferredTicks(): number {
+    return this.#ticker.deferred;
   }
 
   /** The commit index that this node stored when it was last idle. */
@@ -249,7 +249,7 @@ export class Driver {
     void this.disk.close().catch((error: unknown) => {
       this.deps.onEvent({ kind: 'overflow', what: `closing the storage: ${messageOf(error)}` });
     });
-    this.#requests.answerAll({
+    this.#requests.respondToAll({
       outcome: 'unknown',
       code: 'not-running',
       reason: `This node stopped. ${reason}`,
@@ -322,7 +322,7 @@ export class Driver {
         this.#outbox.send(effect.message, effect.awaits);
         return;
       case 'sendPart':
-        void this.#sendPart(effect).catch((error: unknown) => this.fail(error));
+        void this.#sendChunk(effect).catch((error: unknown) => this.fail(error));
         return;
       case 'apply':
         this.#apply(effect);
@@ -352,15 +352,16 @@ export class Driver {
     }
   }
 
-  async #sendPart({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
+  async #sendChunk({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
     const { index } = message.metadata;
-    const part = await this.deps.storage.staging?.read(index, message.offset, bytes);
+    const chunk = await this.deps.storage.staging?.read(index, message.offset, bytes);
     // A snapshot that nobody gets any longer may be gone. A paused node sends nothing, and sends lost parts again.
-    if (part && this.#stopped === null && !this.#isPaused) this.#outbox.send({ ...message, part }, awaits);
+    if (chunk && this.#stopped === null && !this.#isPaused)
+      this.#outbox.send({ ...message, part: chunk }, awaits);
   }
 
   #apply({ entries, wanted }: Extract<Effect, { type: 'apply' }>): void {
-    const answers: Answer[] = [];
+    const answers: CommandResponse[] = [];
     const { appliedIndex = 0 } = this.options;
     let nextWanted = 0;
     for (const entry of entries) {

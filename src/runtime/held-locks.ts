@@ -1,5 +1,5 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
-import type { LockRequest, LockWish } from '../core/kv/locks.ts';
+import type { LockRequest, LockParameters } from '../core/kv/locks.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { decodeResult } from '../core/kv/transaction.ts';
 import type { Clock } from './clock.ts';
@@ -40,7 +40,7 @@ export type LockMessage =
   | { readonly type: 'failed'; readonly failure: Failure };
 
 /** The options of a lock request. */
-export type Wish = Omit<LockWish, 'owner'>;
+export type Wish = Omit<LockParameters, 'owner'>;
 
 /** Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or has not answered. */
 export type Release = (done?: () => void) => void;
@@ -135,7 +135,7 @@ export class HeldLocks {
     this.#requests.add(request);
     session.command(command, timeoutMs, (result) => {
       this.#inFlight.delete(sequence);
-      if (request.stage === 'sent') this.#onAnswer(request, result);
+      if (request.stage === 'sent') this.#onResponse(request, result);
       this.#releaseStrays(request.name);
       this.deps.calls.queue.resume();
     });
@@ -145,7 +145,7 @@ export class HeldLocks {
     this.#inFlight.set(sequence, request);
   }
 
-  #onAnswer(request: Request, result: CommandResult): void {
+  #onResponse(request: Request, result: CommandResult): void {
     const fail = (code: string, reason: string): void =>
       this.#end(request, { type: 'failed', failure: { outcome: 'failed', code, reason } });
     if (result.outcome !== 'ok') {
@@ -153,13 +153,13 @@ export class HeldLocks {
       else fail(result.code, result.reason);
       return;
     }
-    const answer = decodeResult(result.value);
-    if (answer.applied) {
+    const response = decodeResult(result.value);
+    if (response.applied) {
       request.id = result.revision ?? result.index;
       request.stage = 'accepted';
       if (this.#requests.has(request)) this.#look(request);
-    } else if ('malformed' in answer) fail('invalid', answer.malformed);
-    else if ('measure' in answer && answer.measure === 'session') this.#lose(request, OUT_OF_TOUCH);
+    } else if ('malformed' in response) fail('invalid', response.malformed);
+    else if ('measure' in response && response.measure === 'session') this.#lose(request, OUT_OF_TOUCH);
     else fail('overloaded', 'Too many tabs wait for locks.');
   }
 

@@ -103,8 +103,8 @@ export class Lease {
       const failure = this.#opened(result, askedAt);
       this.#announce(askedOn);
       const { id } = this;
-      if (id !== null) this.#answer({ outcome: 'ok', session: id });
-      else if (failure !== null && !isWorthTrying(result)) this.#answer(failure);
+      if (id !== null) this.#respond({ outcome: 'ok', session: id });
+      else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
       // A tab that was frozen meanwhile has a session that may end any moment, and needs another one.
       else if (this.#waiting.size > 0) this.#open();
     });
@@ -125,7 +125,7 @@ export class Lease {
     return null;
   }
 
-  #answer(result: SessionResult): void {
+  #respond(result: SessionResult): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const [done, cancel] of waiting) {

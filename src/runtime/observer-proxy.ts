@@ -1,7 +1,7 @@
 import type { MemberId, RequestId } from '../core/ids.ts';
-import { levelInForce } from '../core/raft/cluster-versions.ts';
+import { versionInForce } from '../core/raft/cluster-versions.ts';
 import type { ForwardRequest, OperationResult, RaftMessage, ReadIndexRequest } from '../core/raft/message.ts';
-import { refused } from '../core/raft/requests.ts';
+import { rejected } from '../core/raft/requests.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Request } from './session.ts';
 
@@ -13,7 +13,7 @@ const MAX_REMEMBERED = 1024;
  * Passes on what observers ask of this node, as if its own clients asked it, and brings back the answers
  * (docs/decisions/0041). So this node confirms nothing by itself, and its parent or leader answers it as ever.
  */
-export class Relay {
+export class ObserverProxy {
   /** The newest attempt of each operation in progress, by observer and request. */
   readonly #attempts = new Map<string, number>();
   /** Changes of the configuration and transfers that have come. A copy of one must not be done again. */
@@ -36,21 +36,21 @@ export class Relay {
 
   #passOn({ from, request, attempt, operation }: ForwardRequest): void {
     const name = `${from} ${request}`;
-    const isUnderWay = this.#attempts.has(name);
+    const isInFlight = this.#attempts.has(name);
     this.#attempts.set(name, Math.max(attempt, this.#attempts.get(name) ?? 0));
     // This node repeats a lost command by itself.
-    if (isUnderWay) return;
+    if (isInFlight) return;
     if (operation.kind !== 'command' && !this.#isNew(`${name} ${attempt}`)) {
       this.#attempts.delete(name);
       return;
     }
     const unreadable =
       operation.kind === 'command'
-        ? this.raft.rules.whyUnreadable(operation.command, levelInForce(this.raft))
+        ? this.raft.rules.whyUnreadable(operation.command, versionInForce(this.raft))
         : null;
-    const answer = (result: OperationResult): void => this.#answer(from, request, result);
-    if (unreadable === null) this.request(operation, RELAY_TIMEOUT_MS, answer);
-    else answer(refused(unreadable));
+    const respond = (result: OperationResult): void => this.#respond(from, request, result);
+    if (unreadable === null) this.request(operation, RELAY_TIMEOUT_MS, respond);
+    else respond(rejected(unreadable));
   }
 
   #isNew(name: string): boolean {
@@ -63,18 +63,18 @@ export class Relay {
     return true;
   }
 
-  #answer(to: MemberId, request: RequestId, result: OperationResult): void {
+  #respond(to: MemberId, request: RequestId, result: OperationResult): void {
     const name = `${to} ${request}`;
     const attempt = this.#attempts.get(name) ?? 0;
     this.#attempts.delete(name);
-    if (hasNoAnswer(result)) return;
+    if (hasNoResponse(result)) return;
     const envelope = { from: this.raft.id, to, term: this.raft.term };
     this.send({ type: 'forwardResponse', ...envelope, request, attempt, result });
   }
 
   #ask({ from: to, batch }: ReadIndexRequest): void {
     this.request({ kind: 'read' }, RELAY_TIMEOUT_MS, (result) => {
-      if (hasNoAnswer(result)) return;
+      if (hasNoResponse(result)) return;
       const readIndex = result.outcome === 'ok' ? result.index : null;
       const envelope = { from: this.raft.id, to, term: this.raft.term };
       this.send({ type: 'readIndexResponse', ...envelope, batch, readIndex });
@@ -86,6 +86,6 @@ export class Relay {
  * Whether the observer hears nothing, as if the message had been lost. It decides by itself for how long it tries, and
  * finds another parent if this node no longer runs, or was removed.
  */
-function hasNoAnswer(result: OperationResult): boolean {
+function hasNoResponse(result: OperationResult): boolean {
   return result.outcome !== 'ok' && ['timed-out', 'not-running', 'not-a-member'].includes(result.code);
 }

@@ -6,9 +6,9 @@ import { LEASE_TTL_MS, type Lease } from './lease.ts';
 import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
-import { refuseTooNew } from './version-gate.ts';
+import { rejectTooNew } from './version-gate.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
-import { COORDINATION_LEVEL } from '../core/cluster-version.ts';
+import { COORDINATION_VERSION } from '../core/cluster-version.ts';
 import { allMembers } from '../core/raft/configuration.ts';
 
 export interface OrderedCallsDeps {
@@ -32,7 +32,7 @@ export interface WriteCall {
 
 const RETRY_MS = 500;
 /** A new leader raises the cluster's level within this time, if all members allow it. */
-const RAISE_MS = 500;
+const UPGRADE_MS = 500;
 
 /**
  * Starts the calls of this tab in their order (docs/decisions/0047). A write may have to wait for the lease, or until
@@ -40,7 +40,7 @@ const RAISE_MS = 500;
  */
 export class OrderedCalls {
   readonly queue: CallQueue;
-  #level: 'unknown' | 'requested' | 'known' = 'unknown';
+  #clusterVersion: 'unknown' | 'requested' | 'known' = 'unknown';
   /** The call for which the lease is being opened. */
   #opener: QueuedCall | null = null;
 
@@ -70,9 +70,9 @@ export class OrderedCalls {
   #start(write: WriteCall, call: QueuedCall, leftMs: number): boolean {
     if (this.#isFounding) return false;
     const { command, needsOwner } = write;
-    const tooNew = refuseTooNew(this.deps.raft, command);
+    const tooNew = rejectTooNew(this.deps.raft, command);
     if (tooNew !== null) {
-      if (!this.#knowsLevel()) return false;
+      if (!this.#knowsClusterVersion()) return false;
       write.fail(tooNew);
     } else if (needsOwner) {
       const owner = this.#owner(call, leftMs);
@@ -87,19 +87,19 @@ export class OrderedCalls {
   /** A new cluster gets its revisions a moment after its start. That would renumber whatever was written before. */
   get #isFounding(): boolean {
     const { raft, values } = this.deps;
-    if (values.hasRevisions || raft.options.level < COORDINATION_LEVEL) return false;
+    if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;
     const members = allMembers(configurationInForce(raft).configuration);
     return members.length === 1 && members[0]?.id === raft.id;
   }
 
   /** A node that joins has the first level in its log, whatever the tabs run. */
-  #knowsLevel(): boolean {
+  #knowsClusterVersion(): boolean {
     const { clock, request } = this.deps;
-    if (this.#level !== 'unknown') return this.#level === 'known';
-    this.#level = 'requested';
+    if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';
+    this.#clusterVersion = 'requested';
     request({ kind: 'read' }, LEASE_TTL_MS, ({ outcome }) => {
-      clock.after(RAISE_MS, () => {
-        this.#level = outcome === 'ok' ? 'known' : 'unknown';
+      clock.after(UPGRADE_MS, () => {
+        this.#clusterVersion = outcome === 'ok' ? 'known' : 'unknown';
         this.queue.resume();
       });
     });

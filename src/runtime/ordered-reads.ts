@@ -20,7 +20,7 @@ export interface OrderedReadsDeps {
   readonly request: Request;
   readonly raft: Pick<Raft, 'appliedIndex'>;
   readonly machine: Pick<SessionMachine, 'lastAppliedOf'>;
-  readonly session: Pick<NodeSession, 'id' | 'lastSequence' | 'lowestPending' | 'answeredIndex'>;
+  readonly session: Pick<NodeSession, 'id' | 'lastSequence' | 'lowestPending' | 'respondedIndex'>;
 }
 
 const timedOut = (reason: string): Failure => ({ outcome: 'failed', code: 'timed-out', reason });
@@ -44,7 +44,7 @@ export class OrderedReads {
     request({ kind: 'read' }, timeoutMs, (result) => {
       if (result.outcome !== 'ok') this.#end(read, result);
       read.isConfirmed = true;
-      if (this.#reads.has(read) && !this.#tryToAnswer(read))
+      if (this.#reads.has(read) && !this.#tryToRespond(read))
         read.cancelTimer = clock.after(deadline - clock.now(), () => this.#end(read, BLOCKED));
     });
   }
@@ -56,29 +56,29 @@ export class OrderedReads {
   beforeCommand(sequence: number): void {
     for (const read of this.#reads) {
       if (read.after >= sequence) return;
-      this.#answer(read);
+      this.#respond(read);
     }
   }
 
   onTurn(): void {
-    for (const read of this.#reads) if (!read.isConfirmed || !this.#tryToAnswer(read)) return;
+    for (const read of this.#reads) if (!read.isConfirmed || !this.#tryToRespond(read)) return;
   }
 
-  #tryToAnswer(read: Read): boolean {
+  #tryToRespond(read: Read): boolean {
     const { session, raft } = this.deps;
     // A command that ended without an answer may never be applied.
-    const areOver = session.lowestPending > read.after && raft.appliedIndex >= session.answeredIndex;
+    const areOver = session.lowestPending > read.after && raft.appliedIndex >= session.respondedIndex;
     if (this.#lastApplied < read.after && !areOver) return false;
     // Earlier reads must not see a newer state than this one.
     for (const earlier of this.#reads) {
-      this.#answer(earlier);
+      this.#respond(earlier);
       if (earlier === read) break;
     }
     return true;
   }
 
   /** Only a snapshot can bring a later command without `beforeCommand`. */
-  #answer(read: Read): void {
+  #respond(read: Read): void {
     this.#end(read, this.#lastApplied > read.after ? OVERTAKEN : null);
   }
 

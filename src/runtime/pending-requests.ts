@@ -50,7 +50,7 @@ export class PendingRequests<R> {
     pending?.onResult(result);
   }
 
-  answerAll(result: R): void {
+  respondToAll(result: R): void {
     for (const [request] of this.#pending) this.answer(request, result);
   }
 }

@@ -90,9 +90,9 @@ export class RegisterRouter {
 
   /** Runs one client operation, and calls `onResult` exactly once. */
   request(operation: RegisterOperation, timeoutMs: number, onResult: OnResult): void {
-    const refusal = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
-    if (refusal !== null) {
-      onResult({ outcome: 'failed', code: 'not-running', reason: refusal });
+    const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
+    if (rejection !== null) {
+      onResult({ outcome: 'failed', code: 'not-running', reason: rejection });
       return;
     }
     const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult);
@@ -134,7 +134,7 @@ export class RegisterRouter {
     this.#ticker.stop();
     this.#inputs = [];
     this.#outbox.clear();
-    this.#requests.answerAll({
+    this.#requests.respondToAll({
       outcome: 'unknown',
       code: 'not-running',
       reason: `This node stopped. ${reason}`,

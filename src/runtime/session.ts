@@ -1,10 +1,10 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import { hasJsonConditions, withStringConditions } from '../core/kv/json-fallback.ts';
-import { JSON_LEVEL, ORDER_LEVEL } from '../core/cluster-version.ts';
+import { JSON_VERSION, ORDER_VERSION } from '../core/cluster-version.ts';
 import { encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';
-import { refused } from '../core/raft/requests.ts';
+import { rejected } from '../core/raft/requests.ts';
 import type { Clock } from './clock.ts';
 import type { Failure } from './results.ts';
 import { CommandQueue, type CommandResult, type OnResult, type QueuedCommand } from './command-queue.ts';
@@ -35,7 +35,7 @@ export interface SessionDeps {
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
   /** The cluster's level at the last entry that this node has applied. No later leader has a lower one. */
-  level(): number;
+  clusterVersion(): number;
   /** Reads this node's own copy of a key. */
   readonly storedValue: (key: string) => string | null;
 }
@@ -59,7 +59,7 @@ export class NodeSession {
   readonly #replies = new ReplyDecoder();
 
   /** The highest log index with which a command was answered. */
-  answeredIndex = 0;
+  respondedIndex = 0;
 
   constructor(private readonly deps: SessionDeps) {}
 
@@ -121,14 +121,14 @@ export class NodeSession {
     const { first, cursor: command } = this.#queue;
     if (first === null || command === null) return false;
     if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
-    const level = this.deps.level();
+    const clusterVersion = this.deps.clusterVersion();
     const leftMs = command.deadline - this.deps.clock.now();
     if (leftMs <= 0) this.#timeOut(command);
     else if (this.#id === null || this.#probe !== null) this.#open(leftMs);
     else if (this.#window.awaitsReply(command)) this.#queue.cursor = command.next;
     // An older state machine keeps no order, so it gets one command at a time.
-    else if (command !== first && level < ORDER_LEVEL) return false;
-    else if (level < JSON_LEVEL && hasJsonConditions(command.bytes))
+    else if (command !== first && clusterVersion < ORDER_VERSION) return false;
+    else if (clusterVersion < JSON_VERSION && hasJsonConditions(command.bytes))
       this.#replaceJsonConditions(command, leftMs);
     else if (!this.#window.admits(command, first.sequence, this.#queue.sentBytes)) return false;
     else this.#send(command, envelopeOf(command, this.#id, first.sequence), leftMs);
@@ -143,7 +143,7 @@ export class NodeSession {
       if (result.outcome !== 'ok') {
         if (!command.isEnded)
           this.#end(command, isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
-      } else if (this.deps.level() < JSON_LEVEL) {
+      } else if (this.deps.clusterVersion() < JSON_VERSION) {
         command.bytes = withStringConditions(command.bytes, this.deps.storedValue);
       }
       this.#sendQueued();
@@ -169,7 +169,7 @@ export class NodeSession {
     const reply = this.#replies.decode(result.value);
     if (reply.kind === 'done') {
       this.#usedAt = this.deps.clock.now();
-      this.answeredIndex = Math.max(this.answeredIndex, result.index);
+      this.respondedIndex = Math.max(this.respondedIndex, result.index);
       this.#window.onApplied(command.sequence);
       this.#end(command, resultOf(result, reply));
     } else if (reply.kind === 'early') {
@@ -179,9 +179,9 @@ export class NodeSession {
       // The next session would not recognise a command that this one has applied.
       const sent = this.#queue.all().filter(({ attempts }) => attempts > 0);
       this.#id = null;
-      this.#endAll(sent, refusal(reply, 'This node’s'));
+      this.#endAll(sent, rejection(reply, 'This node’s'));
     } else {
-      this.#end(command, refusal(reply, 'This node’s'));
+      this.#end(command, rejection(reply, 'This node’s'));
     }
   }
 
@@ -303,8 +303,8 @@ export function resultOf(
 }
 
 /** The result of a command that was not applied in its session. `whose` names the owner of the session. */
-export function refusal(reply: Exclude<Reply, { kind: 'done' }>, whose: string): OperationResult {
-  if (reply.kind === 'malformed') return refused(reply.reason);
+export function rejection(reply: Exclude<Reply, { kind: 'done' }>, whose: string): OperationResult {
+  if (reply.kind === 'malformed') return rejected(reply.reason);
   const reason = `${whose} session has expired. The command may have happened before that.`;
   return { outcome: 'unknown', code: 'session-expired', reason };
 }

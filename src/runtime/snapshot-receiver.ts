@@ -1,5 +1,5 @@
 import { concatenate } from '../core/bytes.ts';
-import { FIRST_LEVEL, levelOfSnapshot } from '../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../core/cluster-version.ts';
 import type { Input } from '../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
 import type { Restoring } from '../core/session/restoring.ts';
@@ -13,7 +13,7 @@ export interface SnapshotReceiverDeps {
   /** How much is read at once. */
   readonly pieceBytes: number;
   /** The highest level that this node reads. */
-  readonly maxLevel: number;
+  readonly maxClusterVersion: number;
   /** Whether the core still waits for this snapshot. */
   readonly isComing: (metadata: SnapshotMetadata) => boolean;
   readonly feed: (input: Input) => void;
@@ -25,16 +25,16 @@ export interface SnapshotReceiverDeps {
  * state beside the current one. The node works on between two parts.
  */
 export class SnapshotReceiver {
-  #lastPart: Promise<void> = Promise.resolve();
+  #lastChunk: Promise<void> = Promise.resolve();
   /** How much of a snapshot this has stored without a gap. */
   #staged = { index: 0, bytes: 0 };
   #loaded: Restoring | null = null;
 
   constructor(private readonly deps: SnapshotReceiverDeps) {}
 
-  stage(metadata: SnapshotMetadata, offset: number, part: Uint8Array): void {
-    this.#lastPart = this.#lastPart
-      .then(() => this.#stage(metadata, offset, part))
+  stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): void {
+    this.#lastChunk = this.#lastChunk
+      .then(() => this.#stage(metadata, offset, chunk))
       .catch((error: unknown) => this.deps.fail(error));
   }
 
@@ -43,7 +43,7 @@ export class SnapshotReceiver {
    * takes a snapshot of its own at the same index.
    */
   async settled(): Promise<void> {
-    await this.#lastPart;
+    await this.#lastChunk;
   }
 
   load(metadata: SnapshotMetadata): void {
@@ -62,7 +62,7 @@ export class SnapshotReceiver {
     this.#loaded = null;
   }
 
-  async #stage(metadata: SnapshotMetadata, offset: number, part: Uint8Array): Promise<void> {
+  async #stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): Promise<void> {
     const { staging, isComing, feed } = this.deps;
     // The storage may have given up a snapshot for which nobody waits.
     if (staging === null || !isComing(metadata)) return;
@@ -70,21 +70,21 @@ export class SnapshotReceiver {
     // The parts before it were left out, because another snapshot was coming then. They will come again.
     if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
     // A copy, because the part shares its memory with the whole message.
-    await staging.stage(index, offset, part.slice(), true);
-    this.#staged = { index, bytes: offset + part.length };
-    feed({ type: 'partStaged', metadata, bytes: offset + part.length });
+    await staging.stage(index, offset, chunk.slice(), true);
+    this.#staged = { index, bytes: offset + chunk.length };
+    feed({ type: 'partStaged', metadata, bytes: offset + chunk.length });
   }
 
   async #load(metadata: SnapshotMetadata): Promise<void> {
-    const { staging, machine, pieceBytes, maxLevel, isComing, feed } = this.deps;
+    const { staging, machine, pieceBytes, maxClusterVersion, isComing, feed } = this.deps;
     const restoring = machine.restoring();
     // The core stops a node that cannot read the level.
-    const isWanted = (found: number): boolean => found <= maxLevel && isComing(metadata);
-    const add = (parts: readonly Uint8Array[]): void => parts.forEach((part) => restoring.add(part));
-    const level = await readState(staging, metadata, pieceBytes, add, isWanted);
+    const isWanted = (found: number): boolean => found <= maxClusterVersion && isComing(metadata);
+    const add = (chunks: readonly Uint8Array[]): void => chunks.forEach((chunk) => restoring.add(chunk));
+    const clusterVersion = await readState(staging, metadata, pieceBytes, add, isWanted);
     if (!isComing(metadata)) return;
     this.#loaded = restoring;
-    feed({ type: 'stateLoaded', metadata, level });
+    feed({ type: 'stateLoaded', metadata, level: clusterVersion });
   }
 }
 
@@ -96,27 +96,27 @@ export async function readState(
   staging: StagingStorage | null | undefined,
   { index, bytes }: SnapshotMetadata,
   bytesAtOnce: number,
-  add: (parts: readonly Uint8Array[]) => Promise<void> | void,
-  isWanted: (level: number) => boolean,
+  add: (chunks: readonly Uint8Array[]) => Promise<void> | void,
+  isWanted: (clusterVersion: number) => boolean,
 ): Promise<number> {
   const read = async (from: number): Promise<Uint8Array[]> => {
     const range = [index, from, bytesAtOnce] as const;
-    const found = await (staging?.readPieces?.(...range) ?? staging?.read(...range));
-    const parts = found instanceof Uint8Array ? [found] : found;
-    if (!parts?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
-    return parts;
+    const found = await (staging?.readChunks?.(...range) ?? staging?.read(...range));
+    const chunks = found instanceof Uint8Array ? [found] : found;
+    if (!chunks?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
+    return chunks;
   };
-  let level = FIRST_LEVEL;
+  let clusterVersion = FIRST_CLUSTER_VERSION;
   let next = read(0);
   for (let at = 0; at < bytes;) {
-    const parts = await next;
-    if (at === 0) level = levelOfSnapshot(concatenate(parts));
-    if (!isWanted(level)) break;
-    for (const { length } of parts) at += length;
+    const chunks = await next;
+    if (at === 0) clusterVersion = versionOfSnapshot(concatenate(chunks));
+    if (!isWanted(clusterVersion)) break;
+    for (const { length } of chunks) at += length;
     // The storage reads while this decodes.
     if (at < bytes) next = read(at);
     next.catch(() => undefined); // it may fail before the next round waits for it
-    await add(parts);
+    await add(chunks);
   }
-  return level;
+  return clusterVersion;
 }

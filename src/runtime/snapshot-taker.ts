@@ -10,7 +10,7 @@ import type { StateMachine } from './state-machine.ts';
  */
 const PACE = 4;
 /** A write of the log waits for no more pieces than these. */
-const MAX_PIECES_IN_TURN = 16;
+const MAX_CHUNKS_IN_TURN = 16;
 
 export interface SnapshotTakerDeps {
   readonly machine: Pick<StateMachine, 'capture' | 'snapshot'>;
@@ -46,13 +46,13 @@ export class SnapshotTaker {
     const first: Uint8Array<ArrayBuffer>[] = [];
     let bytes = 0;
     while (bytes <= pieceBytes) {
-      const { value: piece } = capture.next();
-      if (piece === undefined) {
+      const { value: chunk } = capture.next();
+      if (chunk === undefined) {
         feed({ type: 'snapshotTaken', index, data: concatenate(first, bytes) });
         return;
       }
-      first.push(piece);
-      bytes += piece.length;
+      first.push(chunk);
+      bytes += chunk.length;
     }
     this.#current = capture;
     void this.#stage(staging, index, followedBy(first, capture)).catch((error: unknown) =>
@@ -69,7 +69,7 @@ export class SnapshotTaker {
   async #stage(
     staging: StagingStorage,
     index: number,
-    pieces: Iterator<Uint8Array<ArrayBuffer>>,
+    chunks: Iterator<Uint8Array<ArrayBuffer>>,
   ): Promise<void> {
     const capture = this.#current;
     const { feed } = this.deps;
@@ -77,7 +77,7 @@ export class SnapshotTaker {
     if (this.#current !== capture) return;
     let [bytes, checksum] = [0, 0];
     for (;;) {
-      const some = takePieces(pieces, staging.stageAll ? PACE * this.deps.logBytes() - bytes : 0);
+      const some = takeChunks(chunks, staging.stageAll ? PACE * this.deps.logBytes() - bytes : 0);
       const [first] = some;
       if (first === undefined) break;
       const own = await (staging.stageAll?.(index, bytes, some) ?? staging.stage(index, bytes, first));
@@ -99,18 +99,18 @@ export class SnapshotTaker {
 }
 
 /** The next pieces, until they have `wantedBytes`, but at least one if there is one. */
-function takePieces(
-  pieces: Iterator<Uint8Array<ArrayBuffer>>,
+function takeChunks(
+  chunks: Iterator<Uint8Array<ArrayBuffer>>,
   wantedBytes: number,
 ): Uint8Array<ArrayBuffer>[] {
   const taken: Uint8Array<ArrayBuffer>[] = [];
   let bytes = 0;
   do {
-    const next = pieces.next();
+    const next = chunks.next();
     if (next.done === true) break;
     taken.push(next.value);
     bytes += next.value.length;
-  } while (bytes < wantedBytes && taken.length < MAX_PIECES_IN_TURN);
+  } while (bytes < wantedBytes && taken.length < MAX_CHUNKS_IN_TURN);
   return taken;
 }
 

@@ -14,7 +14,7 @@ export interface StateMachine {
   /** By how much the command would change `bytes` if it were applied now. Negative: it frees room. */
   growthBy(command: Uint8Array): number;
   /** The cluster has a higher level from here on. */
-  raise(level: number, index: number): void;
+  upgrade(clusterVersion: number, index: number): void;
   /** The whole state, never empty. Equal states give equal bytes. */
   snapshot(): Uint8Array;
   /**
@@ -30,6 +30,6 @@ export interface StateMachine {
 
 /** Returns the answer to a command. Null: the entry is none. */
 export function applyEntry(machine: StateMachine, { index, payload }: Entry): Uint8Array | null {
-  if (payload.kind === 'level') machine.raise(payload.level, index);
+  if (payload.kind === 'level') machine.upgrade(payload.level, index);
   return payload.kind === 'command' ? machine.apply(payload.command, index, payload.timeMs) : null;
 }

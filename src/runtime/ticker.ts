@@ -52,7 +52,7 @@ export class Ticker {
   }
 
   /** The ticks that have passed and will be delivered with the next input. */
-  get untold(): number {
+  get deferred(): number {
     return Math.max(0, Math.min(this.#passed(), this.#uneventful));
   }
 
@@ -60,7 +60,7 @@ export class Ticker {
   catchUp(): void {
     if (!this.#isRunning || this.#tellGap()) return;
     this.#forgetMissed();
-    const count = this.untold;
+    const count = this.deferred;
     if (count === 0) return;
     this.#uneventful -= count;
     this.#toldAt += count * this.tickMs;

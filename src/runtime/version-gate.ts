@@ -1,7 +1,7 @@
 import { checkTransaction } from '../core/kv/instruction.ts';
 import { withStringConditions } from '../core/kv/json-fallback.ts';
-import { LEVEL, NotYetError } from '../core/cluster-version.ts';
-import { levelInForce } from '../core/raft/cluster-versions.ts';
+import { CLUSTER_VERSION, NotYetError } from '../core/cluster-version.ts';
+import { versionInForce } from '../core/raft/cluster-versions.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Failure } from './results.ts';
 
@@ -9,14 +9,14 @@ import type { Failure } from './results.ts';
  * Refuses a transaction that needs a higher level than the cluster has. Null: it does not. A node asks this before it
  * hands the command over, so it is certain that nothing will happen.
  */
-export function refuseTooNew(raft: Pick<Raft, 'levels'>, command: Uint8Array): Failure | null {
-  const level = levelInForce(raft);
-  if (level >= LEVEL) return null;
+export function rejectTooNew(raft: Pick<Raft, 'levels'>, command: Uint8Array): Failure | null {
+  const clusterVersion = versionInForce(raft);
+  if (clusterVersion >= CLUSTER_VERSION) return null;
   try {
     // `NodeSession` replaces JSON conditions for an older cluster.
     checkTransaction(
       withStringConditions(command, () => null),
-      level,
+      clusterVersion,
     );
   } catch (error) {
     if (!(error instanceof NotYetError)) return null;

@@ -3,7 +3,7 @@ import type { Watches } from '../node/watches.ts';
 import type { Process } from './scheduler.ts';
 
 /** One run of a node, for those who change or observe more than its core. */
-export interface AssembledParts {
+export interface AssembledChunks {
   readonly process: Process;
   readonly node: Replica;
   readonly watches: Watches;

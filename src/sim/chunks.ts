@@ -1,20 +1,20 @@
 import { concatenate } from '../core/bytes.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import type { Snapshot } from '../core/raft/log-entry.ts';
-import { Pieces, type StoredPiece } from '../storage/chunks.ts';
+import { StoredChunks, type StoredChunk } from '../storage/chunks.ts';
 import type { WriteBatch } from '../storage/storage.ts';
 import { TraceHash } from '../trace/hash.ts';
 
 /** The pieces of large snapshots on a simulated disk, as a browser's database holds them. */
-export class SimPieces {
+export class SimChunks {
   readonly #stored = new Map<number, Uint8Array>();
   /** The pieces that the stored snapshot names. */
-  #named: readonly StoredPiece[] = [];
+  #named: readonly StoredChunk[] = [];
   /** What the running process knows of them. */
-  #known: Pieces;
+  #known: StoredChunks;
 
   /** A mutant may change what the process knows. */
-  constructor(private readonly create: () => Pieces = () => new Pieces()) {
+  constructor(private readonly create: () => StoredChunks = () => new StoredChunks()) {
     this.#known = create();
   }
 
@@ -29,9 +29,9 @@ export class SimPieces {
   }
 
   /** Stores the piece, unless it is there already. Returns its checksum. */
-  stage(index: number, offset: number, piece: Uint8Array): number {
-    const digest = digestOf(piece);
-    const stored = this.#known.withDigest(digest) ?? this.#put(piece, digest);
+  stage(index: number, offset: number, chunk: Uint8Array): number {
+    const digest = digestOf(chunk);
+    const stored = this.#known.withDigest(digest) ?? this.#put(chunk, digest);
     this.#known.add(index, offset, stored);
     return stored.checksum;
   }
@@ -57,26 +57,26 @@ export class SimPieces {
   /** Up to `length` bytes from `offset` on of a snapshot that is stored or being staged. Null: there is none. */
   read(index: number, offset: number, length: number): Uint8Array | null {
     const ranges = this.#known.find(index, offset, length);
-    return ranges && concatenate(ranges.map(({ piece, from, to }) => this.#piece(piece).subarray(from, to)));
+    return ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#chunk(chunk).subarray(from, to)));
   }
 
   /** The process dies while it stores a piece, which may have become durable. */
-  leave(piece: Uint8Array): void {
-    if (this.#known.withDigest(digestOf(piece)) === null) this.#stored.set(this.#known.newId(), piece);
+  leave(chunk: Uint8Array): void {
+    if (this.#known.withDigest(digestOf(chunk)) === null) this.#stored.set(this.#known.newId(), chunk);
   }
 
-  #put(piece: Uint8Array, digest: string): StoredPiece {
+  #put(chunk: Uint8Array, digest: string): StoredChunk {
     const id = this.#known.newId();
-    this.#stored.set(id, piece);
-    return { id, bytes: piece.length, digest, checksum: crc32(piece) };
+    this.#stored.set(id, chunk);
+    return { id, bytes: chunk.length, digest, checksum: crc32(chunk) };
   }
 
   /** The batch with the whole snapshot. */
   whole(batch: WriteBatch): WriteBatch {
     if (batch.snapshot?.data !== null) return batch;
     const { metadata } = batch.snapshot;
-    const pieces = this.#known.staged(metadata.index, metadata.bytes).map((piece) => this.#piece(piece));
-    return { ...batch, snapshot: { metadata, data: concatenate(pieces) } };
+    const chunks = this.#known.staged(metadata.index, metadata.bytes).map((chunk) => this.#chunk(chunk));
+    return { ...batch, snapshot: { metadata, data: concatenate(chunks) } };
   }
 
   /** Carries out the part of a write that concerns pieces. Returns the batch with the whole snapshot. */
@@ -99,19 +99,19 @@ export class SimPieces {
   }
 
   #read(): Uint8Array {
-    const pieces = this.#named.map((piece) => this.#piece(piece));
-    return concatenate(pieces);
+    const chunks = this.#named.map((chunk) => this.#chunk(chunk));
+    return concatenate(chunks);
   }
 
-  #piece({ id }: StoredPiece): Uint8Array {
-    const piece = this.#stored.get(id);
-    if (piece === undefined) throw new Error(`piece ${id} of a snapshot is missing`);
-    return piece;
+  #chunk({ id }: StoredChunk): Uint8Array {
+    const chunk = this.#stored.get(id);
+    if (chunk === undefined) throw new Error(`piece ${id} of a snapshot is missing`);
+    return chunk;
   }
 }
 
-export function digestOf(piece: Uint8Array): string {
+export function digestOf(chunk: Uint8Array): string {
   const hash = new TraceHash();
-  hash.bytes(piece);
+  hash.bytes(chunk);
   return hash.digest();
 }

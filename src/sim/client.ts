@@ -183,11 +183,11 @@ export class SimClient {
     step: Exclude<Step, { f: 'get' }>,
     key: string,
     { index, term }: OperationResult & { outcome: 'ok' },
-    answer: Uint8Array,
+    response: Uint8Array,
   ): void {
     this.parts.onAcknowledged(index, term);
     this.acknowledged += 1;
-    const { applied } = decodeResult(answer);
+    const { applied } = decodeResult(response);
     this.#record('ok', step, key, applied ? {} : { applied: false });
   }
 

@@ -11,9 +11,9 @@ import {
   type StoredState,
   type WriteBatch,
 } from '../storage/storage.ts';
-import type { Pieces } from '../storage/chunks.ts';
-import { SimLog, type SimLogOptions, type StagedPiece } from './log.ts';
-import { SimPieces } from './chunks.ts';
+import type { StoredChunks } from '../storage/chunks.ts';
+import { SimLog, type SimLogOptions, type StagedChunk } from './log.ts';
+import { SimChunks } from './chunks.ts';
 import type { Process, Scheduler } from './scheduler.ts';
 
 export interface DiskOptions {
@@ -23,15 +23,15 @@ export interface DiskOptions {
   /** Decides how long pieces of snapshots take. */
   readonly seed: number;
   /** The time for one piece. Absent: so long that faults often meet a snapshot. */
-  readonly pieceMs?: readonly [number, number];
+  readonly chunkMs?: readonly [number, number];
   /** A mutant may change what a process knows of the pieces on its disk. */
-  readonly createPieces?: () => Pieces;
+  readonly createChunks?: () => StoredChunks;
   /** A batch broke the contract of a store, or the store broke it. */
   onBreach(error: unknown): void;
 }
 
 /** The time for one piece. Simulated snapshots have few of them, and would be taken too quickly to be disturbed. */
-const PIECE_MS = [1, 600] as const;
+const CHUNK_MS = [1, 600] as const;
 /** The same for what is read. A node reads a snapshot of locks in hundreds of parts, and has to be done before the end. */
 const READ_MS = [1, 40] as const;
 
@@ -51,11 +51,11 @@ export class SimDisk {
   failNext = false;
   /** Extra time that every write takes. */
   slowMs = 0;
-  #underWay: WriteBatch | null = null;
+  #inFlight: WriteBatch | null = null;
   /** The piece of a snapshot that is being written. */
-  #stagedNow: StagedPiece | null = null;
-  readonly #pieces: SimPieces;
-  readonly #pieceRandom: Random;
+  #stagedNow: StagedChunk | null = null;
+  readonly #chunks: SimChunks;
+  readonly #chunkRandom: Random;
   readonly #log: SimLog | null;
 
   constructor(
@@ -64,14 +64,14 @@ export class SimDisk {
     private readonly options: DiskOptions,
   ) {
     this.#log = options.log && new SimLog(this.image, options.log);
-    this.#pieces = new SimPieces(options.createPieces);
-    this.#pieceRandom = createRandom(options.seed);
+    this.#chunks = new SimChunks(options.createChunks);
+    this.#chunkRandom = createRandom(options.seed);
   }
 
   get stored(): StoredState {
     if (this.#log !== null) return this.#log.load();
     const { hardState, snapshot: whole, entries } = this.image;
-    const snapshot = whole && this.#pieces.areNamed ? { metadata: whole.metadata, data: null } : whole;
+    const snapshot = whole && this.#chunks.areNamed ? { metadata: whole.metadata, data: null } : whole;
     return { hardState, snapshot, entries: [...entries] };
   }
 
@@ -90,7 +90,7 @@ export class SimDisk {
   /** As `StagingStorage.read`, at once. */
   read(...range: Parameters<StagingStorage['read']>): Uint8Array | null {
     try {
-      return this.#log === null ? this.#pieces.read(...range) : this.#log.read(...range);
+      return this.#log === null ? this.#chunks.read(...range) : this.#log.read(...range);
     } catch (error) {
       this.options.onBreach(error);
       return null;
@@ -113,17 +113,17 @@ export class SimDisk {
   /** About how much space a database would use for this. */
   get bytes(): number {
     const { snapshot, entries } = this.image;
-    const whole = this.#pieces.areNamed ? 0 : (snapshot?.metadata.bytes ?? 0);
-    return this.#pieces.bytes + whole + totalBytes(entries);
+    const whole = this.#chunks.areNamed ? 0 : (snapshot?.metadata.bytes ?? 0);
+    return this.#chunks.bytes + whole + totalBytes(entries);
   }
 
   /** Deletes the chunks of the chosen unfinished snapshots. Chunks in an OPFS log stay. */
   discard(isChosen: (index: number) => boolean): void {
-    this.#pieces.discard(isChosen);
+    this.#chunks.discard(isChosen);
   }
 
   get isWriting(): boolean {
-    return this.#underWay !== null;
+    return this.#inFlight !== null;
   }
 
   /** Stores what a new member begins with. */
@@ -132,9 +132,9 @@ export class SimDisk {
   }
 
   open(process: Process, onDurable: () => void): Storage {
-    this.#pieces.open(this.image.snapshot?.metadata.index ?? 0);
+    this.#chunks.open(this.image.snapshot?.metadata.index ?? 0);
     const staging: StagingStorage = {
-      stage: (...piece) => this.#stage(process, piece, onDurable),
+      stage: (...chunk) => this.#stage(process, chunk, onDurable),
       read: (...range) => this.#later(process, READ_MS, () => this.read(...range), onDurable),
     };
     return {
@@ -148,29 +148,29 @@ export class SimDisk {
 
   /** The process that had the disk open is dead. Decides what remains of its write. */
   crash(): CrashOutcome {
-    const [batch, piece] = [this.#underWay, this.#stagedNow];
-    this.#underWay = null;
+    const [batch, chunk] = [this.#inFlight, this.#stagedNow];
+    this.#inFlight = null;
     this.#stagedNow = null;
-    if (piece !== null && nextFraction(this.#pieceRandom) < 0.5) this.#pieces.leave(piece[2]);
-    const outcome = this.#crash(batch, piece);
+    if (chunk !== null && nextFraction(this.#chunkRandom) < 0.5) this.#chunks.leave(chunk[2]);
+    const outcome = this.#crash(batch, chunk);
     this.#wholeSnapshot();
     return outcome;
   }
 
   #wholeSnapshot(): Snapshot | null {
     try {
-      this.#pieces.check(this.image.snapshot);
+      this.#chunks.check(this.image.snapshot);
     } catch (error) {
       this.options.onBreach(error);
     }
     return this.image.snapshot;
   }
 
-  #crash(batch: WriteBatch | null, piece: StagedPiece | null): CrashOutcome {
+  #crash(batch: WriteBatch | null, chunk: StagedChunk | null): CrashOutcome {
     const fate = batch === null ? 0 : nextFraction(this.random);
     const isBegun = fate >= 0.4;
     if (this.#log !== null) {
-      const isDurable = this.#crashLog(this.#log, isBegun ? batch : null, piece);
+      const isDurable = this.#crashLog(this.#log, isBegun ? batch : null, chunk);
       if (isBegun) return isDurable ? 'unacknowledged-write' : 'torn-batch';
     }
     if (batch === null) return 'no-write';
@@ -181,10 +181,10 @@ export class SimDisk {
     return 'unacknowledged-write';
   }
 
-  #crashLog(log: SimLog, batch: WriteBatch | null, piece: StagedPiece | null): boolean {
+  #crashLog(log: SimLog, batch: WriteBatch | null, chunk: StagedChunk | null): boolean {
     try {
-      const isDurable = log.crash(batch, batch && this.#pieces.whole(batch), piece);
-      if (isDurable && batch !== null) this.#pieces.apply(batch);
+      const isDurable = log.crash(batch, batch && this.#chunks.whole(batch), chunk);
+      if (isDurable && batch !== null) this.#chunks.apply(batch);
       return isDurable;
     } catch (error) {
       this.options.onBreach(error);
@@ -195,7 +195,7 @@ export class SimDisk {
   /** Writes the batch at once. */
   #apply(batch: WriteBatch): void {
     try {
-      const whole = this.#pieces.apply(batch);
+      const whole = this.#chunks.apply(batch);
       this.#log?.append(batch);
       this.image.apply(whole);
     } catch (error) {
@@ -206,20 +206,20 @@ export class SimDisk {
   /** Pieces are written between the batches of the log. */
   async #stage(
     process: Process,
-    [index, offset, piece, isNeeded = false]: Parameters<StagingStorage['stage']>,
+    [index, offset, chunk, isNeeded = false]: Parameters<StagingStorage['stage']>,
     onDone: () => void,
   ): Promise<number | null> {
-    this.#stagedNow = [index, offset, piece];
+    this.#stagedNow = [index, offset, chunk];
     return this.#later(
       process,
-      this.options.pieceMs ?? PIECE_MS,
+      this.options.chunkMs ?? CHUNK_MS,
       () => {
         this.#stagedNow = null;
-        if (this.#pieces.isDiscarded(index, offset)) return null;
+        if (this.#chunks.isDiscarded(index, offset)) return null;
         // Room can be made once, as with a reserve of space.
         if (!this.failNext || isNeeded) {
-          this.#log?.stage(index, offset, piece);
-          return this.#pieces.stage(index, offset, piece);
+          this.#log?.stage(index, offset, chunk);
+          return this.#chunks.stage(index, offset, chunk);
         }
         this.failNext = false;
         return null;
@@ -235,7 +235,7 @@ export class SimDisk {
     onDone: () => void,
   ): Promise<T> {
     return new Promise((resolve) => {
-      this.scheduler.at(this.scheduler.now + nextInteger(this.#pieceRandom, min, max) + this.slowMs, () => {
+      this.scheduler.at(this.scheduler.now + nextInteger(this.#chunkRandom, min, max) + this.slowMs, () => {
         if (!process.isAlive) return;
         const result = act();
         process.run(() => {
@@ -249,11 +249,11 @@ export class SimDisk {
   #write(process: Process, batch: WriteBatch, onDurable: () => void): Promise<void> {
     const [min, max] = this.options.latencyMs;
     const delayMs = nextInteger(this.random, min, max) + this.slowMs;
-    this.#underWay = batch;
+    this.#inFlight = batch;
     return new Promise((resolve, reject) => {
       this.scheduler.at(this.scheduler.now + delayMs, () => {
-        if (!process.isAlive || this.#underWay !== batch) return;
-        this.#underWay = null;
+        if (!process.isAlive || this.#inFlight !== batch) return;
+        this.#inFlight = null;
         if (this.failNext) {
           this.failNext = false;
           process.run(() => {

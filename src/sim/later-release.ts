@@ -1,5 +1,5 @@
 import type { Reader, Writer } from '../core/bytes.ts';
-import { LEVEL } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
 
 /**
@@ -7,24 +7,24 @@ import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
  * that this release knows nothing of, so a node that goes on without it has another state.
  */
 
-export const LATER_LEVEL = LEVEL + 1;
+export const LATER_CLUSTER_VERSION = CLUSTER_VERSION + 1;
 
 class LaterMachine extends SessionMachine {
   #applied = 0;
 
   override apply(bytes: Uint8Array, index: number, timeMs: number): Uint8Array {
-    if (this.at.level >= LATER_LEVEL) this.#applied += 1;
+    if (this.at.clusterVersion >= LATER_CLUSTER_VERSION) this.#applied += 1;
     return super.apply(bytes, index, timeMs);
   }
 
   protected override writeSessions(writer: Writer): void {
-    if (this.at.level >= LATER_LEVEL) writer.integer(this.#applied);
+    if (this.at.clusterVersion >= LATER_CLUSTER_VERSION) writer.integer(this.#applied);
     super.writeSessions(writer);
   }
 
-  protected override readSessions(reader: Reader, level: number): () => void {
-    const applied = level >= LATER_LEVEL ? reader.integer() : 0;
-    const replaceSessions = super.readSessions(reader, level);
+  protected override readSessions(reader: Reader, clusterVersion: number): () => void {
+    const applied = clusterVersion >= LATER_CLUSTER_VERSION ? reader.integer() : 0;
+    const replaceSessions = super.readSessions(reader, clusterVersion);
     return () => {
       this.#applied = applied;
       replaceSessions();

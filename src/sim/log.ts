@@ -10,7 +10,7 @@ import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
 import { digestOf } from './chunks.ts';
 
 /** Index and offset of a piece, and its bytes. */
-export type StagedPiece = readonly [number, number, Uint8Array];
+export type StagedChunk = readonly [number, number, Uint8Array];
 
 const IDENTITY = { clusterId: 'simulated', memberId: 'simulated' };
 /** A write that rewrites the log makes about this many calls. */
@@ -44,8 +44,8 @@ export class SimLog {
     this.#log = this.#open(this.#files, false);
   }
 
-  stage(...piece: StagedPiece): void {
-    const [index, offset, bytes] = piece;
+  stage(...chunk: StagedChunk): void {
+    const [index, offset, bytes] = chunk;
     this.#log.stage(index, offset, bytes, digestOf(bytes));
   }
 
@@ -62,9 +62,9 @@ export class SimLog {
    * The process dies, in the middle of `batch`, of a piece or of nothing. `whole` is the batch with the data of its snapshot.
    * Returns whether the batch has become durable. Throws if the log has lost anything else.
    */
-  crash(batch: WriteBatch | null, whole: WriteBatch | null, piece: StagedPiece | null): boolean {
+  crash(batch: WriteBatch | null, whole: WriteBatch | null, chunk: StagedChunk | null): boolean {
     if (batch !== null) this.#interrupt(() => this.#log.append(batch));
-    else if (piece !== null) this.#interrupt(() => this.stage(...piece));
+    else if (chunk !== null) this.#interrupt(() => this.stage(...chunk));
     const hasPower = nextInteger(this.#random, 0, 1) === 1;
     const found = this.#files.map((file) => (hasPower ? file.bytes : file.crashed(this.#random)));
     this.#countdown = new Countdown();

@@ -4,7 +4,7 @@ import type { Applied, SimNode } from './node.ts';
 /** Checks what the nodes apply: all of them do the same, with the same result, and in the order of log time. */
 export class MachineInvariants {
   /** The answer to each applied command, from the first node that applied it. */
-  readonly #answers = new Map<number, Applied>();
+  readonly #responses = new Map<number, Applied>();
   /** The newest command that any node has applied. */
   #newest = { index: 0, timeMs: 0 };
   /** The checksum of the state after an entry, from the first node that told it. */
@@ -17,7 +17,7 @@ export class MachineInvariants {
   /** A definite failure. The command has not taken effect and never will. */
   onFailed(command: Uint8Array): void {
     this.#failed.add(command.join());
-    for (const [index, applied] of this.#answers)
+    for (const [index, applied] of this.#responses)
       if (sameBytes(applied.command, command)) this.#violateFailed(index);
   }
 
@@ -29,8 +29,8 @@ export class MachineInvariants {
     const { index, timeMs, command, answer } = applied;
     if (this.#failed.size > 0 && this.#failed.has(command.join())) this.#violateFailed(index);
     this.#checkTime(node, index, timeMs);
-    const known = this.#answers.get(index);
-    if (known === undefined) this.#answers.set(index, applied);
+    const known = this.#responses.get(index);
+    if (known === undefined) this.#responses.set(index, applied);
     else if (!sameBytes(known.command, command))
       this.violate('state machine safety', `${node.id} applies another command at ${index} than others`);
     else if (!sameBytes(known.answer, answer))
@@ -57,8 +57,8 @@ export class MachineInvariants {
   /** The log time of the last command up to `index`. */
   timeAt(index: number): number {
     let at = index;
-    while (at > 0 && !this.#answers.has(at)) at -= 1;
-    return this.#answers.get(at)?.timeMs ?? 0;
+    while (at > 0 && !this.#responses.has(at)) at -= 1;
+    return this.#responses.get(at)?.timeMs ?? 0;
   }
 }
 

@@ -2,7 +2,7 @@ import { RULES, type Rules, type Vote } from '../core/raft/rules.ts';
 import { hearsQuorum } from '../core/raft/replication.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Reader, Writer } from '../core/bytes.ts';
-import { FIRST_LEVEL } from '../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
 import type { Restoring } from '../core/session/restoring.ts';
@@ -11,7 +11,7 @@ import { majorityOf } from '../core/abd/epochs.ts';
 import type { StoredRegisters } from '../core/abd/register.ts';
 import { REGISTER_RULES, type RegisterRules } from '../core/abd/rules.ts';
 import type { Disk } from '../runtime/disk.ts';
-import { Pieces, type StoredPiece } from '../storage/chunks.ts';
+import { StoredChunks, type StoredChunk } from '../storage/chunks.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { LogFile } from '../storage/wal/file.ts';
 import type { LogFiles } from '../storage/wal/log.ts';
@@ -37,7 +37,7 @@ export interface Mutant extends CoordinationMutant {
   readonly files?: (files: LogFiles) => LogFiles;
   readonly machine?: (inner: InnerMachine) => SessionMachine;
   /** Changes what a node knows of the pieces of its snapshots. Some runs have such pieces. */
-  readonly pieces?: () => Pieces;
+  readonly pieces?: () => StoredChunks;
   /** Rules of the registers. The simulator looks for such a bug in runs that use registers. */
   readonly registerRules?: Partial<RegisterRules>;
   /** Changes what a restarted replica finds in its storage. */
@@ -96,11 +96,11 @@ function reportWaiting(disk: Disk): void {
 
 /** Gives snapshots the server's current term. */
 function stampWithOwnTerm(raft: Raft): void {
-  let underWay = raft.snapshotUnderWay;
+  let inFlight = raft.snapshotUnderWay;
   Object.defineProperty(raft, 'snapshotUnderWay', {
-    get: () => underWay,
+    get: () => inFlight,
     set: (value: Raft['snapshotUnderWay']) => {
-      underWay = value && { ...value, term: raft.term };
+      inFlight = value && { ...value, term: raft.term };
     },
   });
 }
@@ -179,34 +179,34 @@ class PartlyRestored extends SessionMachine {
       restoring.finish();
       this.newest = newest;
     };
-    return { add: (piece) => restoring.add(piece), finish };
+    return { add: (chunk) => restoring.add(chunk), finish };
   }
 }
 
-class ForgetfulOfLevel extends SessionMachine {
+class ForgetfulOfVersion extends SessionMachine {
   override restoring(): Restoring {
     const restoring = super.restoring();
     const finish = (): void => {
       restoring.finish();
-      this.at.level = FIRST_LEVEL;
+      this.at.clusterVersion = FIRST_CLUSTER_VERSION;
     };
-    return { add: (piece) => restoring.add(piece), finish };
+    return { add: (chunk) => restoring.add(chunk), finish };
   }
 }
 
 /** Encodes each piece from the state of that moment. */
-class ChangesUnderWay extends SessionMachine {
+class ChangesInFlight extends SessionMachine {
   override *capture(pieceBytes: number): ReturnType<SessionMachine['capture']> {
     for (let at = 0; ; at += 1) {
-      const piece = [...super.capture(pieceBytes)][at];
-      if (piece === undefined) return;
-      yield piece;
+      const chunk = [...super.capture(pieceBytes)][at];
+      if (chunk === undefined) return;
+      yield chunk;
     }
   }
 }
 
 /** Gives the pieces of each snapshot the same keys. */
-class ReusedKeys extends Pieces {
+class ReusedKeys extends StoredChunks {
   #newest = 0;
 
   override newId(): number {
@@ -214,23 +214,23 @@ class ReusedKeys extends Pieces {
     return this.#newest;
   }
 
-  override replaced(...snapshot: Parameters<Pieces['replaced']>): void {
+  override replaced(...snapshot: Parameters<StoredChunks['replaced']>): void {
     super.replaced(...snapshot);
     this.#newest = 0;
   }
 }
 
 /** Removes all pieces of the former snapshot, also those that the new one has, too. */
-class RemovesShared extends Pieces {
+class RemovesShared extends StoredChunks {
   readonly #shared = new Set<number>();
 
-  override withDigest(digest: string): StoredPiece | null {
+  override withDigest(digest: string): StoredChunk | null {
     const found = super.withDigest(digest);
     if (found !== null) this.#shared.add(found.id);
     return found;
   }
 
-  override obsolete(...snapshot: Parameters<Pieces['obsolete']>): number[] {
+  override obsolete(...snapshot: Parameters<StoredChunks['obsolete']>): number[] {
     const removed = [...super.obsolete(...snapshot), ...this.#shared];
     this.#shared.clear();
     return removed;
@@ -248,9 +248,9 @@ function stageLater(storage: Storage): Storage {
     write: (batch) => storage.write(batch),
     staging: {
       read: (...range) => staging.read(...range),
-      stage: async (index, offset, piece, isNeeded) => {
-        void staging.stage(index, offset, piece, isNeeded);
-        return Promise.resolve(crc32(piece));
+      stage: async (index, offset, chunk, isNeeded) => {
+        void staging.stage(index, offset, chunk, isNeeded);
+        return Promise.resolve(crc32(chunk));
       },
     },
   };
@@ -408,7 +408,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'raises-terms',
     bug: 'a removed or one-way-cut node raises terms for ever (hashicorp#524)',
-    rules: () => ({ asksBeforeCampaign: () => false, isLoyal: () => false }),
+    rules: () => ({ asksBeforeCampaign: () => false, hasRecentLeader: () => false }),
   },
   {
     name: 'removed-leader-leads',
@@ -453,7 +453,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'changes-under-way',
     bug: 'a snapshot shows changes that came while its pieces were taken',
-    machine: (inner) => new ChangesUnderWay(inner),
+    machine: (inner) => new ChangesInFlight(inner),
   },
   {
     name: 'piece-of-another-snapshot',
@@ -530,12 +530,12 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'level-too-early',
     bug: 'a leader raises the level as soon as one member reads it',
-    rules: () => ({ commonLevel: (read) => Math.max(...read) }),
+    rules: () => ({ commonVersion: (read) => Math.max(...read) }),
   },
   {
     name: 'forgets-level',
     bug: 'a node that starts from a snapshot has forgotten the cluster’s level',
-    machine: (inner) => new ForgetfulOfLevel(inner),
+    machine: (inner) => new ForgetfulOfVersion(inner),
   },
   {
     name: 'abd-no-write-back',
@@ -567,7 +567,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'abd-counts-copies',
     bug: 'a reply that comes twice counts as two',
-    registerRules: { nameOfAnswer: (from, answers) => `${from} ${answers}` },
+    registerRules: { nameOfResponse: (from, responses) => `${from} ${responses}` },
   },
   {
     name: 'abd-overwrites',

@@ -98,7 +98,7 @@ export class Nemesis {
       case 'duplicate':
       case 'reorder':
       case 'hold':
-        return this.#worsenWeather(fault);
+        return this.#addNetworkFault(fault);
       case 'proxy':
         return this.#setRules(fault, node);
       case 'crash':
@@ -184,22 +184,22 @@ export class Nemesis {
     });
   }
 
-  #worsenWeather(fault: Fault): boolean {
+  #addNetworkFault(fault: Fault): boolean {
     const { network } = this.deps;
     const { kind, strength } = fault;
-    if (kind === 'loss') network.weather.lossProbability = 0.05 + 0.4 * strength;
-    if (kind === 'duplicate') network.weather.duplicateProbability = 0.05 + 0.4 * strength;
-    if (kind === 'hold') network.weather.holdProbability = 0.02 + 0.1 * strength;
+    if (kind === 'loss') network.faults.lossProbability = 0.05 + 0.4 * strength;
+    if (kind === 'duplicate') network.faults.duplicateProbability = 0.05 + 0.4 * strength;
+    if (kind === 'hold') network.faults.holdProbability = 0.02 + 0.1 * strength;
     if (kind === 'reorder' || kind === 'delay') {
-      network.weather.reorderProbability = kind === 'delay' ? 0.9 : 0.3;
-      network.weather.reorderMs = kind === 'delay' ? 20 + 300 * strength : 20 + 3000 * strength;
+      network.faults.reorderProbability = kind === 'delay' ? 0.9 : 0.3;
+      network.faults.reorderMs = kind === 'delay' ? 20 + 300 * strength : 20 + 3000 * strength;
     }
     return this.#during(fault, () => {
-      if (kind === 'loss') network.weather.lossProbability = 0;
-      if (kind === 'duplicate') network.weather.duplicateProbability = 0;
-      if (kind === 'reorder' || kind === 'delay') network.weather.reorderProbability = 0;
+      if (kind === 'loss') network.faults.lossProbability = 0;
+      if (kind === 'duplicate') network.faults.duplicateProbability = 0;
+      if (kind === 'reorder' || kind === 'delay') network.faults.reorderProbability = 0;
       if (kind !== 'hold') return;
-      network.weather.holdProbability = 0;
+      network.faults.holdProbability = 0;
       network.releaseHeld();
     });
   }

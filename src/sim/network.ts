@@ -20,7 +20,7 @@ export interface Flight {
 }
 
 /** How the network disturbs messages. Probabilities are from 0 to 1. */
-export interface Weather {
+export interface NetworkFaults {
   lossProbability: number;
   duplicateProbability: number;
   /** The chance that a message takes up to `reorderMs` longer, so that later ones may overtake it. */
@@ -30,7 +30,7 @@ export interface Weather {
   holdProbability: number;
 }
 
-export const FAIR_WEATHER: Weather = {
+export const NO_NETWORK_FAULTS: NetworkFaults = {
   lossProbability: 0,
   duplicateProbability: 0,
   reorderProbability: 0,
@@ -44,7 +44,7 @@ export type NetworkEvent = 'loss' | 'duplicate' | 'reorder' | 'hold' | 'late-del
 
 /** Carries messages between members. It may delay, drop or duplicate them, as `weather` says. */
 export class SimNetwork {
-  weather: Weather = { ...FAIR_WEATHER };
+  faults: NetworkFaults = { ...NO_NETWORK_FAULTS };
   /** Whether a directed link is cut. */
   isCut: (from: MemberId, to: MemberId) => boolean = () => false;
   /** Messages to hold in any weather. */
@@ -69,7 +69,7 @@ export class SimNetwork {
   ) {}
 
   send(parcel: Parcel): void {
-    const { random, weather } = this;
+    const { random, faults } = this;
     const { from, to } = parcel.message;
     if (this.isCut(from, to)) {
       this.onEvent('cut');
@@ -79,16 +79,16 @@ export class SimNetwork {
       this.#hold(parcel);
       return;
     }
-    if (weather.lossProbability > 0 && nextFraction(random) < weather.lossProbability) {
+    if (faults.lossProbability > 0 && nextFraction(random) < faults.lossProbability) {
       this.onEvent('loss');
       return;
     }
-    if (weather.holdProbability > 0 && nextFraction(random) < weather.holdProbability) {
+    if (faults.holdProbability > 0 && nextFraction(random) < faults.holdProbability) {
       this.#hold(parcel);
       return;
     }
     this.#carry(parcel);
-    if (weather.duplicateProbability > 0 && nextFraction(random) < weather.duplicateProbability) {
+    if (faults.duplicateProbability > 0 && nextFraction(random) < faults.duplicateProbability) {
       this.onEvent('duplicate');
       this.#carry(parcel);
     }
@@ -111,13 +111,13 @@ export class SimNetwork {
   }
 
   #carry(parcel: Parcel): void {
-    const { random, weather } = this;
+    const { random, faults } = this;
     const { message } = parcel;
     const [min, max] = this.options.latencyMs;
     const delayMs = nextInteger(random, min, max);
-    if (weather.reorderProbability > 0 && nextFraction(random) < weather.reorderProbability) {
+    if (faults.reorderProbability > 0 && nextFraction(random) < faults.reorderProbability) {
       this.onEvent('reorder');
-      this.#arriveIn(parcel, delayMs + nextInteger(random, 0, weather.reorderMs));
+      this.#arriveIn(parcel, delayMs + nextInteger(random, 0, faults.reorderMs));
       return;
     }
     let links = this.#lastArrival.get(message.from);

@@ -5,7 +5,7 @@ import type { Message } from '../core/message.ts';
 import type { Effect, RaftOptions } from '../core/raft/interface.ts';
 import type { Entry } from '../core/raft/log-entry.ts';
 import type { Raft } from '../core/raft/state.ts';
-import { LEVEL } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { nextInteger, type Random } from '../core/random.ts';
 import type { SessionMachine } from '../core/session/machine.ts';
 import type { FaultRule } from '../faults/rule.ts';
@@ -21,7 +21,7 @@ import type { NodeSession } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Stamp, Tracer } from '../trace/tracer.ts';
-import type { AssembledParts } from './assembled-chunks.ts';
+import type { AssembledChunks } from './assembled-chunks.ts';
 import type { CrashOutcome, SimDisk } from './disk.ts';
 import { createLaterMachine } from './later-release.ts';
 import type { Mutant } from './mutants.ts';
@@ -79,11 +79,11 @@ export interface SimObserver {
   onReset(node: SimNode, index: number): void;
   onStop(node: SimNode, reason: string): void;
   /** The node is complete, and has not run yet. */
-  onAssembled(node: SimNode, parts: AssembledParts): void;
+  onAssembled(node: SimNode, parts: AssembledChunks): void;
 }
 
 /** One run of a member, from its start to its crash. */
-interface Run extends AssembledParts {
+interface Run extends AssembledChunks {
   readonly instruments: Instruments;
   readonly rules: Record<'nemesis' | 'person', readonly FaultRule[]>;
 }
@@ -205,7 +205,7 @@ export class SimNode {
     const process = new Process(scheduler);
     const { level } = this;
     const options = { ...this.parts.options, level, seed: nextInteger(random, 0, 0xffffffff) };
-    const createMachine = mutant?.machine ?? (level > LEVEL ? createLaterMachine : undefined);
+    const createMachine = mutant?.machine ?? (level > CLUSTER_VERSION ? createLaterMachine : undefined);
     const instrumented: { by: Instruments | null } = { by: null };
     const registers = this.#registers();
     const storage = this.#storage(process);
@@ -322,7 +322,7 @@ export class SimNode {
         return machine.bytes;
       },
       growthBy: (command) => machine.growthBy(command),
-      raise: (level, index) => machine.raise(level, index),
+      upgrade: (clusterVersion, index) => machine.upgrade(clusterVersion, index),
       snapshot: () => machine.snapshot(),
       capture: (pieceBytes) => machine.capture(pieceBytes),
       restore: (data) => machine.restore(data),

@@ -7,17 +7,17 @@ import type { Scheduler } from './scheduler.ts';
 export function askWithPatience<R>(
   scheduler: Scheduler,
   patienceMs: number,
-  ask: (done: (result: R | typeof NO_ANSWER) => void) => void,
-  done: (result: R | typeof NO_ANSWER) => void,
+  ask: (done: (result: R | typeof NO_RESPONSE) => void) => void,
+  done: (result: R | typeof NO_RESPONSE) => void,
 ): void {
   let isDone = false;
-  const finish = (result: R | typeof NO_ANSWER): void => {
+  const finish = (result: R | typeof NO_RESPONSE): void => {
     if (isDone) return;
     isDone = true;
     done(result);
   };
-  scheduler.at(scheduler.now + patienceMs, () => finish(NO_ANSWER));
+  scheduler.at(scheduler.now + patienceMs, () => finish(NO_RESPONSE));
   ask(finish);
 }
 
-const NO_ANSWER = { outcome: 'unknown', code: 'timed-out', reason: 'The node does not answer.' } as const;
+const NO_RESPONSE = { outcome: 'unknown', code: 'timed-out', reason: 'The node does not answer.' } as const;

@@ -1,7 +1,7 @@
-import { FIRST_LEVEL, LEVEL, ORDER_LEVEL } from '../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION, ORDER_VERSION } from '../core/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
 import { MAX_MEMBERS } from '../core/raft/log-entry.ts';
-import { LATER_LEVEL } from './later-release.ts';
+import { LATER_CLUSTER_VERSION } from './later-release.ts';
 
 /** The kinds of faults in all runs. */
 export const FAULT_KINDS = [
@@ -270,11 +270,12 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
 /** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with release 0.0.1. */
-function levelsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
-  if (algorithm === 'coordination') return [seed % 16 < 8 ? FIRST_LEVEL : LEVEL, LEVEL];
+function versionsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
+  if (algorithm === 'coordination')
+    return [seed % 16 < 8 ? FIRST_CLUSTER_VERSION : CLUSTER_VERSION, CLUSTER_VERSION];
   // A quarter of the runs with bursts begin with a state machine that keeps no order.
-  if (algorithm === 'raft' && seed % 20 === 12) return [ORDER_LEVEL - 1, LEVEL];
-  return [LEVEL, seed % 16 === 13 ? LATER_LEVEL : LEVEL];
+  if (algorithm === 'raft' && seed % 20 === 12) return [ORDER_VERSION - 1, CLUSTER_VERSION];
+  return [CLUSTER_VERSION, seed % 16 === 13 ? LATER_CLUSTER_VERSION : CLUSTER_VERSION];
 }
 
 /** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
@@ -323,7 +324,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
-    levels: levelsOf(seed, algorithm),
+    levels: versionsOf(seed, algorithm),
     pieceBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),

@@ -9,7 +9,7 @@ import type { SimNode } from './node.ts';
  */
 export function whyTooEarly(
   leader: SimNode,
-  level: number,
+  clusterVersion: number,
   nodeOf: (id: MemberId) => SimNode | undefined,
 ): string | null {
   const { raft } = leader;
@@ -17,8 +17,9 @@ export function whyTooEarly(
   for (const { id } of allMembers(configurationInForce(raft).configuration)) {
     const { heardAtTick = raft.ticks } = raft.leadership?.progress.get(id) ?? {};
     const isGone = id !== leader.id && raft.ticks - heardAtTick > patienceTicks;
-    const read = nodeOf(id)?.level ?? level;
-    if (!isGone && read < level) return `${leader.id} raises the level to ${level}, and ${id} reads ${read}`;
+    const read = nodeOf(id)?.level ?? clusterVersion;
+    if (!isGone && read < clusterVersion)
+      return `${leader.id} raises the level to ${clusterVersion}, and ${id} reads ${read}`;
   }
   return null;
 }

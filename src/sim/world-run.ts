@@ -1,7 +1,7 @@
 import { electorates, isQuorum } from '../core/raft/configuration.ts';
 import type { MemberId } from '../core/ids.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
-import { LEVEL } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { encodeEnvelope } from '../core/session/envelope.ts';
 import { drawOne, createRandom, nextFraction, nextInteger } from '../core/random.ts';
 import { judgeHistory } from './judge.ts';
@@ -30,10 +30,10 @@ export function createWorld(
   const { seed, nodes, mutant } = options;
   const mix = drawMix(seed, nodes, options.algorithm);
   // A mutant's state machine cannot act as the later release. Such a run would fail without the mutant's bug, too.
-  const isTooNew = mutant?.machine !== undefined && mix.levels[1] > LEVEL;
+  const isTooNew = mutant?.machine !== undefined && mix.levels[1] > CLUSTER_VERSION;
   return new World({
     seed,
-    mix: isTooNew ? { ...mix, levels: [LEVEL - 1, LEVEL] } : mix,
+    mix: isTooNew ? { ...mix, levels: [CLUSTER_VERSION - 1, CLUSTER_VERSION] } : mix,
     faults: options.faults ?? drawFaults(seed, options.algorithm),
     mutant,
     narrate: options.narrate ?? null,

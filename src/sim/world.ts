@@ -213,7 +213,7 @@ export class World {
       log: mix.privateFiles
         ? { seed: this.options.seed + this.#nextMember, files: mutant?.files ?? ((files) => files) }
         : null,
-      ...(mutant?.pieces && { createPieces: mutant.pieces }),
+      ...(mutant?.pieces && { createChunks: mutant.pieces }),
       onBreach: (error) => this.invariants.violate('contract of the store', String(error)),
     });
     if (founding !== null) {
@@ -273,7 +273,7 @@ export class World {
   /** The other node's page says what its node reads. Messages between the nodes may come earlier. */
   #greetSoon(node: SimNode, other: SimNode): void {
     this.scheduler.at(this.scheduler.now + nextInteger(this.#releases, 0, GREETING_MS), () => {
-      if (node.isUp) node.process.run(() => node.driver.setLevel(other.id, other.level, true));
+      if (node.isUp) node.process.run(() => node.driver.setMemberVersion(other.id, other.level, true));
     });
   }
 
@@ -505,9 +505,10 @@ export class World {
     if (this.options.narrate !== null) this.narrate(`${nameOf(node.id)}: ${JSON.stringify(event)}`);
   }
 
-  #onRaised(node: SimNode, level: number): void {
+  #onRaised(node: SimNode, clusterVersion: number): void {
     this.#count(this.coverage, 'level raised');
-    const why = node.raft.role === 'leader' ? whyTooEarly(node, level, (id) => this.#everyone.get(id)) : null;
+    const why =
+      node.raft.role === 'leader' ? whyTooEarly(node, clusterVersion, (id) => this.#everyone.get(id)) : null;
     if (why !== null) this.invariants.violate('the level rises once every member reads it', why);
   }
 
@@ -599,7 +600,7 @@ export function nameOf(id: MemberId): string {
   return position < 26 ? String.fromCharCode(65 + position) : `N${position + 1}`;
 }
 
-function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
+function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOptions {
   return {
     id,
     seed: 0,
@@ -618,7 +619,7 @@ function raftOptions(id: MemberId, mix: Mix, level: number): RaftOptions {
     targetVoters: mix.nodes,
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
-    level,
+    level: clusterVersion,
     commitsOnAnswers: true,
     offersCommit: true,
     memberNames: [],

@@ -5,10 +5,10 @@ import { StorageError } from './storage.ts';
 import { nextTask } from './tasks.ts';
 
 /** The size of the pieces in which large snapshots are taken and stored. Each takes some milliseconds. */
-export const PIECE_BYTES = 128 * 1024;
+export const CHUNK_BYTES = 128 * 1024;
 
 /** A piece of a snapshot, as a store keeps it. */
-export interface StoredPiece {
+export interface StoredChunk {
   /** Its key in the store. No other piece ever gets the same one, so a crash cannot mix two snapshots. */
   readonly id: number;
   readonly bytes: number;
@@ -19,14 +19,14 @@ export interface StoredPiece {
 }
 
 /** A part of a piece. */
-export interface PieceRange {
-  readonly piece: StoredPiece;
+export interface ChunkRange {
+  readonly chunk: StoredChunk;
   readonly from: number;
   readonly to: number;
 }
 
 interface KnownSnapshot {
-  readonly pieces: StoredPiece[];
+  readonly chunks: StoredChunk[];
   bytes: number;
 }
 
@@ -34,8 +34,8 @@ interface KnownSnapshot {
  * Knows the pieces in a store. The stored snapshot names its pieces, so a new snapshot can be written beside it. A piece
  * that both have is stored once. Pieces that no snapshot names are removed together with the former snapshot.
  */
-export class Pieces {
-  readonly #byDigest = new Map<string, StoredPiece>();
+export class StoredChunks {
+  readonly #byDigest = new Map<string, StoredChunk>();
   readonly #ids = new Set<number>();
   #newestId = 0;
   /** The index of the last snapshot that has replaced another one since the store was opened. */
@@ -47,8 +47,8 @@ export class Pieces {
   readonly #discarded = new Set<number>();
 
   /** `named`: the pieces of the stored snapshot, which is at `index`. `ids`: all pieces in the store. */
-  load(index: number, named: readonly StoredPiece[], ids: readonly number[]): void {
-    if (named.length > 0) this.#snapshots.set(index, { pieces: [...named], bytes: sizeOf(named) });
+  load(index: number, named: readonly StoredChunk[], ids: readonly number[]): void {
+    if (named.length > 0) this.#snapshots.set(index, { chunks: [...named], bytes: sizeOf(named) });
     this.#storedIndex = index;
     this.#keepOnly(named);
     for (const id of ids) this.#ids.add(id);
@@ -69,11 +69,11 @@ export class Pieces {
       this.#discarded.add(index);
     }
     const ids = [...this.#ids];
-    this.#keepOnly([...this.#snapshots.values()].flatMap(({ pieces }) => pieces));
+    this.#keepOnly([...this.#snapshots.values()].flatMap(({ chunks }) => chunks));
     return ids.filter((id) => !this.#ids.has(id));
   }
 
-  withDigest(digest: string): StoredPiece | null {
+  withDigest(digest: string): StoredChunk | null {
     return this.#byDigest.get(digest) ?? null;
   }
 
@@ -88,49 +88,49 @@ export class Pieces {
    * The piece is durable, and belongs at `offset` of the snapshot at `index`. A snapshot that covers more may have replaced
    * that one while the piece was written. The piece goes with the next snapshot that is replaced.
    */
-  add(index: number, offset: number, piece: StoredPiece): void {
+  add(index: number, offset: number, chunk: StoredChunk): void {
     if (index <= this.#replacedIndex) {
-      this.#ids.add(piece.id);
+      this.#ids.add(chunk.id);
       return;
     }
-    if (offset === 0) this.#snapshots.set(index, { pieces: [], bytes: 0 });
+    if (offset === 0) this.#snapshots.set(index, { chunks: [], bytes: 0 });
     const staged = this.#snapshotAt(index);
     if (staged.bytes !== offset) throw contractError(`a piece at ${offset} follows ${staged.bytes} bytes`);
-    staged.pieces.push(piece);
-    staged.bytes += piece.bytes;
-    this.#byDigest.set(piece.digest, piece);
+    staged.chunks.push(chunk);
+    staged.bytes += chunk.bytes;
+    this.#byDigest.set(chunk.digest, chunk);
   }
 
   /** The pieces of the snapshot at `index`, which is `bytes` long. */
-  staged(index: number, bytes: number): readonly StoredPiece[] {
+  staged(index: number, bytes: number): readonly StoredChunk[] {
     const staged = this.#snapshotAt(index);
     if (staged.bytes !== bytes) throw contractError(`${staged.bytes} of ${bytes} bytes are stored`);
-    return staged.pieces;
+    return staged.chunks;
   }
 
   /** Where `length` bytes from `offset` on are, as far as the snapshot at `index` has them. Null: it is not known. */
-  find(index: number, offset: number, length: number): readonly PieceRange[] | null {
+  find(index: number, offset: number, length: number): readonly ChunkRange[] | null {
     const known = this.#snapshots.get(index);
     if (known === undefined) return null;
-    const ranges: PieceRange[] = [];
+    const ranges: ChunkRange[] = [];
     let begin = 0;
-    for (const piece of known.pieces) {
+    for (const chunk of known.chunks) {
       const from = Math.max(0, offset - begin);
-      const to = Math.min(piece.bytes, offset + length - begin);
-      if (from < to) ranges.push({ piece, from, to });
-      begin += piece.bytes;
+      const to = Math.min(chunk.bytes, offset + length - begin);
+      if (from < to) ranges.push({ chunk, from, to });
+      begin += chunk.bytes;
     }
     return ranges;
   }
 
   /** The pieces to remove when the snapshot at `index`, which has the pieces `named`, replaces the former one. */
-  obsolete(index: number, named: readonly StoredPiece[], inTransfer: readonly number[] = []): number[] {
+  obsolete(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): number[] {
     const kept = new Set([...named, ...this.#kept(index, inTransfer)].map(({ id }) => id));
     return [...this.#ids].filter((id) => !kept.has(id));
   }
 
   /** The snapshot at `index` has replaced the former one. */
-  replaced(index: number, named: readonly StoredPiece[], inTransfer: readonly number[] = []): void {
+  replaced(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): void {
     this.#replacedIndex = index;
     this.#storedIndex = index;
     for (const discarded of this.#discarded) if (discarded <= index) this.#discarded.delete(discarded);
@@ -140,18 +140,18 @@ export class Pieces {
   }
 
   /** The pieces of snapshots that are being staged, or that members are getting. */
-  #kept(index: number, inTransfer: readonly number[]): StoredPiece[] {
-    return [...this.#snapshots].flatMap(([known, { pieces }]) =>
-      known > index || inTransfer.includes(known) ? pieces : [],
+  #kept(index: number, inTransfer: readonly number[]): StoredChunk[] {
+    return [...this.#snapshots].flatMap(([known, { chunks }]) =>
+      known > index || inTransfer.includes(known) ? chunks : [],
     );
   }
 
-  #keepOnly(named: readonly StoredPiece[]): void {
+  #keepOnly(named: readonly StoredChunk[]): void {
     this.#byDigest.clear();
     this.#ids.clear();
-    for (const piece of named) {
-      this.#byDigest.set(piece.digest, piece);
-      this.#ids.add(piece.id);
+    for (const chunk of named) {
+      this.#byDigest.set(chunk.digest, chunk);
+      this.#ids.add(chunk.id);
     }
   }
 
@@ -163,16 +163,16 @@ export class Pieces {
   }
 }
 
-function sizeOf(pieces: readonly StoredPiece[]): number {
-  return pieces.reduce((sum, { bytes }) => sum + bytes, 0);
+function sizeOf(chunks: readonly StoredChunk[]): number {
+  return chunks.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /**
  * Identifies the content of a piece. Other tasks run before it resolves: Chromium digests at once, so a snapshot whose pieces
  * are all stored already would otherwise keep the worker busy from its first piece to its last.
  */
-export async function digestOf(piece: Uint8Array<ArrayBuffer>): Promise<string> {
-  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', piece));
+export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> {
+  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', chunk));
   await nextTask();
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
@@ -180,35 +180,35 @@ export async function digestOf(piece: Uint8Array<ArrayBuffer>): Promise<string> 
 /** Stages each piece at its offset, and returns their checksums. Null: `stage` has found no room for one. */
 export async function stageInTurn(
   offset: number,
-  pieces: readonly Uint8Array<ArrayBuffer>[],
+  chunks: readonly Uint8Array<ArrayBuffer>[],
   stage: (
     offset: number,
-    piece: Uint8Array<ArrayBuffer>,
+    chunk: Uint8Array<ArrayBuffer>,
     digest: string,
   ) => Promise<number | null> | number | null,
 ): Promise<number[] | null> {
   const checksums: number[] = [];
   let at = offset;
-  for (const piece of pieces) {
-    const checksum = await stage(at, piece, await digestOf(piece));
+  for (const chunk of chunks) {
+    const checksum = await stage(at, chunk, await digestOf(chunk));
     if (checksum === null) return null;
     checksums.push(checksum);
-    at += piece.length;
+    at += chunk.length;
   }
   return checksums;
 }
 
 /** Throws a `StorageError` if the stored snapshot consists of other pieces. */
-export function checkPieces({ bytes, checksum }: SnapshotMetadata, pieces: readonly StoredPiece[]): void {
-  const joined = pieces.reduce((before, piece) => joinedChecksum(before, piece.checksum, piece.bytes), 0);
-  if (sizeOf(pieces) !== bytes || joined !== checksum) throw corrupt('the pieces of its snapshot do not fit');
+export function checkChunks({ bytes, checksum }: SnapshotMetadata, chunks: readonly StoredChunk[]): void {
+  const joined = chunks.reduce((before, chunk) => joinedChecksum(before, chunk.checksum, chunk.bytes), 0);
+  if (sizeOf(chunks) !== bytes || joined !== checksum) throw corrupt('the pieces of its snapshot do not fit');
 }
 
-export function missingPiece(): StorageError {
+export function missingChunk(): StorageError {
   return corrupt('a piece of its snapshot is missing');
 }
 
-export function damagedPiece(): StorageError {
+export function corruptChunk(): StorageError {
   return corrupt('a piece of its snapshot is damaged');
 }
 

@@ -1,9 +1,9 @@
 import { noSpace } from './errors.ts';
-import type { MakeRoom, WriteBatch } from './storage.ts';
+import type { FreeSpace, WriteBatch } from './storage.ts';
 
 /** How a store gets space on a full disk (docs/decisions/0031). */
 export interface SpaceSources {
-  readonly makeRoom: MakeRoom;
+  readonly freeSpace: FreeSpace;
   /** Deletes the pieces of the chosen unfinished snapshots, and all pieces that belong to no snapshot. */
   readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
   /** As `Storage.reclaim`. */
@@ -15,11 +15,11 @@ const RECLAIMS = 4;
 
 /** Makes an attempt after each way to get space, the cheapest first. Returns the first result, or null. */
 async function withMoreSpace<T>(
-  { makeRoom, discard, reclaim }: SpaceSources,
+  { freeSpace, discard, reclaim }: SpaceSources,
   keptSnapshot: number | null,
   attempt: (isLastResort: boolean) => Promise<T | null> | T | null,
 ): Promise<T | null> {
-  await makeRoom();
+  await freeSpace();
   let result = await attempt(false);
   if (result !== null) return result;
   await discard((index) => index !== keptSnapshot);
@@ -35,7 +35,7 @@ async function withMoreSpace<T>(
  * Writes a batch on a disk that may be full: again with the reserve's space, then without snapshots. `tryToWrite` returns
  * whether there was space. If not, it must have changed nothing.
  */
-export async function writeInRoom(
+export async function writeWithSpace(
   batch: WriteBatch,
   space: SpaceSources,
   tryToWrite: (batch: WriteBatch) => boolean | Promise<boolean>,
@@ -55,7 +55,7 @@ export async function writeInRoom(
  * Stages a part of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no space.
  * A snapshot that does not fit gives back the space of its pieces. If it `isNeeded`, this throws.
  */
-export async function stageInRoom<T>(
+export async function stageWithSpace<T>(
   index: number,
   isNeeded: boolean,
   space: SpaceSources,

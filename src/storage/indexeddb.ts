@@ -2,31 +2,31 @@ import { deleteDB, unwrap, wrap, type IDBPObjectStore } from 'idb';
 import { encodeRegister } from '../core/abd/codec.ts';
 import { NO_REGISTERS, type StoredRegisters } from '../core/abd/register.ts';
 import { encodeEntries, encodeSnapshotMetadata } from '../core/raft/entry-codec.ts';
-import { FIRST_LEVEL } from '../core/cluster-version.ts';
-import { storedLevel } from '../core/raft/cluster-versions.ts';
+import { FIRST_CLUSTER_VERSION } from '../core/cluster-version.ts';
+import { storedVersion } from '../core/raft/cluster-versions.ts';
 import type { Entry, HardState, HeldSnapshot } from '../core/raft/log-entry.ts';
 import { corrupt, databaseError } from './errors.ts';
 import { checkBatch, type LogExtent } from './extent.ts';
-import { stageInRoom, writeInRoom, type SpaceSources } from './full-disk.ts';
-import { DatabasePieces, type PieceDatabase } from './indexeddb-chunks.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from './full-disk.ts';
+import { DatabaseChunks, type ChunkDatabase } from './indexeddb-chunks.ts';
 import { reclaimSpace } from './indexeddb-reclaim.ts';
 import {
   databaseName,
-  LATER_LEVEL_VERSION,
+  UPGRADED_FORMAT_VERSION,
   NAME_PREFIX,
   openDatabase,
-  PIECES_VERSION,
+  CHUNKED_FORMAT_VERSION,
   type NodeDatabase,
   type NodeSchema,
   type OpenVersion,
 } from './member-database.ts';
-import { digestOf, PIECE_BYTES, stageInTurn, type StoredPiece } from './chunks.ts';
+import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from './chunks.ts';
 import {
   StorageError,
   type Storage,
   type StagingStorage,
   type StoredState,
-  type MakeRoom,
+  type FreeSpace,
   type StoreIdentity,
   type WriteBatch,
 } from './storage.ts';
@@ -62,11 +62,11 @@ export async function openIndexedDbStorage(
   identity: StoreIdentity,
   onLost: (error: StorageError) => void,
   mustExist = false,
-  makeRoom: MakeRoom = () => Promise.resolve(),
+  freeSpace: FreeSpace = () => Promise.resolve(),
 ): Promise<Storage> {
   let storage: IndexedDbStorage | null = null;
   const [db, openVersion] = await openDatabase(identity, mustExist, (error) => storage?.lose(error));
-  storage = new IndexedDbStorage(db, onLost, makeRoom, openVersion);
+  storage = new IndexedDbStorage(db, onLost, freeSpace, openVersion);
   return storage;
 }
 
@@ -78,38 +78,38 @@ class IndexedDbStorage implements Storage {
   #failure: StorageError | null = null;
   #isLoaded = false;
   #lastCall: Promise<unknown> = Promise.resolve();
-  readonly #pieces = new DatabasePieces();
+  readonly #chunks = new DatabaseChunks();
   readonly #space: SpaceSources = {
-    makeRoom: () => this.makeRoom(),
-    discard: (isChosen) => this.#pieces.discard(this.#pieceDatabase, isChosen),
+    freeSpace: () => this.freeSpace(),
+    discard: (isChosen) => this.#chunks.discard(this.#chunkDatabase, isChosen),
     reclaim: () => this.reclaim(),
   };
 
   constructor(
     private db: NodeDatabase,
     private readonly onLost: (error: StorageError) => void,
-    private readonly makeRoom: MakeRoom,
+    private readonly freeSpace: FreeSpace,
     private readonly openVersion: OpenVersion,
   ) {}
 
   readonly staging: StagingStorage = {
-    stage: async (index, offset, piece, isNeeded = false) => {
-      const digest = await digestOf(piece);
+    stage: async (index, offset, chunk, isNeeded = false) => {
+      const digest = await digestOf(chunk);
       return this.#inOrder(() =>
-        stageInRoom(index, isNeeded, this.#space, () =>
-          this.#stage(index, offset, piece, digest).catch(nullIfFull),
+        stageWithSpace(index, isNeeded, this.#space, () =>
+          this.#stage(index, offset, chunk, digest).catch(nullIfFull),
         ),
       );
     },
-    stageAll: (index, offset, pieces) =>
+    stageAll: (index, offset, chunks) =>
       this.#inOrder(() =>
-        stageInRoom(index, false, this.#space, () =>
-          stageInTurn(offset, pieces, (...piece) => this.#stage(index, ...piece).catch(nullIfFull)),
+        stageWithSpace(index, false, this.#space, () =>
+          stageInTurn(offset, chunks, (...chunk) => this.#stage(index, ...chunk).catch(nullIfFull)),
         ),
       ),
     read: (index, offset, length) =>
-      this.#inOrder(() => this.#pieces.readPart(this.#pieceDatabase, index, offset, length)),
-    readPieces: (...range) => this.#inOrder(() => this.#pieces.readPieces(this.#pieceDatabase, ...range)),
+      this.#inOrder(() => this.#chunks.readRange(this.#chunkDatabase, index, offset, length)),
+    readChunks: (...range) => this.#inOrder(() => this.#chunks.readChunks(this.#chunkDatabase, ...range)),
   };
 
   async load(): Promise<StoredState> {
@@ -121,7 +121,7 @@ class IndexedDbStorage implements Storage {
   }
 
   async write(batch: WriteBatch): Promise<void> {
-    return this.#inOrder(() => writeInRoom(batch, this.#space, (fitting) => this.#hasWritten(fitting)));
+    return this.#inOrder(() => writeWithSpace(batch, this.#space, (fitting) => this.#hasWritten(fitting)));
   }
 
   async reclaim(): Promise<void> {
@@ -163,16 +163,16 @@ class IndexedDbStorage implements Storage {
 
   /** Leaves the data of a large snapshot in its pieces. */
   async #loadSnapshot(): Promise<HeldSnapshot | null> {
-    const hasPieces = this.db.version >= PIECES_VERSION;
-    const stores: StoreName[] = hasPieces ? ['snapshot', 'pieces'] : ['snapshot'];
+    const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
+    const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
     const transaction = this.db.transaction(stores, 'readonly');
     const [stored, ids] = await Promise.all([
       transaction.objectStore('snapshot').get('snapshot'),
-      hasPieces ? transaction.objectStore('pieces').getAllKeys() : [],
+      hasChunks ? transaction.objectStore('pieces').getAllKeys() : [],
       transaction.done,
     ]);
-    if (stored !== undefined && 'pieces' in stored) return this.#pieces.load(stored, ids);
-    this.#pieces.known.load(0, [], ids);
+    if (stored !== undefined && 'pieces' in stored) return this.#chunks.load(stored, ids);
+    this.#chunks.known.load(0, [], ids);
     return stored === undefined ? null : decodeSnapshot(stored);
   }
 
@@ -207,12 +207,12 @@ class IndexedDbStorage implements Storage {
   async #write(given: WriteBatch): Promise<void> {
     if (!this.#isLoaded)
       throw new StorageError('contract', 'The store must be loaded before the first write.');
-    const batch = await this.#inPieces(given);
+    const batch = await this.#inChunks(given);
     const extent = checkBatch(batch, this.#extent);
     const state = this.#stateToPut(batch);
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
-    if (storedLevel(batch) > FIRST_LEVEL) await this.#upgradeTo(LATER_LEVEL_VERSION);
+    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) await this.#upgradeTo(UPGRADED_FORMAT_VERSION);
     // Uses the browser's own interface. The promises that `idb` adds to each request cost more than a small write
     // itself.
     const transaction = unwrap(this.db).transaction(stores, 'readwrite', { durability: 'strict' });
@@ -220,7 +220,7 @@ class IndexedDbStorage implements Storage {
     done.catch(() => undefined); // if something else fails first, that error is reported
     try {
       if (batch.truncateFrom !== null) await this.#truncate(transaction, batch.truncateFrom);
-      if (batch.snapshot !== null) await this.#removePieces(transaction, batch.snapshot, batch.inTransfer);
+      if (batch.snapshot !== null) await this.#removeChunks(transaction, batch.snapshot, batch.inTransfer);
       this.#put(transaction, batch, state);
       if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
       // Without this, the browser first returns here to ask for more requests.
@@ -228,9 +228,9 @@ class IndexedDbStorage implements Storage {
       await done;
       this.#extent = { ...extent, firstIndex: this.#runs[0]?.first ?? extent.snapshotIndex + 1 };
       if (batch.snapshot !== null)
-        this.#pieces.known.replaced(
+        this.#chunks.known.replaced(
           batch.snapshot.metadata.index,
-          this.#piecesOf(batch.snapshot),
+          this.#chunksOf(batch.snapshot),
           batch.inTransfer,
         );
     } catch (error) {
@@ -242,14 +242,14 @@ class IndexedDbStorage implements Storage {
   }
 
   /** Writes a large snapshot piece by piece, before the batch that names it. */
-  async #inPieces(batch: WriteBatch): Promise<WriteBatch> {
+  async #inChunks(batch: WriteBatch): Promise<WriteBatch> {
     if (batch.snapshot === null) return batch;
     const { metadata, data } = batch.snapshot;
-    if (data === null || data.length <= PIECE_BYTES) return batch;
+    if (data === null || data.length <= CHUNK_BYTES) return batch;
     checkBatch(batch, this.#extent);
-    for (let offset = 0; offset < data.length; offset += PIECE_BYTES) {
-      const piece = data.slice(offset, offset + PIECE_BYTES);
-      await this.#stage(metadata.index, offset, piece, await digestOf(piece));
+    for (let offset = 0; offset < data.length; offset += CHUNK_BYTES) {
+      const chunk = data.slice(offset, offset + CHUNK_BYTES);
+      await this.#stage(metadata.index, offset, chunk, await digestOf(chunk));
     }
     return { ...batch, snapshot: { metadata, data: null } };
   }
@@ -257,15 +257,15 @@ class IndexedDbStorage implements Storage {
   async #stage(
     index: number,
     offset: number,
-    piece: Uint8Array<ArrayBuffer>,
+    chunk: Uint8Array<ArrayBuffer>,
     digest: string,
   ): Promise<number> {
-    await this.#upgradeTo(PIECES_VERSION);
-    return this.#pieces.stage(this.#pieceDatabase, index, offset, piece, digest);
+    await this.#upgradeTo(CHUNKED_FORMAT_VERSION);
+    return this.#chunks.stage(this.#chunkDatabase, index, offset, chunk, digest);
   }
 
-  get #pieceDatabase(): PieceDatabase {
-    return this.db as unknown as PieceDatabase;
+  get #chunkDatabase(): ChunkDatabase {
+    return this.db as unknown as ChunkDatabase;
   }
 
   async #upgradeTo(version: number): Promise<void> {
@@ -274,8 +274,8 @@ class IndexedDbStorage implements Storage {
     this.db = await this.openVersion(version);
   }
 
-  #piecesOf({ metadata, data }: HeldSnapshot): readonly StoredPiece[] {
-    return data === null ? this.#pieces.known.staged(metadata.index, metadata.bytes) : [];
+  #chunksOf({ metadata, data }: HeldSnapshot): readonly StoredChunk[] {
+    return data === null ? this.#chunks.known.staged(metadata.index, metadata.bytes) : [];
   }
 
   /**
@@ -321,8 +321,8 @@ class IndexedDbStorage implements Storage {
     if (snapshot !== null) {
       const metadata = encodeSnapshotMetadata(snapshot.metadata);
       const { data } = snapshot;
-      const pieces = this.#piecesOf(snapshot);
-      put('snapshot', data === null ? { metadata, pieces } : { metadata, data }, 'snapshot');
+      const chunks = this.#chunksOf(snapshot);
+      put('snapshot', data === null ? { metadata, pieces: chunks } : { metadata, data }, 'snapshot');
     }
     for (const register of registers ?? []) put('registers', encodeRegister(register), register.key);
     if (replica !== undefined && replica !== null) put('replica', replica, 'replica');
@@ -330,14 +330,14 @@ class IndexedDbStorage implements Storage {
   }
 
   /** Removes the pieces that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
-  async #removePieces(
+  async #removeChunks(
     transaction: IDBTransaction,
     snapshot: HeldSnapshot,
     inTransfer: WriteBatch['inTransfer'],
   ): Promise<void> {
-    const obsolete = this.#pieces.known.obsolete(
+    const obsolete = this.#chunks.known.obsolete(
       snapshot.metadata.index,
-      this.#piecesOf(snapshot),
+      this.#chunksOf(snapshot),
       inTransfer,
     );
     for (const [at, id] of obsolete.entries()) {
@@ -400,7 +400,7 @@ function storesOf(batch: WriteBatch, state: HardState | null, version: number): 
   if (changesLog) stores.push('log');
   if (state !== null) stores.push('state');
   if (snapshot !== null) stores.push('snapshot');
-  if (snapshot !== null && version >= PIECES_VERSION) stores.push('pieces');
+  if (snapshot !== null && version >= CHUNKED_FORMAT_VERSION) stores.push('pieces');
   if (replica !== undefined && replica !== null) stores.push('replica');
   if (registers.length > 0) stores.push('registers');
   return stores;

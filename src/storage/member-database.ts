@@ -2,7 +2,7 @@ import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction, type Op
 import type { ReplicaState } from '../core/abd/register.ts';
 import type { HardState } from '../core/raft/log-entry.ts';
 import { anotherMembers, databaseError, deleted, olderVersion, takenAway } from './errors.ts';
-import type { PiecewiseSnapshot } from './indexeddb-chunks.ts';
+import type { ChunkedSnapshot } from './indexeddb-chunks.ts';
 import { StorageError, type StoreIdentity } from './storage.ts';
 import type { StoredRun, StoredSnapshot } from './stored.ts';
 
@@ -14,10 +14,10 @@ import type { StoredRun, StoredSnapshot } from './stored.ts';
  * same layout, and the log or the snapshot is of a later level than the first. Release 0.0.1 would call that damaged.
  */
 export const DATABASE_VERSION = 3;
-export const LATER_LEVEL_VERSION = 4;
+export const UPGRADED_FORMAT_VERSION = 4;
 /** Has a snapshot in pieces, or has had one. */
-export const PIECES_VERSION = 5;
-const VERSIONS = [DATABASE_VERSION, LATER_LEVEL_VERSION, PIECES_VERSION];
+export const CHUNKED_FORMAT_VERSION = 5;
+const VERSIONS = [DATABASE_VERSION, UPGRADED_FORMAT_VERSION, CHUNKED_FORMAT_VERSION];
 const OLDEST_VERSION = 2;
 
 export interface NodeSchema extends DBSchema {
@@ -26,7 +26,7 @@ export interface NodeSchema extends DBSchema {
   replica: { key: 'replica'; value: ReplicaState };
   /** The encoded registers, by key. */
   registers: { key: string; value: Uint8Array };
-  snapshot: { key: 'snapshot'; value: StoredSnapshot | PiecewiseSnapshot };
+  snapshot: { key: 'snapshot'; value: StoredSnapshot | ChunkedSnapshot };
   /** The pieces of large snapshots. Exists from version 5 on. */
   pieces: { key: number; value: Uint8Array };
   /** The runs of entries, by the index of their first entry. */
@@ -93,7 +93,7 @@ function upgrade(
     created.createObjectStore('replica');
     created.createObjectStore('registers');
   }
-  if (newVersion === PIECES_VERSION) created.createObjectStore('pieces');
+  if (newVersion === CHUNKED_FORMAT_VERSION) created.createObjectStore('pieces');
   if (oldVersion > 0) return;
   created.createObjectStore('identity');
   created.createObjectStore('state');
@@ -122,15 +122,15 @@ async function openUnblocked(
   callbacks: OpenDBCallbacks<NodeSchema>,
 ): Promise<NodeDatabase> {
   return new Promise((resolve, reject) => {
-    let isRefused = false;
+    let isRejected = false;
     const blocked = (): void => {
       const text =
         'Another tab still uses an older version of this tab’s storage. Close or reload the others.';
-      isRefused = true;
+      isRejected = true;
       reject(new StorageError('blocked', text));
     };
     openDB<NodeSchema>(name, version, { ...callbacks, blocked }).then((db) => {
-      if (isRefused) db.close();
+      if (isRejected) db.close();
       else resolve(db);
     }, reject);
   });

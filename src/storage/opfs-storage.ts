@@ -1,7 +1,7 @@
 import { deleted, storageError } from './errors.ts';
 import { deleteOpfsMember, explained, ROOT } from './opfs.ts';
 import { isPrivateFileThere, openPrivateFiles, privateDirectory } from './private-files.ts';
-import { StorageError, type MakeRoom, type Storage, type StoreIdentity } from './storage.ts';
+import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './storage.ts';
 import { openLogStorage } from './wal/storage.ts';
 
 const FILES = ['0', '1'] as const;
@@ -18,7 +18,7 @@ export async function openOpfsStorage(
   onLost: (error: StorageError) => void,
   mustExist = false,
   maxDeadBytes = MAX_DEAD_BYTES,
-  makeRoom: MakeRoom = () => Promise.resolve(),
+  freeSpace: FreeSpace = () => Promise.resolve(),
 ): Promise<Storage> {
   const { clusterId, memberId } = identity;
   const directory = await explained(() => privateDirectory(ROOT, clusterId, memberId));
@@ -29,7 +29,7 @@ export async function openOpfsStorage(
     const storage = openLogStorage(
       files,
       { identity, mustExist, maxDeadBytes },
-      { onEnd: () => unwatch(), makeRoom, findLoss },
+      { onEnd: () => unwatch(), freeSpace, findLoss },
     );
     unwatch = watch(findLoss, (error) => {
       storage.lose(error);

@@ -71,7 +71,7 @@ export interface StagingStorage {
   stage(
     index: number,
     offset: number,
-    piece: Uint8Array<ArrayBuffer>,
+    chunk: Uint8Array<ArrayBuffer>,
     isNeeded?: boolean,
   ): Promise<number | null>;
   /**
@@ -81,7 +81,7 @@ export interface StagingStorage {
   stageAll?(
     index: number,
     offset: number,
-    pieces: readonly Uint8Array<ArrayBuffer>[],
+    chunks: readonly Uint8Array<ArrayBuffer>[],
   ): Promise<number[] | null>;
   /**
    * Up to `length` bytes from `offset` on, of the stored snapshot or of one that is being staged. Null: the storage has no
@@ -92,14 +92,14 @@ export interface StagingStorage {
    * Reads as `read` does, but goes on to the end of the last piece, and does not join the pieces. A state can keep them
    * without a copy. Absent: the storage has only `read`.
    */
-  readPieces?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;
+  readChunks?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;
 }
 
 /**
  * Called when a write finds no space, before the storage tries it again. Resolves once the space that could be freed is
  * free.
  */
-export type MakeRoom = () => Promise<void>;
+export type FreeSpace = () => Promise<void>;
 
 /**
  * What went wrong.

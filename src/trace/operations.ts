@@ -61,16 +61,16 @@ export class OperationTrace {
   follow<T, R extends Answer>(
     f: string,
     key: Key,
-    answerOf: (result: T) => R,
-    done: (answer: R) => void,
+    responseOf: (result: T) => R,
+    done: (response: R) => void,
   ): (result: T) => void {
     this.#last += 1;
     const number = this.#last;
     const { time } = this.#ask(f, key);
     return (result) => {
-      const answer = answerOf(result);
-      this.#answer(number, f, key, time, answer);
-      done(answer);
+      const response = responseOf(result);
+      this.#respond(number, f, key, time, response);
+      done(response);
     };
   }
 
@@ -103,11 +103,11 @@ export class OperationTrace {
   }
 
   /** Other outcomes, such as that of a local read, have no event. */
-  #answer(number: number, f: string, key: Key, asked: number, answer: Answer): void {
-    const { outcome, reason = null } = answer;
+  #respond(number: number, f: string, key: Key, asked: number, response: Answer): void {
+    const { outcome, reason = null } = response;
     if (outcome !== 'ok' && outcome !== 'failed' && outcome !== 'unknown') return;
     const open =
-      this.#answeredLike(number, f, outcome, reason) ?? this.#answerAnew(number, f, outcome, reason, asked);
+      this.#answeredLike(number, f, outcome, reason) ?? this.#respondAgain(number, f, outcome, reason, asked);
     count(open, key);
     if (asked < open.firstAsked) open.firstAsked = asked;
     if (asked > open.lastAsked) open.lastAsked = asked;
@@ -120,7 +120,7 @@ export class OperationTrace {
     return f === open.f && outcome === open.outcome && reason === open.reason ? open : null;
   }
 
-  #answerAnew(first: number, f: string, outcome: Outcome, reason: string | null, asked: number): Answered {
+  #respondAgain(first: number, f: string, outcome: Outcome, reason: string | null, asked: number): Answered {
     this.#begin();
     const burst = { time: this.now(), first, operations: 0, f, keys: [] };
     return (this.#answered = { ...burst, outcome, reason, firstAsked: asked, lastAsked: asked });

@@ -75,12 +75,12 @@ export function parseRecording(text: string): Parsed {
   const lines = text.split(LINE_END);
   for (const [at, line] of lines.entries()) {
     if (line === '') continue;
-    const refuse = (reason: string): Parsed => ({ ok: false, line: at + 1, reason });
+    const reject = (reason: string): Parsed => ({ ok: false, line: at + 1, reason });
     const parsed = v.safeParse(LineSchema, jsonOf(line));
-    if (!parsed.success) return refuse(parsed.issues[0].message);
+    if (!parsed.success) return reject(parsed.issues[0].message);
     const { output } = parsed;
     if ((header === null) !== (output.type === 'recording'))
-      return refuse('a recording must have one header, in its first line');
+      return reject('a recording must have one header, in its first line');
     if (output.type === 'recording') header = output as unknown as RecordingHeader;
     else if (output.type === 'state') states.set(output.core, output.state);
     else if (output.type === 'step') steps.push(output);

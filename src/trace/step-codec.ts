@@ -1,7 +1,7 @@
 import type { RegisterInput } from '../core/abd/interface.ts';
 import type { Reader, Writer } from '../core/bytes.ts';
 import { readNextMessage, writeMessage } from '../core/message-codec.ts';
-import type { Answer, Input } from '../core/raft/interface.ts';
+import type { CommandResponse, Input } from '../core/raft/interface.ts';
 import { fromJson, toJson } from './plain.ts';
 
 type AnyInput = Input | RegisterInput;
@@ -59,7 +59,7 @@ export function writeInput(writer: Writer, input: AnyInput): void {
       writer.byte(TAGS.applied);
       writer.integer(input.index);
       writer.integer((input.stateBytes ?? -1) + 1);
-      writeAnswers(writer, input.answers);
+      writeResponses(writer, input.answers);
       return;
     default:
   }
@@ -87,7 +87,7 @@ export function readInput(reader: Reader): AnyInput {
     case TAGS.applied: {
       const [index, stateBytes] = [reader.integer(), reader.integer() - 1];
       const size = stateBytes < 0 ? {} : { stateBytes };
-      return { type: 'applied', index, answers: readAnswers(reader), ...size };
+      return { type: 'applied', index, answers: readResponses(reader), ...size };
     }
     case TAGS.snapshot:
       return { type: 'snapshotTaken', index: reader.integer(), data: reader.bytes(ANY_LENGTH) };
@@ -96,16 +96,16 @@ export function readInput(reader: Reader): AnyInput {
   }
 }
 
-function writeAnswers(writer: Writer, answers: readonly Answer[]): void {
-  writer.integer(answers.length);
-  for (const { index, term, value } of answers) {
+function writeResponses(writer: Writer, responses: readonly CommandResponse[]): void {
+  writer.integer(responses.length);
+  for (const { index, term, value } of responses) {
     writer.integer(index);
     writer.integer(term);
     writer.bytes(value);
   }
 }
 
-function readAnswers(reader: Reader): Answer[] {
+function readResponses(reader: Reader): CommandResponse[] {
   return Array.from({ length: reader.integer() }, () => ({
     index: reader.integer(),
     term: reader.integer(),

@@ -6,7 +6,7 @@ const CAPACITY = 16 * 1024;
  * Joins everything that is written within one task of the event loop to one buffer, and sends that. Returns the
  * function that writes. If its `write` throws, nothing of that call is sent. Its `flush` sends the buffer early.
  */
-export function writtenTogether(
+export function createBatchWriter(
   send: (bytes: Uint8Array<ArrayBuffer>) => void,
 ): ((write: (writer: Writer) => void) => void) & { flush(): void } {
   let writer = new Writer(CAPACITY);

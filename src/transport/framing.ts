@@ -117,10 +117,10 @@ export class Assembler {
     } else if (number !== this.#number || position !== this.#parts.length) {
       this.#fail('a part of a message is missing');
     }
-    const piece = body.subarray(PART_HEADER_BYTES);
-    this.#bytes += piece.length;
+    const chunk = body.subarray(PART_HEADER_BYTES);
+    this.#bytes += chunk.length;
     if (this.#bytes > MAX_MESSAGE_BYTES) this.#fail(`a message has more than ${MAX_MESSAGE_BYTES} bytes`);
-    this.#parts.push(piece);
+    this.#parts.push(chunk);
   }
 
   #join(): Uint8Array {

@@ -39,7 +39,7 @@ export interface MemberLinkHandlers<S> {
   /** `stamp`: null where the sender gave none. */
   onMessage(message: Message, stamp: S | null): void;
   /** A frame was dropped, but the link stays open. */
-  onRefused(reason: string): void;
+  onRejected(reason: string): void;
   /** Called once, also after `close()`. */
   onClose(): void;
 }
@@ -159,7 +159,7 @@ export class MemberLink<S = never> {
       if (received?.kind === 'message') this.#onMessage(new Reader(received.body), received.version);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      this.handlers.onRefused(error.message);
+      this.handlers.onRejected(error.message);
     }
   }
 

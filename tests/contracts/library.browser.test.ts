@@ -153,9 +153,9 @@ describe('keys', () => {
       });
     await cluster.put('free', '1');
     const sold = await sell('Ada');
-    const refused = await sell('Bo');
-    expect([sold.applied, refused.applied]).toEqual([true, false]);
-    expect(refused.revision).toBeGreaterThan(sold.revision);
+    const rejected = await sell('Bo');
+    expect([sold.applied, rejected.applied]).toEqual([true, false]);
+    expect(rejected.revision).toBeGreaterThan(sold.revision);
     expect(await cluster.get('seat/12')).toMatchObject({ value: 'Ada' });
     expect(await cluster.get('free')).toBeNull();
   });
@@ -381,17 +381,17 @@ describe('clusters of one browser', () => {
       addLocal: ignore,
       removeLink: ignore,
       probeLink: ignore,
-      setReads: ignore,
+      setCapabilities: ignore,
     };
     const host = { addChannel: () => null, ...links };
-    let answers = 0;
+    let responses = 0;
     const peer = new Mesh({ keys, memberId: createId(), ...options, iceServers: [] }, host, {
       onChange: () => undefined,
       onSignaling: () => undefined,
       onConnected: () => undefined,
       // Each page tells its presence without being asked.
-      onMessage: (_, message) => ('type' in message && message.type === 'presence') || (answers += 1) > 0,
-      onRefused: () => undefined,
+      onMessage: (_, message) => ('type' in message && message.type === 'presence') || (responses += 1) > 0,
+      onRejected: () => undefined,
     });
     kept({
       close() {
@@ -413,7 +413,7 @@ describe('clusters of one browser', () => {
     await expect.poll(() => second.status.phase).toBe('ready');
     expect(await second.get('a')).toMatchObject({ value: '1' });
     expect(cluster.status).toMatchObject({ phase: 'ready', role: 'leader' });
-    expect(answers).toBe(0);
+    expect(responses).toBe(0);
   });
 
   test('several clusters are open in one page at the same time', async () => {

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { LEVEL } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
 import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { Pairing } from '../../src/cluster/mesh/pairing.ts';
@@ -61,7 +61,7 @@ function openPage(): Page {
     addPort: () => null,
     addLocal: ignore,
     removeLink: ignore,
-    setReads: (link, reads) => page.reads.set(link, reads),
+    setCapabilities: (link, reads) => page.reads.set(link, reads),
     probeLink: (link) => page.probed.push(link),
   };
   const options = { signalingUrl: null, reconnectMs: [250, 5000] } as const;
@@ -71,7 +71,7 @@ function openPage(): Page {
     onSignaling: ignore,
     onConnected: ignore,
     onMessage: (_page, message) => !('isLater' in message) && page.messages.push(message) > 0,
-    onRefused: (what) => page.refused.push(what),
+    onRejected: (what) => page.refused.push(what),
   });
   onTestFinished(() => mesh.close());
   return { mesh, memberId, ...page };
@@ -81,10 +81,10 @@ function openPage(): Page {
 async function connect(one: Page, other: Page): Promise<void> {
   const offering = new Pairing(keys, one.mesh);
   const offer = await offering.offer();
-  const answer = await new Pairing(keys, other.mesh).enter(offer?.text ?? '');
-  if (answer.kind !== 'answer') throw new Error(JSON.stringify(answer));
-  expect(await offering.enter(answer.code.text)).toEqual({ kind: 'connected' });
-  expect(await answer.code.connected).toBe(true);
+  const response = await new Pairing(keys, other.mesh).enter(offer?.text ?? '');
+  if (response.kind !== 'answer') throw new Error(JSON.stringify(response));
+  expect(await offering.enter(response.code.text)).toEqual({ kind: 'connected' });
+  expect(await response.code.connected).toBe(true);
 }
 
 /** The WebRTC connection from one page to another. */
@@ -180,8 +180,8 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
   }
   const [one, other] = learners;
   if (one === undefined || other === undefined) throw new Error('no learners');
-  expect(one.mesh.acquaintances()).toHaveLength(11);
-  expect(one.mesh.acquaintances()).toContainEqual({
+  expect(one.mesh.knownPeers()).toHaveLength(11);
+  expect(one.mesh.knownPeers()).toContainEqual({
     ...{ page: other.mesh.self, memberId: other.memberId, isLocal: true },
   });
   expect(one.mesh.isHeardByOthers(other.memberId)).toBe(true);
@@ -206,7 +206,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   await vi.waitFor(() => expect(other.messages).toEqual([message]), PATIENCE);
   expect(one.reads.get(endOf(one, other).link)).toEqual({
     observers: true,
-    level: LEVEL,
+    level: CLUSTER_VERSION,
     frames: FRAME_VERSIONS.newest,
   });
   // One that only a later release knows is answered as such.

@@ -114,8 +114,8 @@ const api = {
     return outcomeOf(async () => {
       const storage = await openMember(identity, isNew, kind, {
         onLost: unexpected,
-        makeRoom: () => Promise.resolve(),
-        onNotice: (level, text) => notices.push(`${level}: ${text}`),
+        freeSpace: () => Promise.resolve(),
+        onNotice: (clusterVersion, text) => notices.push(`${clusterVersion}: ${text}`),
       });
       await storage.load();
       return { number: stores.push(storage) - 1, notices };

@@ -1,7 +1,7 @@
 import * as Comlink from 'comlink';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { MemberId } from '../../src/core/ids.ts';
-import { PIECES_VERSION, LOG_VERSION, encodeHead } from '../../src/storage/wal/format.ts';
+import { CHUNKED_FORMAT_VERSION, LOG_VERSION, encodeHead } from '../../src/storage/wal/format.ts';
 import { StorageError, type Storage, type StoreIdentity } from '../../src/storage/storage.ts';
 import { listMembers, openMember } from '../../src/node/stores.ts';
 import type { OpfsWorker, Outcome } from './opfs-worker.ts';
@@ -124,8 +124,8 @@ describe('a log in private files', () => {
     const { identity, before, after } = await written();
     const copies = Array.from(after, (_, at) => [flipped(after, at), NOTHING]);
     const found = await api.loadCopies(identity, copies);
-    const refused: unknown = expect.objectContaining({ kind: 'corrupt' });
-    expect(found).toEqual(Array.from(after, (_, at) => (at < before.length ? refused : BEFORE)));
+    const rejected: unknown = expect.objectContaining({ kind: 'corrupt' });
+    expect(found).toEqual(Array.from(after, (_, at) => (at < before.length ? rejected : BEFORE)));
   });
 
   it('is as before or as after a write that stops anywhere, also where it rewrites the log', async () => {
@@ -180,7 +180,7 @@ describe('a log in private files', () => {
   });
 
   it.each([
-    ['newer-version', PIECES_VERSION + 1],
+    ['newer-version', CHUNKED_FORMAT_VERSION + 1],
     ['older-version', LOG_VERSION - 1],
   ])('is refused where its version is not this one’s: %s', async (kind, version) => {
     const identity = newIdentity();
@@ -229,8 +229,8 @@ describe('the storage of a member', () => {
     const notices: string[] = [];
     const storage = await openMember(identity, true, 'opfs', {
       onLost: () => undefined,
-      makeRoom: () => Promise.resolve(),
-      onNotice: (level, text) => notices.push(`${level}: ${text}`),
+      freeSpace: () => Promise.resolve(),
+      onNotice: (clusterVersion, text) => notices.push(`${clusterVersion}: ${text}`),
     });
     await storage.load();
     await storage.write(NEXT_OF_NOTHING);

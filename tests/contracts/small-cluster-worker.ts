@@ -1,7 +1,7 @@
 import { expose } from 'comlink';
 import type { NodeConfig } from '../../src/config/node-config.ts';
 import type { NodeStatus } from '../../src/node/contract.ts';
-import { gistOf, WorkerMain } from '../../src/node/worker-main.ts';
+import { statusKeyOf, WorkerMain } from '../../src/node/worker-main.ts';
 import { NetworkedReplica } from '../../src/node/networked-replica.ts';
 import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
 
@@ -9,7 +9,10 @@ import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
 
 const host = new WorkerMain<NetworkedReplica, NodeStatus, NodeConfig>(
   BROWSER_WORKER,
-  { start: (parts) => NetworkedReplica.start({ ...parts, limits: { maxMembers: 2 } }), gist: gistOf },
+  {
+    start: (parts) => NetworkedReplica.start({ ...parts, limits: { maxMembers: 2 } }),
+    statusKey: statusKeyOf,
+  },
   false,
 );
 

@@ -430,13 +430,13 @@ describe('IndexedDB storage', () => {
     const storage = await open(identity);
     await storage.load();
     await storage.write(batch({ entries: entries(1, 3) }));
-    const raise = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
-    await storage.write(batch({ entries: [raise] }));
+    const upgrade = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
+    await storage.write(batch({ entries: [upgrade] }));
     await storage.write(batch({ entries: entries(5, 5) }));
     await storage.close();
     await expect(openDB(databaseName(identity), 3)).rejects.toMatchObject({ name: 'VersionError' });
     const again = await open(identity);
-    expect((await again.load()).entries).toEqual([...entries(1, 3), raise, ...entries(5, 5)]);
+    expect((await again.load()).entries).toEqual([...entries(1, 3), upgrade, ...entries(5, 5)]);
     await again.close();
   });
 
@@ -478,18 +478,18 @@ describe('IndexedDB storage', () => {
 });
 
 describe('a snapshot in pieces', () => {
-  const piece = (letter: string): Uint8Array<ArrayBuffer> => new Uint8Array(1000).fill(letter.charCodeAt(0));
+  const chunk = (letter: string): Uint8Array<ArrayBuffer> => new Uint8Array(1000).fill(letter.charCodeAt(0));
 
   /** Stages a piece for each letter. Returns the whole snapshot. */
   async function stage({ staging }: Storage, index: number, letters: string): Promise<Snapshot> {
-    const pieces = Array.from(letters, piece);
-    const bytes = pieces.length * 1000;
+    const chunks = Array.from(letters, chunk);
+    const bytes = chunks.length * 1000;
     let offset = 0;
-    for (const each of pieces) {
+    for (const each of chunks) {
       expect(await staging?.stage(index, offset, each)).toBe(crc32(each));
       offset += each.length;
     }
-    const data = concatenate(pieces, bytes);
+    const data = concatenate(chunks, bytes);
     const { metadata } = snapshotAt(index);
     return { metadata: { ...metadata, bytes, checksum: crc32(data) }, data };
   }
@@ -525,11 +525,11 @@ describe('a snapshot in pieces', () => {
     const storage = await open(newIdentity());
     await storage.load();
     await stage(storage, 4, 'a');
-    const pieces = Array.from('bac', piece);
-    const staged = storage.staging?.stageAll?.(4, 1000, pieces);
-    const read = storage.staging?.readPieces?.(4, 1500, 1600);
-    expect(await staged).toEqual(pieces.map((each) => crc32(each)));
-    expect(await read).toEqual([piece('b').subarray(500), piece('a'), piece('c')]);
+    const chunks = Array.from('bac', chunk);
+    const staged = storage.staging?.stageAll?.(4, 1000, chunks);
+    const read = storage.staging?.readChunks?.(4, 1500, 1600);
+    expect(await staged).toEqual(chunks.map((each) => crc32(each)));
+    expect(await read).toEqual([chunk('b').subarray(500), chunk('a'), chunk('c')]);
     await storage.close();
   });
 
@@ -644,7 +644,7 @@ describe('a snapshot in pieces', () => {
 
   it.each([
     ['missing', (all: IDBObjectStore) => all.delete(2)],
-    ['damaged', (all: IDBObjectStore) => all.put(piece('x'), 2)],
+    ['damaged', (all: IDBObjectStore) => all.put(chunk('x'), 2)],
   ])('a snapshot with a %s piece is refused', async (what, damage) => {
     const { identity } = await stored();
     await withRecords(identity, 'pieces', damage as (all: IDBObjectStore) => IDBRequest<unknown>);
@@ -663,7 +663,7 @@ describe('a snapshot in pieces', () => {
     vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
       throw new DOMException('full', 'QuotaExceededError');
     });
-    expect(await storage.staging?.stage(7, 0, piece('x'))).toBeNull();
+    expect(await storage.staging?.stage(7, 0, chunk('x'))).toBeNull();
     vi.restoreAllMocks();
     await storage.write(batch({ entries: entries(10, 10) }));
     expect(await load(storage)).toEqual({ hardState: null, snapshot, entries: entries(1, 10) });
@@ -674,31 +674,34 @@ describe('a snapshot in pieces', () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
-    const countPieces = async (): Promise<number> => {
+    const countChunks = async (): Promise<number> => {
       const db = await result(indexedDB.open(databaseName(identity)));
       return result(db.transaction('pieces').objectStore('pieces').count()).finally(() => db.close());
     };
-    const before = await countPieces();
-    await storage.staging?.stage(7, 0, piece('x'));
-    expect(await countPieces()).toBe(before + 1);
+    const before = await countChunks();
+    await storage.staging?.stage(7, 0, chunk('x'));
+    expect(await countChunks()).toBe(before + 1);
     vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
       throw new DOMException('full', 'QuotaExceededError');
     });
-    expect(await storage.staging?.stage(7, piece('x').length, piece('y'))).toBeNull();
+    expect(await storage.staging?.stage(7, chunk('x').length, chunk('y'))).toBeNull();
     vi.restoreAllMocks();
-    expect(await countPieces()).toBe(before);
+    expect(await countChunks()).toBe(before);
     expect(await load(storage)).toMatchObject({ snapshot });
     await storage.close();
   });
 
   it.each([4, 5])(
     'opens a database that release 0.2.0 has written on level %i, and takes more',
-    async (level) => {
+    async (clusterVersion) => {
       const identity = newIdentity();
       const old = await v0_2_0.openIndexedDbStorage(identity, unexpected);
       await old.load();
       const hardState = { term: 1, votedFor: null, commitIndex: 4 };
-      const log = [...entries(1, 3), { index: 4, term: 1, payload: { kind: 'level', level } } as const];
+      const log = [
+        ...entries(1, 3),
+        { index: 4, term: 1, payload: { kind: 'level', level: clusterVersion } } as const,
+      ];
       await old.write(batch({ hardState, entries: log }));
       const snapshot = await stage(old, 4, 'abc');
       await old.write(batch(named(snapshot)));

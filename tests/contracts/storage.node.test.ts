@@ -86,14 +86,14 @@ it('a log in files of version 2 opens, and takes snapshots in pieces from then o
   for (const entry of log) if (entry.index > snapshot.metadata.index) applyEntry(machine, entry);
   const numbers = Array.from({ length: 10 }, (_, at) => at + 3);
   expect([...values.entries()]).toEqual(numbers.map((n) => [`key ${n}`, `value ${n}`]));
-  expect([hardState?.commitIndex, machine.level]).toEqual([12, 2]);
+  expect([hardState?.commitIndex, machine.clusterVersion]).toEqual([12, 2]);
 
   const data = machine.snapshot();
   const metadata = { ...snapshot.metadata, index: 12, bytes: data.length, checksum: crc32(data) };
   const half = Math.ceil(data.length / 2);
   await storage.staging.stage(12, 0, data.slice(0, half));
   const rest = [data.slice(half, -5), data.slice(-5)];
-  expect(await storage.staging.stageAll?.(12, half, rest)).toEqual(rest.map((piece) => crc32(piece)));
+  expect(await storage.staging.stageAll?.(12, half, rest)).toEqual(rest.map((chunk) => crc32(chunk)));
   await storage.write(batch({ snapshot: { metadata, data: null }, compactTo: 12 }));
   await storage.close();
   const found = files.map(({ bytes }) => bytes);
@@ -119,9 +119,9 @@ it('a log in files says by its version that it has a later level, and keeps ever
   await storage.load();
   await storage.write(batch({ entries: entries(1, 3) }));
   expect(versions()).toEqual([1, false]);
-  const raise = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
-  await storage.write(batch({ entries: [raise] }));
+  const upgrade = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
+  await storage.write(batch({ entries: [upgrade] }));
   expect(versions()).toEqual([false, 2]);
   const again = openLogStorage(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true });
-  expect((await again.load()).entries).toEqual([...entries(1, 3), raise]);
+  expect((await again.load()).entries).toEqual([...entries(1, 3), upgrade]);
 });

@@ -115,7 +115,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
           {
             onOpen: (member) => opened.push(`${self} ${member}`),
             onMessage: (message) => log.push({ to: self, message }),
-            onRefused: (reason) =>
+            onRejected: (reason) =>
               log.push({ to: reason, message: { type: 'ping', from: self, to: self, nonce: 0 } }),
             onClose: () => closed.push(self),
           },

@@ -179,7 +179,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
         {
           onOpen: () => undefined,
           onMessage: (message) => received.push(message),
-          onRefused: (reason) => expect.fail(reason),
+          onRejected: (reason) => expect.fail(reason),
           onClose: () => undefined,
         },
       );

@@ -32,8 +32,8 @@ test('a phone follows the teacher’s lesson, answers its question, and can chan
   await expect(sentence(page)).toContainText('is the leader.');
   await expect(sentence(phone)).toHaveText(await sentence(page).innerText());
   const next = page.locator('tabraft-lesson .foot wa-button.next');
-  const answers = page.locator('tabraft-lesson').getByRole('group', { name: 'Answers' });
-  while (!(await answers.isVisible())) {
+  const responses = page.locator('tabraft-lesson').getByRole('group', { name: 'Answers' });
+  while (!(await responses.isVisible())) {
     const before = await sentence(page).innerText();
     await next.click();
     await expect(sentence(page)).not.toHaveText(before);
@@ -42,11 +42,11 @@ test('a phone follows the teacher’s lesson, answers its question, and can chan
   await expect(page.getByRole('status', { name: 'Class' })).toContainText('Both 1');
   // All that the phone can press are the answers.
   await expect(phone.getByRole('button', { disabled: false })).toHaveCount(
-    await answers.locator('wa-button').count(),
+    await responses.locator('wa-button').count(),
   );
 
-  for (const option of await answers.locator('wa-button').allInnerTexts()) {
-    await answers.getByRole('button', { name: option, exact: true }).click();
+  for (const option of await responses.locator('wa-button').allInnerTexts()) {
+    await responses.getByRole('button', { name: option, exact: true }).click();
     const wrong = page.locator('tabraft-lesson .wrong').filter({ hasText: `${option}: Not so.` });
     const right = sentence(page).filter({ hasText: 'Right.' });
     await expect(wrong.or(right)).toBeVisible();

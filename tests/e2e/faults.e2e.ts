@@ -107,10 +107,10 @@ test('each preset cuts the links that it names, in every tab, and another tab he
     );
     if (cut.length > 0) {
       // All at once: a ping over a link that is cut waits for its whole timeout.
-      const answers = await Promise.all(links.map(([tab, to]) => canPing(tab, to)));
+      const responses = await Promise.all(links.map(([tab, to]) => canPing(tab, to)));
       for (const [at, [tab, to]] of links.entries()) {
         const isCut = cut.some(([from, other]) => from === tab && other === to);
-        expect(answers[at], `${name}: ping of ${to}`).toBe(!isCut);
+        expect(responses[at], `${name}: ping of ${to}`).toBe(!isCut);
       }
     }
     // The shuffled ones and the slow ones still answer, and a swizzle is over when its call is.
@@ -224,7 +224,7 @@ test(
     await act(b, 'resume', 'A');
     await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });
 
-    const refused = (name: string): Promise<string> =>
+    const rejected = (name: string): Promise<string> =>
       a.page.evaluate(
         (who) =>
           window.tabraft.node.pause(who).then(
@@ -233,13 +233,13 @@ test(
           ),
         name,
       );
-    expect(await refused('X')).toContain('There is no member "X", only A, B, C.');
+    expect(await rejected('X')).toContain('There is no member "X", only A, B, C.');
   },
 );
 
 test('what makes no sense is refused, and changes nothing', async () => {
   const [tab] = await cluster.tabs();
-  const refused = (rule: unknown): Promise<string> =>
+  const rejected = (rule: unknown): Promise<string> =>
     tab.page.evaluate(
       (value) =>
         window.tabraft.faults.set(value as Parameters<typeof window.tabraft.faults.set>[0]).then(
@@ -248,18 +248,18 @@ test('what makes no sense is refused, and changes nothing', async () => {
         ),
       rule,
     );
-  expect(await refused({ id: 'x', kind: 'drop', to: 'Z' })).toContain(
+  expect(await rejected({ id: 'x', kind: 'drop', to: 'Z' })).toContain(
     'There is no member "Z", only A, B, C.',
   );
-  expect(await refused({ id: 'x', kind: 'melt' })).toMatch(/kind: expected one of drop, delay, hold/);
-  expect(await refused({ id: 'x', kind: 'drop', messages: ['gossip'] })).toMatch(
+  expect(await rejected({ id: 'x', kind: 'melt' })).toMatch(/kind: expected one of drop, delay, hold/);
+  expect(await rejected({ id: 'x', kind: 'drop', messages: ['gossip'] })).toMatch(
     /messages\.0: expected one of/,
   );
-  expect(await refused({ id: 'x', kind: 'drop', probability: 2 })).toMatch(
+  expect(await rejected({ id: 'x', kind: 'drop', probability: 2 })).toMatch(
     /probability: expected a number from 0/,
   );
-  expect(await refused({ id: 'x', kind: 'hold', delayMs: [1, 2] })).toMatch(/expected no delayMs/);
-  expect(await refused({ id: 'x', kind: 'drop', from: 'A', to: 'A' })).toMatch(/different members/);
+  expect(await rejected({ id: 'x', kind: 'hold', delayMs: [1, 2] })).toMatch(/expected no delayMs/);
+  expect(await rejected({ id: 'x', kind: 'drop', from: 'A', to: 'A' })).toMatch(/different members/);
   expect(await tab.page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
 });
 

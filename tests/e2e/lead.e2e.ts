@@ -130,8 +130,8 @@ test('a removed member says so, and comes back as a new one', async () => {
   const { memberId } = await removed.status();
   const name = await nameOf(removed);
   expect(await leader.put('key', '1')).toMatchObject({ outcome: 'ok' });
-  const answer = await leader.page.evaluate((who) => window.tabraft.raft.removeMember(who), name);
-  expect(answer).toMatchObject({ outcome: 'ok' });
+  const response = await leader.page.evaluate((who) => window.tabraft.raft.removeMember(who), name);
+  expect(response).toMatchObject({ outcome: 'ok' });
   await removed.show();
   const { page } = removed;
   await expect(page.getByText('Removed from the cluster', { exact: true })).toBeVisible();

@@ -43,18 +43,18 @@ async function openTab(context: BrowserContext, url: string, tabs: number): Prom
 /** Clicks a seat and returns what the page says of it. */
 async function buy(page: Page, seat: number): Promise<string> {
   await page.locator(`[id="seat/${seat}"]`).click();
-  const answer = page.getByRole('status').filter({
+  const response = page.getByRole('status').filter({
     hasText: new RegExp(`(You have|Somebody else has) seat ${seat}\\.`),
   });
-  return (await answer.textContent()) ?? '';
+  return (await response.textContent()) ?? '';
 }
 
 /** All tabs want each seat at the same time: one gets it, and all show whose it is. */
 async function sell(pages: readonly Page[], seats: readonly number[]): Promise<void> {
   for (const seat of seats) {
-    const answers = await Promise.all(pages.map((page) => buy(page, seat)));
-    expect(answers.filter((answer) => answer === `You have seat ${seat}.`)).toHaveLength(1);
-    const winner = pages[answers.indexOf(`You have seat ${seat}.`)];
+    const responses = await Promise.all(pages.map((page) => buy(page, seat)));
+    expect(responses.filter((response) => response === `You have seat ${seat}.`)).toHaveLength(1);
+    const winner = pages[responses.indexOf(`You have seat ${seat}.`)];
     const guest = (await winner?.getByLabel('Your name').inputValue()) ?? '';
     for (const page of pages) await expect(page.locator(`[id="seat/${seat}"]`)).toContainText(guest);
   }

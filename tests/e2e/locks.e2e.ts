@@ -34,7 +34,7 @@ async function granted({ page }: Tab): Promise<number> {
 }
 
 /** The former holder has come to itself, and still believes in its token. */
-async function expectRefused({ page }: Tab): Promise<void> {
+async function expectRejected({ page }: Tab): Promise<void> {
   await expect.poll(() => page.evaluate(() => globalThis.grantedLock?.signal.aborted)).toBe(true);
   const { applied } = await page.evaluate(async () => {
     const { token = 0 } = globalThis.grantedLock ?? {};
@@ -56,13 +56,13 @@ test('the lock of a tab that is cut off, frozen, killed or closed goes to the ne
   await b.page.evaluate((cutOff) => window.tabraft.faults.preset('isolate', cutOff), name ?? '');
   tokens.push(await granted(b));
   await b.page.evaluate(() => window.tabraft.faults.clear());
-  await expectRefused(a);
+  await expectRejected(a);
 
   await ask(c);
   await cluster.browser.setFrozen(b.page, true);
   tokens.push(await granted(c));
   await cluster.browser.setFrozen(b.page, false);
-  await expectRefused(b);
+  await expectRejected(b);
 
   await ask(a);
   await cluster.browser.crash(c.page);

@@ -42,11 +42,11 @@ for (const relay of [false, true]) {
     try {
       const asked = await openWindow(browser, { ignoreHTTPSErrors: true });
       await asked.addInitScript(keepQuestionOpen);
-      const refused = await openWindow(browser, { ignoreHTTPSErrors: true });
+      const rejected = await openWindow(browser, { ignoreHTTPSErrors: true });
 
       const first = await Tab.open(asked, `https://${NAME}:${port}/`);
       await first.ready();
-      const second = await Tab.open(refused, first.page.url());
+      const second = await Tab.open(rejected, first.page.url());
       const banners = [
         first.page.getByText('Allow this page to connect'),
         second.page.getByText('Not allowed to connect'),
@@ -57,7 +57,7 @@ for (const relay of [false, true]) {
       }
       for (const banner of banners) await expect(banner).toBeVisible({ visible: !relay });
 
-      for (const context of [asked, refused]) await context.grantPermissions(['local-network-access']);
+      for (const context of [asked, rejected]) await context.grantPermissions(['local-network-access']);
       await directTo(second, 1);
       await second.ready();
       expect(await second.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });

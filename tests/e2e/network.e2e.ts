@@ -86,14 +86,14 @@ test('nothing is sent by the server to a tab that others have found before it is
   context,
   server,
 }) => {
-  let refused = 0;
+  let rejected = 0;
   const open = async (delayMs: number): Promise<Tab> => {
     const tab = await Tab.open(context, server.url, (page) =>
       page.routeWebSocket(/signaling/, (socket) => {
         const up = socket.connectToServer();
         socket.onMessage((message) => void setTimeout(() => up.send(message), delayMs));
         up.onMessage((message) => {
-          if (message.includes('no-such-peer')) refused += 1;
+          if (message.includes('no-such-peer')) rejected += 1;
           socket.send(message);
         });
       }),
@@ -103,7 +103,7 @@ test('nothing is sent by the server to a tab that others have found before it is
   };
   const tabs = [await open(0), await open(0), await open(300)];
   for (const tab of tabs) await connectedTo(tab, 2);
-  expect(refused).toBe(0);
+  expect(rejected).toBe(0);
 });
 
 test('a tab to which the signaling server never answers finds the others within their browser', async ({
@@ -128,22 +128,22 @@ test('an address that the browser does not take for an ICE server is told, and t
   await server.start();
   try {
     const tabs = await openCluster(context, server.url, 3);
-    const refusals: number[] = [];
+    const rejections: number[] = [];
     for (const tab of tabs) {
       // A circuit may open before a page has announced itself within the browser.
       await expect
         .poll(async () => (await tab.status()).peers.map(({ channel }) => channel))
         .toEqual(['local', 'local']);
       const { counters } = await tab.status();
-      const refused = counters['refused-connection'] ?? 0;
-      refusals.push(refused);
+      const rejected = counters['refused-connection'] ?? 0;
+      rejections.push(rejected);
       const notice = tab.page.getByText(/Refused \(connection\): the browser cannot create it/).first();
       await tab.show();
       await goTo(tab.page, 'Inspect', 'Events');
-      if (refused > 0) await expect(notice).toBeVisible();
+      if (rejected > 0) await expect(notice).toBeVisible();
     }
     // Of two tabs one dials.
-    expect(refusals.filter((refused) => refused > 0)).toHaveLength(2);
+    expect(rejections.filter((rejected) => rejected > 0)).toHaveLength(2);
     expect(await tabs[2]?.put('key', 'value')).toMatchObject({ outcome: 'ok' });
   } finally {
     await server.stop();

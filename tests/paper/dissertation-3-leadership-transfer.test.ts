@@ -179,8 +179,8 @@ describe('§3.10 leadership transfer', () => {
       attempt: 1,
       operation: { kind: 'transfer', to: id('C') },
     });
-    const answers = ofType(taken(cluster), 'forwardResponse');
-    expect(answers).toMatchObject([{ request: 77, result: { outcome: 'failed' } }]);
+    const responses = ofType(taken(cluster), 'forwardResponse');
+    expect(responses).toMatchObject([{ request: 77, result: { outcome: 'failed' } }]);
     expect(cluster.raft('A').transfer?.to).toBe(id('B'));
   });
 

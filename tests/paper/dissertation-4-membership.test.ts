@@ -153,8 +153,8 @@ describe('§4.1 one change at a time', () => {
 
   it('§4.1: a server votes for a candidate that its configuration does not name', () => {
     const cluster = clusterOf('ABC');
-    const answers = answersTo(cluster, voteRequest('XB', 5, [9, 4]));
-    expect(ofType(answers, 'voteResponse')).toMatchObject([{ granted: true }]);
+    const responses = answersTo(cluster, voteRequest('XB', 5, [9, 4]));
+    expect(ofType(responses, 'voteResponse')).toMatchObject([{ granted: true }]);
   });
 });
 
@@ -437,7 +437,7 @@ describe('§4.2.3 disruptive servers', () => {
       expect(leaders(cluster)).toEqual(['A']);
       expect(cluster.raft('A').term).toBe(2);
     }
-    const disturbed = deaf({ ...WITHOUT_PRE_VOTE, isLoyal: () => false });
+    const disturbed = deaf({ ...WITHOUT_PRE_VOTE, hasRecentLeader: () => false });
     expect(disturbed.raft('A').term).toBeGreaterThan(2);
   });
 
@@ -453,7 +453,7 @@ describe('§4.2.3 disruptive servers', () => {
       return Math.max(cluster.raft('A').term, cluster.raft('B').term);
     };
     expect(disturbed(RULES)).toBe(2);
-    expect(disturbed({ ...RULES, isLoyal: () => false })).toBeGreaterThan(2);
+    expect(disturbed({ ...RULES, hasRecentLeader: () => false })).toBeGreaterThan(2);
   });
 
   it('§4.2.3: a server that hears from a leader neither votes nor adopts the candidate’s term', () => {
@@ -500,8 +500,8 @@ describe('§4.2.3 disruptive servers', () => {
     cluster.request('A', change(['remove', 'C']));
     cluster.isLost = losing('appendResponse');
     cluster.settle();
-    const answers = answersTo(cluster, preVoteRequest('CB', 3, [3, 2]));
-    expect(ofType(answers, 'removedNotice')).toEqual([]);
+    const responses = answersTo(cluster, preVoteRequest('CB', 3, [3, 2]));
+    expect(ofType(responses, 'removedNotice')).toEqual([]);
   });
 
   it('§4.2.3: a removed server believes the notice, whatever a deposed leader left in its log', () => {

@@ -74,7 +74,7 @@ describe('§6.2 finding the leader', () => {
   it('§6.2: the leader refuses an operation from a server outside the cluster', () => {
     const cluster = led(clusterOf('ABC'));
     const { length } = logIn(cluster, 'A');
-    const answers = answersTo(cluster, {
+    const responses = answersTo(cluster, {
       type: 'forwardRequest',
       from: id('X'),
       to: id('A'),
@@ -83,7 +83,7 @@ describe('§6.2 finding the leader', () => {
       attempt: 1,
       operation: { kind: 'command', command: Uint8Array.of(1), repeatable: false },
     });
-    expect(ofType(answers, 'forwardResponse')).toMatchObject([{ result: { code: 'not-a-member' } }]);
+    expect(ofType(responses, 'forwardResponse')).toMatchObject([{ result: { code: 'not-a-member' } }]);
     expect(logIn(cluster, 'A')).toHaveLength(length);
   });
 
@@ -647,9 +647,9 @@ describe('§6.4 reads', () => {
     cluster.settle();
     const question = { type: 'readIndexRequest' as const, from: id('C'), to: id('A'), term: 2, batch: 5 };
     receive(cluster, question);
-    const answers = ofType(cluster.network, 'readIndexResponse');
+    const responses = ofType(cluster.network, 'readIndexResponse');
     cluster.settle();
-    expect(answers).toMatchObject([{ to: id('C'), readIndex: null }]);
+    expect(responses).toMatchObject([{ to: id('C'), readIndex: null }]);
   });
 
   it('§6.4: all waiting reads share one round, however many they are', () => {

@@ -25,7 +25,7 @@ import {
 
 const WITHOUT_PRE_VOTE: Rules = { ...RULES, asksBeforeCampaign: () => false };
 const granted = (cluster: CoreCluster, request: PreVoteRequest): boolean[] =>
-  ofType(answersTo(cluster, request), 'preVoteResponse').map((answer) => answer.granted);
+  ofType(answersTo(cluster, request), 'preVoteResponse').map((response) => response.granted);
 const preVoteResponse = (from: string, term: number, isGranted = true): PreVoteResponse => ({
   type: 'preVoteResponse',
   from: id(from),
@@ -128,7 +128,7 @@ describe('§9.6 the candidate', () => {
 
 describe('§9.6 the voter', () => {
   it('§9.6: a voter agrees if the candidate’s log is at least as up-to-date as its own', () => {
-    const answers = (rules?: Rules): boolean[] =>
+    const responses = (rules?: Rules): boolean[] =>
       (
         [
           [3, 2],
@@ -139,19 +139,19 @@ describe('§9.6 the voter', () => {
       ).flatMap((end) =>
         granted(withLogs({ A: [2, 2], B: [], C: [] }, 3, { rules }), preVoteRequest('BA', 4, end)),
       );
-    expect(answers()).toEqual([true, false, false, true]);
-    expect(answers({ ...RULES, isUpToDate: () => true })).toEqual([true, true, true, true]);
+    expect(responses()).toEqual([true, false, false, true]);
+    expect(responses({ ...RULES, isUpToDate: () => true })).toEqual([true, true, true, true]);
   });
 
   it('§9.6: a voter agrees only if it has heard from no leader for an election timeout', () => {
-    const answer = (ticks: number, rules?: Rules): boolean[] => {
+    const respond = (ticks: number, rules?: Rules): boolean[] => {
       const cluster = led(clusterOf('ABC', { rules }));
       cluster.isLost = cutOff('A');
       cluster.tick(ticks, 'B');
       return granted(cluster, preVoteRequest('CB', 3, [2, 2]));
     };
-    expect([...answer(0), ...answer(9), ...answer(10)]).toEqual([false, false, true]);
-    expect(answer(0, { ...RULES, isLoyal: () => false })).toEqual([true]);
+    expect([...respond(0), ...respond(9), ...respond(10)]).toEqual([false, false, true]);
+    expect(respond(0, { ...RULES, hasRecentLeader: () => false })).toEqual([true]);
   });
 
   it('§9.6: a leader refuses a pre-vote', () => {
@@ -162,8 +162,8 @@ describe('§9.6 the voter', () => {
 
   it('§9.6: a voter refuses a pre-vote for a term that is not later than its own', () => {
     const cluster = withLogs({ A: [], B: [], C: [] }, 4);
-    const answers = [3, 4, 5].flatMap((term) => granted(cluster, preVoteRequest('BA', term, [9, 9])));
-    expect(answers).toEqual([false, false, true]);
+    const responses = [3, 4, 5].flatMap((term) => granted(cluster, preVoteRequest('BA', term, [9, 9])));
+    expect(responses).toEqual([false, false, true]);
   });
 
   it('§9.6: a pre-vote changes neither the voter’s term nor its vote, and writes nothing', () => {

@@ -297,8 +297,8 @@ describe('§5.3 finding where two logs agree', () => {
     const seen = record(cluster);
     cluster.elect('A');
     const asked = ofType(seen, 'appendRequest').filter(({ to }) => to === id('C'));
-    const answers = ofType(seen, 'appendResponse').filter(({ from }) => from === id('C'));
-    const firstAccepted = answers.findIndex(({ result }) => result.kind === 'accepted');
+    const responses = ofType(seen, 'appendResponse').filter(({ from }) => from === id('C'));
+    const firstAccepted = responses.findIndex(({ result }) => result.kind === 'accepted');
     const places = asked.slice(0, firstAccepted + 1).map(({ prevIndex }) => prevIndex);
     expect(places).toEqual([...places].sort((a, b) => b - a));
     expect(places.at(-1)).toBe(2);

@@ -38,8 +38,8 @@ describe('§5.4.1 the election restriction', () => {
     ['a later last term and a longer log', [9, 3], true],
   ] as const)('§5.4.1: the last term decides first, then the length: %s', (_, end, granted) => {
     const cluster = withLogs({ A: OWN, B: OWN, C: OWN }, 3);
-    const answers = ofType(answersTo(cluster, voteRequest('BA', 7, end)), 'voteResponse');
-    expect(answers).toMatchObject([{ granted }]);
+    const responses = ofType(answersTo(cluster, voteRequest('BA', 7, end)), 'voteResponse');
+    expect(responses).toMatchObject([{ granted }]);
     // The voter adopts the candidate's term even if it refuses the vote.
     expect(cluster.raft('A')).toMatchObject({ term: 7, votedFor: granted ? id('B') : null });
   });

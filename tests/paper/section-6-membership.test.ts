@@ -333,7 +333,7 @@ describe('§6 removed servers', () => {
       return Math.max(...['A', 'B', 'D'].map((name) => cluster.raft(name).term));
     };
     expect(termAfter(WITHOUT_PRE_VOTE)).toBe(2);
-    expect(termAfter({ ...WITHOUT_PRE_VOTE, isLoyal: () => false })).toBeGreaterThan(2);
+    expect(termAfter({ ...WITHOUT_PRE_VOTE, hasRecentLeader: () => false })).toBeGreaterThan(2);
   });
 
   it.each([0, 5, 9])(
@@ -348,7 +348,7 @@ describe('§6 removed servers', () => {
         return [cluster.network.length, term, votedFor, leader];
       };
       expect(told()).toEqual([0, 2, id('A'), id('A')]);
-      expect(told({ ...RULES, isLoyal: () => false })).toEqual([1, 9, id('C'), null]);
+      expect(told({ ...RULES, hasRecentLeader: () => false })).toEqual([1, 9, id('C'), null]);
     },
   );
 

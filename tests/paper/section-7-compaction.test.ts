@@ -310,8 +310,8 @@ describe('§7 sending snapshots', () => {
     cluster.isLost = (message) => message.type === 'snapshotRequest' && message.offset >= 6;
     cluster.tick(3, 'A');
     const { index } = snapshotOf(cluster, 'A').metadata;
-    const answer = { type: 'snapshotResponse' as const, from: id('C'), to: id('A'), term: 2, index };
-    cluster.input('A', { type: 'message', message: { ...answer, receivedBytes: 0 } });
+    const response = { type: 'snapshotResponse' as const, from: id('C'), to: id('A'), term: 2, index };
+    cluster.input('A', { type: 'message', message: { ...response, receivedBytes: 0 } });
     expect(ofType(taken(cluster), 'snapshotRequest').map(({ offset }) => offset)).toEqual([0, 3, 6, 9]);
   });
 
@@ -356,9 +356,9 @@ describe('§7, Figure 13: receiving snapshots', () => {
 
   it('§7, Figure 13: a follower refuses a part of an older term', () => {
     const cluster = wanting({});
-    const answers = answersTo(cluster, partOf(madeUp(9, 1, DATA), 0, 6, 1));
-    expect(answers).toMatchObject([{ term: 2 }]);
-    expect(ofType(answers, 'snapshotResponse')).toEqual([]);
+    const responses = answersTo(cluster, partOf(madeUp(9, 1, DATA), 0, 6, 1));
+    expect(responses).toMatchObject([{ term: 2 }]);
+    expect(ofType(responses, 'snapshotResponse')).toEqual([]);
     expect(cluster.raft('C')).toMatchObject({ incoming: null, snapshot: null });
   });
 
@@ -378,8 +378,8 @@ describe('§7, Figure 13: receiving snapshots', () => {
     const cluster = wanting({});
     const snapshot = madeUp(9, 2, DATA);
     const offsets = [0, 0, 4, 2, 0];
-    const answers = offsets.flatMap((offset) => answersTo(cluster, partOf(snapshot, offset, offset + 2)));
-    expect(ofType(answers, 'snapshotResponse').map(({ receivedBytes }) => receivedBytes)).toEqual([
+    const responses = offsets.flatMap((offset) => answersTo(cluster, partOf(snapshot, offset, offset + 2)));
+    expect(ofType(responses, 'snapshotResponse').map(({ receivedBytes }) => receivedBytes)).toEqual([
       2, 2, 2, 4, 4,
     ]);
     receive(cluster, partOf(snapshot, 4, 6));
@@ -411,8 +411,10 @@ describe('§7, Figure 13: receiving snapshots', () => {
 
   it('§7, Figure 13: if the snapshot covers a prefix of the log, the later entries are kept', () => {
     const cluster = withLogs({ A: [], B: [], C: [1, 2, 2, 2, 2] }, 2);
-    const answers = answersTo(cluster, partOf(madeUp(4, 2, DATA)));
-    expect(answers).toMatchObject([{ type: 'appendResponse', result: { kind: 'accepted', matchIndex: 4 } }]);
+    const responses = answersTo(cluster, partOf(madeUp(4, 2, DATA)));
+    expect(responses).toMatchObject([
+      { type: 'appendResponse', result: { kind: 'accepted', matchIndex: 4 } },
+    ]);
     expect(terms(cluster, 'C')).toEqual([1, 2, 2, 2, 2]);
     expect([cluster.raft('C').commitIndex, cluster.node('C').restored]).toEqual([4, null]);
   });
@@ -489,8 +491,8 @@ describe('§7, Figure 13: receiving snapshots', () => {
     write(cluster, 5);
     cluster.tick(2, 'A');
     const before = logIn(cluster, 'C');
-    const answers = answersTo(cluster, partOf(madeUp(3, 2, DATA)));
-    expect(answers).toMatchObject([{ result: { kind: 'accepted', matchIndex: 7 } }]);
+    const responses = answersTo(cluster, partOf(madeUp(3, 2, DATA)));
+    expect(responses).toMatchObject([{ result: { kind: 'accepted', matchIndex: 7 } }]);
     expect(logIn(cluster, 'C')).toEqual(before);
     expect(cluster.node('C').restored).toBeNull();
   });

@@ -3,8 +3,8 @@ import type { KeyValueMachine } from '../../src/core/kv/machine.ts';
 
 /** The whole snapshot of a machine, as it is on `level`. */
 export function captured(machine: KeyValueMachine, level: number): Uint8Array {
-  const pieces = [...machine.capture(new Writer(), level, 1000)];
-  return concatenate(pieces);
+  const chunks = [...machine.capture(new Writer(), level, 1000)];
+  return concatenate(chunks);
 }
 
 /** Gives a machine the state of a snapshot. */

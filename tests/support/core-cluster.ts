@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from '../../src/core/raft/log-entry.ts';
 import type { Operation, OperationResult, RaftMessage } from '../../src/core/raft/message.ts';
-import { FIRST_LEVEL } from '../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import { step } from '../../src/core/raft/raft.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
@@ -44,7 +44,7 @@ export function options(name: string, overrides: Partial<RaftOptions> = {}): Raf
     targetVoters: 3,
     replaceVoterTicks: null,
     removeLearnerTicks: null,
-    level: FIRST_LEVEL,
+    level: FIRST_CLUSTER_VERSION,
     memberNames: ['A', 'B', 'C'],
     ...overrides,
   };
@@ -223,7 +223,7 @@ export class CoreCluster {
         return;
       }
       case 'loadState':
-        this.input(name, { type: 'stateLoaded', metadata: effect.metadata, level: FIRST_LEVEL });
+        this.input(name, { type: 'stateLoaded', metadata: effect.metadata, level: FIRST_CLUSTER_VERSION });
         return;
       case 'trace':
         return;

@@ -1,7 +1,11 @@
 import type { EntryContext } from '../../src/core/kv/draft.ts';
-import { LEVEL } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
 
 /** As if the machine applied this entry. All sessions live, unless others are given. */
-export function entryAt(revision: number, level = LEVEL, sessions?: readonly number[]): EntryContext {
-  return { level, revision, hasSession: (id) => sessions?.includes(id) ?? true };
+export function entryAt(
+  revision: number,
+  clusterVersion = CLUSTER_VERSION,
+  sessions?: readonly number[],
+): EntryContext {
+  return { clusterVersion, revision, hasSession: (id) => sessions?.includes(id) ?? true };
 }

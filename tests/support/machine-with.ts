@@ -1,9 +1,9 @@
 import { KeyValueMachine } from '../../src/core/kv/machine.ts';
-import { LEVEL } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
 
 /** Sets a key with the next revision. Null deletes it. */
 export function setIn(machine: KeyValueMachine, key: string, val: string | null): void {
-  const at = { level: LEVEL, revision: machine.revision + 1, hasSession: () => true };
+  const at = { clusterVersion: CLUSTER_VERSION, revision: machine.revision + 1, hasSession: () => true };
   machine.transact([{ op: 'SET', key, val }], at);
 }
 

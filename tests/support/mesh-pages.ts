@@ -63,7 +63,7 @@ export class MeshPage {
       },
       addLocal: (link) => this.links.set(link, null),
       removeLink: (link) => this.links.delete(link),
-      setReads: (link, reads) => this.links.set(link, reads),
+      setCapabilities: (link, reads) => this.links.set(link, reads),
       probeLink: (link) => this.probed.push(link),
     };
     this.mesh = new Mesh(options, host, {
@@ -73,7 +73,7 @@ export class MeshPage {
       onGreeted: (page, member) => this.greetings.push(`${nameOf(page)} runs ${nameOf(member)}`),
       onMessage: (page, message, link) =>
         !('isLater' in message) && this.messages.push({ from: nameOf(page), message, link }) > 0,
-      onRefused: (what, reason) => this.refused.push(`${what}: ${reason}`),
+      onRejected: (what, reason) => this.refused.push(`${what}: ${reason}`),
     });
   }
 

@@ -3,7 +3,7 @@ import type { ClusterPort, MemberAction } from '../../src/lab/consistency/cluste
 import { parseConfig, type PageConfig } from '../../src/config/schema.ts';
 import type { MemberId } from '../../src/core/ids.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { OWN_READS } from '../../src/cluster/mesh/messages.ts';
+import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages.ts';
 import { pageTime } from '../../src/lab/page-time.ts';
 import { linkCounters } from '../../src/lab/tabs/remote-nodes.ts';
 import type { NodeState, PageView } from '../../src/lab/view.ts';
@@ -263,7 +263,7 @@ export class NodeCluster implements ClusterPort {
       [other, b],
     ] as const) {
       seat.links?.postMessage({ type: 'add', link, carrier: end.port2 }, [end.port2]);
-      seat.links?.postMessage({ type: 'reads', link, reads: OWN_READS });
+      seat.links?.postMessage({ type: 'reads', link, reads: OWN_CAPABILITIES });
       seat.links?.postMessage({ type: 'use', link });
       end.port1.postMessage({ type: 'open' });
     }

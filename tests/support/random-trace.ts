@@ -31,7 +31,7 @@ export function randomTrace({ seed, nodes, events: count, maxSkewMs }: TraceShap
     skewMs: nextInteger(random, 0, maxSkewMs),
   }));
   const events: TraceEvent[] = [];
-  const underWay: { readonly to: number; readonly from: MemberId; readonly stamp: EventHeader }[] = [];
+  const inFlight: { readonly to: number; readonly from: MemberId; readonly stamp: EventHeader }[] = [];
   let now = START_MS;
   const record = (at: number, detail: TraceDetail): TraceEvent => {
     const state = states[at];
@@ -53,10 +53,10 @@ export function randomTrace({ seed, nodes, events: count, maxSkewMs }: TraceShap
       const to = (at + nextInteger(random, 1, nodes - 1)) % nodes;
       const peer = id(String.fromCharCode(65 + to));
       const stamp = record(at, { kind: 'send', to: peer, message: 'ping', facts: { nonce: 1 } });
-      if (nextFraction(random) < 0.9) underWay.push({ to, from: state.node, stamp });
-    } else if (chance >= 0.45 && chance < 0.9 && underWay.length > 0) {
+      if (nextFraction(random) < 0.9) inFlight.push({ to, from: state.node, stamp });
+    } else if (chance >= 0.45 && chance < 0.9 && inFlight.length > 0) {
       // Any of them: they overtake each other.
-      const [message] = underWay.splice(nextInteger(random, 0, underWay.length - 1), 1);
+      const [message] = inFlight.splice(nextInteger(random, 0, inFlight.length - 1), 1);
       if (message === undefined) continue;
       const receiver = states[message.to];
       for (const [node, seq] of Object.entries(message.stamp.clock) as [MemberId, number][])

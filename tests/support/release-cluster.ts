@@ -24,12 +24,12 @@ import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
-import { refuseTooNew } from '../../src/runtime/version-gate.ts';
+import { rejectTooNew } from '../../src/runtime/version-gate.ts';
 
 /** What a tab runs: an earlier release, or this one. A number is the level that this one reads. */
 export type Release = Version | number;
 
-const levelOf = (release: Release): number =>
+const versionOf = (release: Release): number =>
   typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5 }[release];
 
 /** The code of any release after 0.0.1, whose parts fit together in another way. */
@@ -47,6 +47,12 @@ interface Tab {
   /** Why the node has stopped. */
   stopped: string | null;
   readonly links: Map<MemberId, { send(message: Message): boolean; close(): void }>;
+}
+
+/** Earlier releases call this method of the driver `setLevel`. */
+function setMemberVersion({ release, driver }: Tab, ...args: Parameters<Driver['setMemberVersion']>): void {
+  if (typeof release === 'number') driver.setMemberVersion(...args);
+  else (driver as unknown as { setLevel: Driver['setMemberVersion'] }).setLevel(...args);
 }
 
 const CLUSTER = 'cluster-of-releases';
@@ -117,7 +123,7 @@ export class ReleaseCluster {
     const { raft, session } = this.tab(name);
     const results: (boolean | string)[] = transactions.map(() => 'pending');
     for (const [at, command] of transactions.map(encodeTransaction).entries()) {
-      const tooNew = refuseTooNew(raft, command);
+      const tooNew = rejectTooNew(raft, command);
       if (tooNew !== null) results[at] = tooNew.code;
       else
         session.command(command, 5000, (result) => {
@@ -174,12 +180,14 @@ export class ReleaseCluster {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
-        if (tab.release !== '0.0.1') tab.driver.setLevel(member, levelOf(release), release !== '0.0.1');
+        if (tab.release !== '0.0.1') setMemberVersion(tab, member, versionOf(release), release !== '0.0.1');
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {
         if ('term' in message) tab.driver.receive(message);
       },
+      onRejected: () => undefined,
+      /** The name of `onRejected` in earlier releases. */
       onRefused: () => undefined,
       onClose: () => undefined,
     };
@@ -217,7 +225,7 @@ const optionsOf = (name: string, release: Release): RaftOptions =>
   options(name, {
     replaceVoterTicks: 100,
     offersCommit: true,
-    ...(release === '0.0.1' ? {} : { level: levelOf(release) }),
+    ...(release === '0.0.1' ? {} : { level: versionOf(release) }),
   });
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>

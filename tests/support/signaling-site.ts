@@ -49,11 +49,11 @@ export async function joinRoom(...args: Parameters<typeof sendJoin>): Promise<Si
 
 /** Sends large frames to a peer that does not read, until `isFull`. The buffers of the kernel take some megabytes first. */
 export async function flood(sender: SignalingPeer, to: string, isFull: () => boolean): Promise<Received[]> {
-  const answers: Received[] = [];
+  const responses: Received[] = [];
   for (let frames = 0; frames < 1000 && !isFull(); frames += 1) {
     sender.sendFrame(to, 'x'.repeat(65_536));
-    answers.push(...(await sender.drain()));
+    responses.push(...(await sender.drain()));
   }
   expect(isFull()).toBe(true);
-  return answers;
+  return responses;
 }

@@ -4,7 +4,7 @@ import type {
   RequestedChange,
   Condition,
   Item,
-  LockWish,
+  LockParameters,
   Transaction,
 } from '../../src/check/store/request.ts';
 import { after, EMPTY, isMet, type Store } from './store-brute-force.ts';
@@ -21,7 +21,7 @@ export interface StoreShape {
 type Asked =
   | { readonly f: 'transact'; readonly key: ''; readonly value: Transaction }
   | { readonly f: 'entries'; readonly key: string; readonly value: null }
-  | { readonly f: 'acquire'; readonly key: string; readonly value: LockWish }
+  | { readonly f: 'acquire'; readonly key: string; readonly value: LockParameters }
   | { readonly f: 'release'; readonly key: string; readonly value: number }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   | { readonly f: 'get'; readonly key: string; readonly value: null };
@@ -53,9 +53,9 @@ export function storeHistory(shape: StoreShape): HistoryEvent[] {
   }));
   let store = EMPTY;
   let called = 0;
-  const emit = (client: Client, type: HistoryEvent['type'], answer: Partial<Answer>): void => {
+  const emit = (client: Client, type: HistoryEvent['type'], response: Partial<Answer>): void => {
     const { asked, name } = client;
-    const event = { index: events.length, time: events.length, process: name, type, ...asked, ...answer };
+    const event = { index: events.length, time: events.length, process: name, type, ...asked, ...response };
     events.push(event as HistoryEvent);
   };
   for (let turn = 0; turn < 40 * shape.operations; turn += 1) {
@@ -161,10 +161,10 @@ export function mutatedStoreHistory(events: readonly HistoryEvent[], seed: numbe
     type === 'ok' && f !== 'release' && f !== 'put' ? [at] : [],
   );
   const position = told[nextInteger(random, 0, Math.max(0, told.length - 1))];
-  return events.map((event, at) => (at === position ? changedAnswer(event, random) : event));
+  return events.map((event, at) => (at === position ? changedResponse(event, random) : event));
 }
 
-function changedAnswer(event: HistoryEvent, random: Random): HistoryEvent {
+function changedResponse(event: HistoryEvent, random: Random): HistoryEvent {
   const { applied = true, ...rest } = event;
   const by = nextInteger(random, 0, 1) * 2 - 1;
   if (event.revision !== undefined && nextFraction(random) < 0.4)

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { isAsleep, OwnSight } from '../../src/lab/tabs/visibility.ts';
+import { isAsleep, PageVisibility } from '../../src/lab/tabs/visibility.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -7,7 +7,7 @@ afterEach(() => {
 
 it('a tab that is closed is not taken for one that sleeps, though browsers hide it last', () => {
   const told: string[] = [];
-  const sight = new OwnSight(() => told.push(sight.now));
+  const sight = new PageVisibility(() => told.push(sight.now));
   dispatchEvent(new Event('pagehide'));
   vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden');
   document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));

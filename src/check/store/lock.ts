@@ -1,5 +1,5 @@
 import type { StoreOperation } from '../history.ts';
-import type { LockWish } from './request.ts';
+import type { LockParameters } from './request.ts';
 
 /** A lock, as a single process would keep it that grants it to one client after the other. */
 export interface Lock {
@@ -10,7 +10,7 @@ export interface Lock {
 }
 
 interface Holder {
-  readonly mode: LockWish['mode'];
+  readonly mode: LockParameters['mode'];
   /** Null: nobody knows whether the request has got the lock. If it has, it may lose it at any moment. */
   readonly token: number | null;
 }
@@ -45,6 +45,6 @@ export function isHeld({ holders }: Lock, token: number): boolean {
   return holders.some((holder) => holder.token === token);
 }
 
-function areShared(holder: Holder, mode: LockWish['mode']): boolean {
+function areShared(holder: Holder, mode: LockParameters['mode']): boolean {
   return holder.mode === 'shared' && mode === 'shared';
 }

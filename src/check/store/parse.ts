@@ -1,6 +1,6 @@
 import { EventError } from '../event-error.ts';
 import type { HistoryEvent, StoreRequest } from '../history.ts';
-import type { RequestedChange, Condition, Item, LockWish, Transaction } from './request.ts';
+import type { RequestedChange, Condition, Item, LockParameters, Transaction } from './request.ts';
 
 const CONDITION = '{key, value}, {key, revision}, {key, version} or {lock, token}';
 const CHANGE = '{put, value} or {delete}';
@@ -86,7 +86,7 @@ function itemOf({ key, value, revision }: Record<string, unknown>): Item | null 
   return isCount(revision) ? { key, value, revision } : null;
 }
 
-function wishOf(value: unknown): LockWish {
+function wishOf(value: unknown): LockParameters {
   const { mode = 'exclusive', ifAvailable = false, steal = false } = isRecord(value) ? value : {};
   if (
     !isRecord(value) ||

@@ -26,7 +26,7 @@ export interface Item {
   readonly revision?: number;
 }
 
-export interface LockWish {
+export interface LockParameters {
   readonly mode: 'exclusive' | 'shared';
   /** Gives up if it would have to wait. */
   readonly ifAvailable: boolean;

@@ -7,7 +7,7 @@ const REVISIONS = 0;
  * Revisions and tokens rise. So of the operations that have named one, the search must place the one with the lowest
  * number first.
  */
-export class Turns {
+export class RevisionOrder {
   readonly #groupOf: Int32Array;
   readonly #numbers: Float64Array;
   readonly #groups: Groups;

@@ -7,7 +7,7 @@ import { Timeline } from '../timeline.ts';
 import { Successors, type Successor } from './successors.ts';
 import { Names } from './names.ts';
 import { States, type Known } from './states.ts';
-import { Turns } from './revision-order.ts';
+import { RevisionOrder } from './revision-order.ts';
 
 const CHECK_EVERY = 256;
 
@@ -40,7 +40,7 @@ interface Choice {
 class StoreSearch {
   readonly #timeline: Timeline;
   readonly #isPlaced: Uint8Array;
-  readonly #turns: Turns;
+  readonly #revisionOrder: RevisionOrder;
   readonly #states: States;
   readonly #followers: Successors;
   /** A bit for each operation of unknown outcome. */
@@ -63,10 +63,10 @@ class StoreSearch {
     this.#left = this.#timeline.returned.length;
     this.#isPlaced = new Uint8Array(operations.length);
     const except = unexplained === null ? NONE : operations.indexOf(unexplained);
-    this.#turns = new Turns(operations, this.#isPlaced, except);
+    this.#revisionOrder = new RevisionOrder(operations, this.#isPlaced, except);
     this.#states = new States(names);
     this.#followers = new Successors(operations, {
-      ...{ names, states: this.#states, timeline: this.#timeline, turns: this.#turns },
+      ...{ names, states: this.#states, timeline: this.#timeline, revisionOrder: this.#revisionOrder },
       ...{ isPlaced: this.#isPlaced, isOver: () => this.#checkLimits() },
     });
     let unknown = 0;
@@ -126,7 +126,7 @@ class StoreSearch {
     this.#left += 1;
     this.#timeline.takeBack(operation);
     this.#isPlaced[operation] = 0;
-    this.#turns.wasTakenBack(operation);
+    this.#revisionOrder.wasTakenBack(operation);
     for (const one of unknown) {
       this.#isPlaced[one] = 0;
       this.#flip(one);

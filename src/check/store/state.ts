@@ -56,8 +56,8 @@ function stepOfRegister(
   const value = state.items.get(key)?.value ?? null;
   const { allowed, next } = transition(value, operation);
   if (!allowed) return null;
-  const isRefused = f === 'cas' && Array.isArray(operation.input) && operation.input[0] !== value;
-  if (f === 'get' || isRefused) return state;
+  const isRejected = f === 'cas' && Array.isArray(operation.input) && operation.input[0] !== value;
+  if (f === 'get' || isRejected) return state;
   return change(state, [next === null ? { delete: key } : { put: key, value: next }], names, guess);
 }
 

@@ -4,7 +4,7 @@ import type { Timeline } from '../timeline.ts';
 import type { Names } from './names.ts';
 import { differencesTo, type State } from './state.ts';
 import type { Known, States } from './states.ts';
-import type { Turns } from './revision-order.ts';
+import type { RevisionOrder } from './revision-order.ts';
 
 /** An operation with an answer that can be next, behind some of unknown outcome. */
 export interface Successor {
@@ -47,7 +47,7 @@ export class Successors {
       readonly names: Names;
       readonly states: States;
       readonly timeline: Timeline;
-      readonly turns: Turns;
+      readonly revisionOrder: RevisionOrder;
       readonly isPlaced: Uint8Array;
       /** There is no more time or memory. */
       isOver(): boolean;
@@ -106,10 +106,10 @@ export class Successors {
 
   /** The operations with an answer that were called before the first return that is left. */
   #open(): number[] {
-    const { timeline, turns } = this.parts;
+    const { timeline, revisionOrder } = this.parts;
     const open: number[] = [];
     for (let node = timeline.first(); node < this.operations.length; node = timeline.after(node))
-      if (turns.isNext(node)) open.push(node);
+      if (revisionOrder.isNext(node)) open.push(node);
     return open;
   }
 
@@ -152,7 +152,7 @@ export class Successors {
   /** Whether the operation may have got a revision that is lower than all that are left. */
   #mustHurry(operation: number, { newest }: State): boolean {
     return (this.#guesses[operation] ?? []).some(
-      (guess) => guess !== null && guess > newest && this.parts.turns.mayUse(guess),
+      (guess) => guess !== null && guess > newest && this.parts.revisionOrder.mayUse(guess),
     );
   }
 
@@ -167,11 +167,11 @@ export class Successors {
   }
 
   #outcomes(operation: number, from: Known): { readonly state: Known; readonly guess: number | null }[] {
-    const { states, turns } = this.parts;
+    const { states, revisionOrder } = this.parts;
     const asked = this.operations[operation];
     if (asked === undefined) return [];
     return (this.#guesses[operation] ?? []).flatMap((guess) => {
-      if (guess !== null && !turns.mayUse(guess)) return [];
+      if (guess !== null && !revisionOrder.mayUse(guess)) return [];
       const state = states.after(from, asked, guess);
       return state === null ? [] : [{ state, guess }];
     });

@@ -35,11 +35,11 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
   const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
   if (absent.length > 0)
     return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
-  const refusal = await storageRefusal();
-  if (refusal === null) return null;
+  const rejection = await storageRejection();
+  if (rejection === null) return null;
   return {
     kind: 'storage',
-    reason: `This browser lets ${origin} store nothing: cookies and site data are blocked (${refusal}).`,
+    reason: `This browser lets ${origin} store nothing: cookies and site data are blocked (${rejection}).`,
   };
 }
 
@@ -56,7 +56,7 @@ export function hasWebRtc(): boolean {
 }
 
 /** Where site data are blocked, browsers refuse all of it, but each with another error. */
-async function storageRefusal(): Promise<string | null> {
+async function storageRejection(): Promise<string | null> {
   try {
     await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);
     await indexedDB.databases();

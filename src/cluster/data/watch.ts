@@ -1,4 +1,4 @@
-import type { WatchAnswer, WatchMessage, WatchScope } from '../../node/contract.ts';
+import type { WatchResponse, WatchMessage, WatchScope } from '../../node/contract.ts';
 
 /** Asks a node to feed `port`. */
 export type Follow = (scope: WatchScope, port: MessagePort, isResumed: boolean) => void;
@@ -44,7 +44,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
 
   /** Asks for a message with the node's revision. */
   ask(): void {
-    this.#port?.postMessage('now' satisfies WatchAnswer);
+    this.#port?.postMessage('now' satisfies WatchResponse);
   }
 
   next(): Promise<Result<T>> {
@@ -106,18 +106,18 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     }
     if (this.#errors?.length === 0) return DONE;
     if (this.#errors !== null) throw this.#errors.pop();
-    if (this.#hasPaused) this.#answer('more');
+    if (this.#hasPaused) this.#respond('more');
     return null;
   }
 
-  #answer(answer: WatchAnswer): void {
+  #respond(response: WatchResponse): void {
     this.#hasPaused = false;
-    this.#port?.postMessage(answer);
+    this.#port?.postMessage(response);
   }
 
   #disconnect(): void {
     if (this.#port === null) return;
-    this.#answer('end');
+    this.#respond('end');
     this.#port.onmessage = null;
     this.#port.close();
   }

@@ -59,7 +59,7 @@ export class Connection extends Path {
   /** Whether the browser lets the page connect in the local network. Only told if ICE does not begin. */
   onPermission: (state: PermissionState) => void = () => undefined;
   /** The browser refuses to create a connection, or a TURN server refuses the credentials. */
-  onRefused: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
+  onRejected: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
   /** `kind` has changed. */
   onKind: () => void = () => undefined;
 
@@ -119,7 +119,7 @@ export class Connection extends Path {
     this.#peer.on('data', (data: unknown) => this.#onData(data));
     this.#peer.on('iceStateChange', (state: unknown) => this.#onIceState(state));
     this.#peer.on('error', ({ message }) => {
-      if (connection === undefined) this.onRefused('connection', `the browser cannot create it: ${message}`);
+      if (connection === undefined) this.onRejected('connection', `the browser cannot create it: ${message}`);
       this.close();
     });
     this.#peer.on('close', () => this.close());
@@ -187,7 +187,7 @@ export class Connection extends Path {
     // Each network interface reports the same error.
     if (this.ice.errors.some((known) => known.url === url && known.code === code)) return;
     this.ice.errors.push({ url, code, text });
-    if (code === UNAUTHORIZED) this.onRefused('turn', `${url} rejects the credentials`);
+    if (code === UNAUTHORIZED) this.onRejected('turn', `${url} rejects the credentials`);
   }
 
   async #findKind(): Promise<void> {

@@ -1,5 +1,11 @@
 import { ControlSender } from './control-sender.ts';
-import { FIRST_READS, OWN_READS, parseControl, READS, type Readable } from './messages.ts';
+import {
+  FIRST_CAPABILITIES,
+  OWN_CAPABILITIES,
+  parseControl,
+  CAPABILITIES,
+  type Readable,
+} from './messages.ts';
 import { PartJoiner } from './parts.ts';
 import type { Path } from './path.ts';
 import type { RemoteContext } from './remote-context.ts';
@@ -24,7 +30,7 @@ export class ControlChannel {
     private readonly page: string,
     private readonly context: RemoteContext,
   ) {
-    this.#sender = new ControlSender((reason) => context.onRefused('size', reason));
+    this.#sender = new ControlSender((reason) => context.onRejected('size', reason));
   }
 
   reads(type: Readable): boolean {
@@ -39,7 +45,12 @@ export class ControlChannel {
   greet(path: Path, former: Path | null): void {
     if (former !== null && this.reads('moved')) this.send(former, { type: 'moved' });
     this.#sender.onOpen();
-    this.send(path, { type: 'hello', memberId: this.context.memberId, reads: READS, node: OWN_READS });
+    this.send(path, {
+      type: 'hello',
+      memberId: this.context.memberId,
+      reads: CAPABILITIES,
+      node: OWN_CAPABILITIES,
+    });
   }
 
   onText(path: Path, text: string): void {
@@ -60,7 +71,7 @@ export class ControlChannel {
     const { page, context } = this;
     const parsed = parseControl(text);
     if (parsed === null) {
-      this.#refuse();
+      this.#reject();
       return;
     }
     if (parsed.kind === 'other') {
@@ -72,19 +83,19 @@ export class ControlChannel {
       this.onEnd(path);
     } else if (message.type === 'part') {
       const whole = this.#joiner.add(message);
-      if (whole === 'too-long') this.#refuse();
+      if (whole === 'too-long') this.#reject();
       else if (whole !== null) this.#deliver(path, whole.text);
     } else {
       if (message.type === 'hello') {
         this.memberId = message.memberId;
-        context.host.setReads(path.link, message.node ?? FIRST_READS);
+        context.host.setCapabilities(path.link, message.node ?? FIRST_CAPABILITIES);
         this.#sender.onGreeted(path, message.reads ?? []);
       }
       context.onControl(page, message);
     }
   }
 
-  #refuse(): void {
-    this.context.onRefused('control', `a control message of ${this.page} does not parse`);
+  #reject(): void {
+    this.context.onRejected('control', `a control message of ${this.page} does not parse`);
   }
 }

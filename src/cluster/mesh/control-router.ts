@@ -4,7 +4,7 @@ import type { ControlMessage } from './messages.ts';
 import type { Remote } from './remote.ts';
 
 /** A page that control messages reach, directly or through a third page. */
-export interface Acquaintance {
+export interface KnownPeer {
   readonly page: string;
   readonly memberId: string | null;
   /** The page has announced itself within this browser. */
@@ -13,7 +13,7 @@ export interface Acquaintance {
 
 type ForwardMessage = Extract<ControlMessage, { type: 'forward' }>;
 
-export interface SwitchboardDeps {
+export interface ControlRouterDeps {
   remote(page: string): Remote | undefined;
   /** The pages with an open connection. */
   connected(): readonly Remote[];
@@ -26,15 +26,15 @@ export interface SwitchboardDeps {
 }
 
 /** Reaches pages that are connected only through a third one: the pages tell each other who they are connected to. */
-export class Switchboard {
+export class ControlRouter {
   readonly introductions = new Introductions();
   readonly #announcer: Announcer;
   /** Null: they may have changed. */
-  #acquaintances: readonly Acquaintance[] | null = null;
+  #knownPeers: readonly KnownPeer[] | null = null;
 
   constructor(
     private readonly self: string,
-    private readonly deps: SwitchboardDeps,
+    private readonly deps: ControlRouterDeps,
   ) {
     this.#announcer = new Announcer({
       connected: () => deps.connected(),
@@ -48,13 +48,13 @@ export class Switchboard {
 
   /** The connections, or the members that this tab's node hears, may have changed. A new page is told at once. */
   update(newPage?: string): void {
-    this.#acquaintances = null;
+    this.#knownPeers = null;
     this.#announcer.announce(newPage);
   }
 
   /** A connection has opened or closed. */
   onConnections(): void {
-    this.#acquaintances = null;
+    this.#knownPeers = null;
   }
 
   /** The connection to the page is closed. */
@@ -72,7 +72,7 @@ export class Switchboard {
 
   /** Returns the pages of which `by` had not told before. */
   onPages(by: string, message: PagesMessage): string[] {
-    this.#acquaintances = null;
+    this.#knownPeers = null;
     return this.introductions.hear(by, introducedBy(message));
   }
 
@@ -81,13 +81,13 @@ export class Switchboard {
     return this.deps.remote(page)?.memberId ?? this.introductions.memberOf(page);
   }
 
-  acquaintances(): readonly Acquaintance[] {
-    return (this.#acquaintances ??= this.#findAcquaintances());
+  knownPeers(): readonly KnownPeer[] {
+    return (this.#knownPeers ??= this.#findKnownPeers());
   }
 
   /** Whether another node hears a member to which this one needs no link. */
   isHeardByOthers(memberId: string): boolean {
-    const { page } = this.acquaintances().find((other) => other.memberId === memberId) ?? {};
+    const { page } = this.knownPeers().find((other) => other.memberId === memberId) ?? {};
     if (page === undefined || this.deps.needs(page)) return false;
     const isHeard = (by: string): boolean => this.deps.hears(this.memberOf(by));
     return this.introductions.hearersOf(memberId).some(isHeard);
@@ -110,7 +110,7 @@ export class Switchboard {
       remote.send({ type: 'forward', from, to, message });
   }
 
-  #findAcquaintances(): Acquaintance[] {
+  #findKnownPeers(): KnownPeer[] {
     const direct = this.deps.connected().map(({ page }) => page);
     const others = this.introductions
       .pages()

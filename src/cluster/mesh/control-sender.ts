@@ -19,7 +19,7 @@ export class ControlSender {
   /** Large messages of which it is not known yet whether the page reads them in parts. */
   #waiting: string[] = [];
 
-  constructor(private readonly onRefused: (reason: string) => void) {}
+  constructor(private readonly onRejected: (reason: string) => void) {}
 
   /** Whether the page understands a message type that old releases do not know. */
   reads(type: Readable): boolean {
@@ -41,22 +41,22 @@ export class ControlSender {
   send(path: ControlPath, text: string): boolean {
     if (text.length <= PART_CHARS) return path.sendControl(text);
     const bytes = new TextEncoder().encode(text).length;
-    if (text.length > MAX_MESSAGE_CHARS) return this.#refuse(bytes, 'no tab takes so much at once');
+    if (text.length > MAX_MESSAGE_CHARS) return this.#reject(bytes, 'no tab takes so much at once');
     if (path.isOpen && path.bufferedBytes + bytes > MAX_BUFFERED_BYTES)
-      return this.#refuse(bytes, 'the connection is too slow for it');
+      return this.#reject(bytes, 'the connection is too slow for it');
     if (this.reads('part')) {
       for (const part of splitMessage(text)) if (!path.sendControl(JSON.stringify(part))) return false;
       return true;
     }
     if (bytes <= path.maxMessageBytes) return path.sendControl(text);
     if (this.#reads !== null || this.#waiting.length >= MAX_WAITING)
-      return this.#refuse(bytes, 'the other tab runs an older release; reload that tab');
+      return this.#reject(bytes, 'the other tab runs an older release; reload that tab');
     this.#waiting.push(text);
     return true;
   }
 
-  #refuse(bytes: number, why: string): false {
-    this.onRefused(`a message of ${Math.ceil(bytes / 1024)} KiB was not sent, because ${why}`);
+  #reject(bytes: number, why: string): false {
+    this.onRejected(`a message of ${Math.ceil(bytes / 1024)} KiB was not sent, because ${why}`);
     return false;
   }
 }

@@ -7,7 +7,7 @@ export type AskForIceServers = () => readonly RTCIceServer[] | Promise<readonly 
 /** Servers that were asked for less than this ago are used again. */
 const FRESH_MS = 30_000;
 /** Shorter than the time in which a connection must open, because the other tab may already be connecting. */
-const ANSWER_TIMEOUT_MS = 5000;
+const RESPONSE_TIMEOUT_MS = 5000;
 
 /**
  * The STUN and TURN servers of a page. TURN servers often give credentials that expire, so the page asks for new ones
@@ -55,7 +55,7 @@ export class IceServers {
 
   async #renew(ask: AskForIceServers): Promise<void> {
     try {
-      this.#replace(readIceServers(await within(ANSWER_TIMEOUT_MS, ask)));
+      this.#replace(readIceServers(await within(RESPONSE_TIMEOUT_MS, ask)));
       this.#hasFailed = false;
     } catch (error) {
       if (!this.#hasFailed) this.onFailure(messageOf(error));

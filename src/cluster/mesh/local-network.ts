@@ -7,7 +7,7 @@ export interface LocalHandlers {
   onOpen(page: string, link: string): void;
   onControl(page: string, link: string, text: string): void;
   onClose(page: string, link: string): void;
-  onRefused(): void;
+  onRejected(): void;
 }
 
 /**
@@ -78,7 +78,7 @@ export class LocalNetwork {
     if (isForOther(data, this.self)) return;
     const message = parseLocal(data);
     if (message === null) {
-      this.handlers.onRefused();
+      this.handlers.onRejected();
       return;
     }
     const { from } = message;

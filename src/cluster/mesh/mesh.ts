@@ -17,7 +17,7 @@ import { Remote } from './remote.ts';
 import type { LinkHost, LinkState, RemoteContext } from './remote-context.ts';
 import { seal, unseal, type ClusterKeys } from './secret.ts';
 import { SignalingClient, type SignalingState } from './signaling-client.ts';
-import { Switchboard, type Acquaintance } from './control-router.ts';
+import { ControlRouter, type KnownPeer } from './control-router.ts';
 import type { KnownMember, ObserverPlace } from './topology.ts';
 
 export interface MeshOptions {
@@ -50,7 +50,7 @@ export interface MeshHandlers {
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
   /** Input from outside was refused. `what` is the name of a counter. */
-  onRefused(what: string, reason: string): void;
+  onRejected(what: string, reason: string): void;
 }
 
 export interface PeerView {
@@ -85,7 +85,7 @@ export class Mesh {
   readonly #listed = new Set<string>();
   /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
   readonly #dismissed = new Set<string>();
-  readonly #switchboard: Switchboard;
+  readonly #router: ControlRouter;
   readonly #neighbourhood: Neighbourhood;
   /** Connections whose signals people carry. The page at the other end is not connected yet. */
   readonly #carried = new Set<Connection>();
@@ -113,7 +113,7 @@ export class Mesh {
     private readonly handlers: MeshHandlers,
   ) {
     this.self = options.page ?? createId();
-    this.#switchboard = new Switchboard(this.self, {
+    this.#router = new ControlRouter(this.self, {
       remote: (page) => this.#remotes.get(page),
       connected: () => this.#connected(),
       needs: (page) => this.#needs(page),
@@ -128,7 +128,7 @@ export class Mesh {
       { memberId: options.memberId, isSmall: options.isWanted !== undefined },
       {
         remotes: () => this.#remotes.values(),
-        memberOf: (page) => this.#switchboard.memberOf(page),
+        memberOf: (page) => this.#router.memberOf(page),
         isAnnounced: () => this.#signalingState.state === 'connected',
       },
     );
@@ -137,7 +137,7 @@ export class Mesh {
       onOpen: (page, link) => this.#remotes.get(page)?.onLocalOpen(link),
       onControl: (page, link, text) => this.#remotes.get(page)?.onLocalControl(link, text),
       onClose: (page, link) => this.#remotes.get(page)?.onLink(link, 'closed'),
-      onRefused: () => handlers.onRefused('local', 'a message within this browser does not parse'),
+      onRejected: () => handlers.onRejected('local', 'a message within this browser does not parse'),
     });
     this.#context = {
       self: this.self,
@@ -154,10 +154,10 @@ export class Mesh {
       sendCircuit: (page, payload) => this.#signaling?.sendCircuit(page, payload),
       onControl: (page, message) => this.#onControl(page, message),
       onOther: (page, message, link) => {
-        if (handlers.onMessage?.(page, message, link) !== true) this.#answerUnknown(page, message);
+        if (handlers.onMessage?.(page, message, link) !== true) this.#respondToUnknown(page, message);
         handlers.onChange();
       },
-      onRefused: (what, reason) => handlers.onRefused(what, reason),
+      onRejected: (what, reason) => handlers.onRejected(what, reason),
       onConnected: (page) => {
         if (this.#lastWords !== null) this.#remotes.get(page)?.circuit?.setLastWords(this.#lastWords);
         handlers.onConnected(page);
@@ -165,7 +165,7 @@ export class Mesh {
       onDisturbed: () => this.#signaling?.check(),
       onLost: (page) => this.#onLost(page),
       onChange: () => {
-        this.#switchboard.onConnections();
+        this.#router.onConnections();
         handlers.onChange();
       },
     };
@@ -196,7 +196,7 @@ export class Mesh {
    */
   send(page: string, message: object): boolean {
     const remote = this.#remotes.get(page);
-    return remote?.isConnected === true ? remote.send(message) : this.#switchboard.forward(page, message);
+    return remote?.isConnected === true ? remote.send(message) : this.#router.forward(page, message);
   }
 
   /** Whether a connected page understands messages that old releases do not know. */
@@ -239,7 +239,7 @@ export class Mesh {
   listedMembers(): (string | null)[] {
     const members = [...this.#listed]
       .filter((page) => this.#remotes.has(page))
-      .map((page) => this.#switchboard.memberOf(page));
+      .map((page) => this.#router.memberOf(page));
     return this.#rejoining === undefined ? members : [...members, null];
   }
 
@@ -253,18 +253,18 @@ export class Mesh {
   }
 
   /** All pages that `send` reaches. */
-  acquaintances(): readonly Acquaintance[] {
-    return this.#switchboard.acquaintances();
+  knownPeers(): readonly KnownPeer[] {
+    return this.#router.knownPeers();
   }
 
   /** What this tab's node says of the members. */
   setMembers(members: readonly KnownMember[], place: ObserverPlace): void {
-    if (this.#neighbourhood.setMembers(members, place)) this.#switchboard.update();
+    if (this.#neighbourhood.setMembers(members, place)) this.#router.update();
   }
 
   /** Whether another node hears a member to which this one needs no link. */
   isHeardByOthers(memberId: string): boolean {
-    return this.#switchboard.isHeardByOthers(memberId);
+    return this.#router.isHeardByOthers(memberId);
   }
 
   /** Handles the worker's report about a link. */
@@ -282,7 +282,7 @@ export class Mesh {
     removeEventListener('online', this.#onOnline);
     clearTimeout(this.#rejoining);
     this.#neighbourhood.close();
-    this.#switchboard.close();
+    this.#router.close();
     this.#signaling?.close();
     for (const connection of this.#carried) connection.close();
     for (const remote of this.#remotes.values()) remote.close();
@@ -341,13 +341,13 @@ export class Mesh {
         try {
           renewer?.offer(servers);
         } catch (error) {
-          this.handlers.onRefused('signaling', `the server’s ${messageOf(error)}`);
+          this.handlers.onRejected('signaling', `the server’s ${messageOf(error)}`);
         }
       },
-      onRefused: (code, reason) => {
+      onRejected: (code, reason) => {
         // Each limit of the relay has its own counter and warning.
         if (code !== 'no-such-peer')
-          this.handlers.onRefused(code.startsWith('relay-') ? code : 'signaling', reason);
+          this.handlers.onRejected(code.startsWith('relay-') ? code : 'signaling', reason);
       },
     });
   }
@@ -362,7 +362,7 @@ export class Mesh {
     // A page that connects to all others takes fewer.
     const limit = this.options.isWanted === undefined ? MAX_KNOWN_PAGES : MAX_PAGES;
     if (this.#remotes.size >= limit) {
-      this.handlers.onRefused('signaling', `more than ${limit} tabs`);
+      this.handlers.onRejected('signaling', `more than ${limit} tabs`);
       return null;
     }
     const remote = new Remote(page, this.#context);
@@ -422,7 +422,7 @@ export class Mesh {
   #onLost(page: string): void {
     if (this.#isClosed) return;
     this.#neighbourhood.forget(page);
-    this.#switchboard.onLost(page);
+    this.#router.onLost(page);
     // Some pages may have been known only through this one.
     for (const known of [...this.#remotes.keys()]) this.#forgetIfGone(known);
     this.#neighbourhood.review();
@@ -435,7 +435,7 @@ export class Mesh {
   #forgetIfGone(page: string): void {
     const remote = this.#remotes.get(page);
     if (remote === undefined || this.#listed.has(page) || remote.isLocal || remote.isConnected) return;
-    if (this.#switchboard.introductions.introducersOf(page).length === 0) this.#forget(remote);
+    if (this.#router.introductions.introducersOf(page).length === 0) this.#forget(remote);
   }
 
   #needs(page: string): boolean {
@@ -471,7 +471,7 @@ export class Mesh {
   /** Tabs that may pass a signal on to `page`: if possible those that are connected to it. */
   #relays(page: string): string[] {
     const heard = this.#heardPages().filter((other) => other !== page);
-    const introducers = this.#switchboard.introductions
+    const introducers = this.#router.introductions
       .introducersOf(page)
       .filter((other) => heard.includes(other));
     return introducers.length > 0 ? introducers : heard;
@@ -508,7 +508,7 @@ export class Mesh {
     this.#unsealing = this.#next(this.#unsealing, async () => {
       const message = parseSignal(await unseal(this.options.keys, { from, to: this.self }, payload));
       await this.options.renewer?.renew(); // this page may answer with a connection
-      if (message === null) this.handlers.onRefused('signal', `a signal from ${from} is forged or damaged`);
+      if (message === null) this.handlers.onRejected('signal', `a signal from ${from} is forged or damaged`);
       else this.#remote(from)?.onSignal(message);
     });
   }
@@ -516,7 +516,7 @@ export class Mesh {
   /** Runs `work` after `before`. A failure is reported and does not stop the queue. */
   async #next(before: Promise<void>, work: () => Promise<void>): Promise<void> {
     await before;
-    await work().catch((error: unknown) => this.handlers.onRefused('signal', messageOf(error)));
+    await work().catch((error: unknown) => this.handlers.onRejected('signal', messageOf(error)));
   }
 
   #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' }>): void {
@@ -525,23 +525,23 @@ export class Mesh {
         this.#onRelay(page, message);
         return;
       case 'pages':
-        this.#onIntroduced(this.#switchboard.onPages(page, message));
+        this.#onIntroduced(this.#router.onPages(page, message));
         return;
       case 'forward':
-        this.#switchboard.onForward(page, message);
+        this.#router.onForward(page, message);
         return;
       case 'spare':
         this.#neighbourhood.onSpare(page, message.isSpare);
         return;
       case 'unknown': {
         const why = `another tab runs an older release, which does not know “${message.what}”; reload that tab`;
-        this.handlers.onRefused('release', why);
+        this.handlers.onRejected('release', why);
         return;
       }
       case 'hello':
         this.#hangUpOlder(page, message.memberId);
         this.#neighbourhood.forget(page);
-        this.#switchboard.onGreeted(page);
+        this.#router.onGreeted(page);
         this.#neighbourhood.review();
         this.handlers.onGreeted?.(page, message.memberId);
         this.handlers.onChange();
@@ -549,7 +549,7 @@ export class Mesh {
   }
 
   /** Pages of releases that do not know the answer get none. */
-  #answerUnknown(page: string, message: object): void {
+  #respondToUnknown(page: string, message: object): void {
     const what = 'type' in message ? String(message.type).slice(0, 32) : '';
     if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });
   }

@@ -1,6 +1,6 @@
 import type { SignalData } from 'simple-peer';
 import * as v from 'valibot';
-import { FIRST_LEVEL, LEVEL } from '../../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../core/cluster-version.ts';
 import type { Capabilities } from '../../node/contract.ts';
 import { FRAME_VERSIONS } from '../../transport/framing.ts';
 
@@ -72,7 +72,7 @@ const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) =>
 /** A type of message, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
 export type Readable = ControlMessage['type'] | 'departures' | 'fork';
 /** What release 0.0.1 does not understand. */
-export const READS: readonly Readable[] = [
+export const CAPABILITIES: readonly Readable[] = [
   'part',
   'pages',
   'unknown',
@@ -84,9 +84,16 @@ export const READS: readonly Readable[] = [
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
-export const FIRST_READS: Capabilities = { level: FIRST_LEVEL, frames: FRAME_VERSIONS.oldest };
+export const FIRST_CAPABILITIES: Capabilities = {
+  level: FIRST_CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.oldest,
+};
 /** What this page's node reads. */
-export const OWN_READS: Capabilities = { level: LEVEL, frames: FRAME_VERSIONS.newest, observers: true };
+export const OWN_CAPABILITIES: Capabilities = {
+  level: CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.newest,
+  observers: true,
+};
 
 const SignalSchema = v.variant('type', [
   /** A part of one WebRTC handshake. The dialling side chooses the id `attempt`. */

@@ -96,10 +96,10 @@ export class Pairing {
     if (link.kind === 'secret' && link.secret !== this.keys.secret && code !== '')
       return { kind: 'elsewhere', fragment: fragmentWithOffer(link.secret, code) };
     const message = await readCode(this.keys, code);
-    if (message.kind === 'damaged' || message.kind === 'foreign') return refused(message.kind);
-    if (message.page === this.host.self) return refused('own');
+    if (message.kind === 'damaged' || message.kind === 'foreign') return rejected(message.kind);
+    if (message.page === this.host.self) return rejected('own');
     if (message.kind === 'answer') return this.#accept(message);
-    return message.endsAtMs + CLOCK_ERROR_MS < Date.now() ? refused('ended') : this.#answer(message);
+    return message.endsAtMs + CLOCK_ERROR_MS < Date.now() ? rejected('ended') : this.#answer(message);
   }
 
   async #createOffer(): Promise<Offer | null> {
@@ -115,14 +115,14 @@ export class Pairing {
   }
 
   async #answer({ page, endsAtMs, description }: MessageOf<'offer'>): Promise<Entered> {
-    if (!hasWebRtc()) return refused('offline');
+    if (!hasWebRtc()) return rejected('offline');
     this.#answering?.close();
     const handshake = this.#begin(false, page);
     const { connection, connected } = handshake;
     this.#answering = connection;
     connection.signal({ type: 'offer', sdp: toSdp(description, true) });
     const own = await describe(handshake);
-    if (own === null) return refused('offline');
+    if (own === null) return rejected('offline');
     const answer = {
       kind: 'answer',
       page: this.host.self,
@@ -134,14 +134,14 @@ export class Pairing {
 
   async #accept({ page, to, description }: MessageOf<'answer'>): Promise<Entered> {
     const offer = await this.#offer;
-    if (offer?.mark !== to) return refused('stale');
+    if (offer?.mark !== to) return rejected('stale');
     const { connection, connected } = offer.handshake;
     offer.handshake.page = page;
     connection.signal({ type: 'answer', sdp: toSdp(description, false) });
     const timer = setTimeout(() => connection.close(), CONNECT_TIMEOUT_MS);
     const isConnected = await connected;
     clearTimeout(timer);
-    return isConnected ? { kind: 'connected' } : refused('unreachable');
+    return isConnected ? { kind: 'connected' } : rejected('unreachable');
   }
 
   #begin(isOffer: boolean, page: string | null): Handshake {
@@ -161,7 +161,7 @@ export class Pairing {
   }
 }
 
-function refused(problem: CodeProblem): Entered {
+function rejected(problem: CodeProblem): Entered {
   return { kind: 'refused', problem };
 }
 

@@ -12,7 +12,7 @@ export interface LinkHost {
   addLocal(link: string, self: string, page: string): void;
   removeLink(link: string): void;
   /** The page at the other end has said what its node reads. */
-  setReads(link: string, reads: Capabilities): void;
+  setCapabilities(link: string, reads: Capabilities): void;
   /** Asks the member at the other end for an answer. If nothing comes soon, the worker reports the link as silent. */
   probeLink(link: string): void;
 }
@@ -28,7 +28,7 @@ export const WITHOUT_NODE: LinkHost = {
   addPort: () => null,
   addLocal: NOTHING,
   removeLink: NOTHING,
-  setReads: NOTHING,
+  setCapabilities: NOTHING,
   probeLink: NOTHING,
 };
 
@@ -61,7 +61,7 @@ export interface RemoteContext {
   /** A message that is not about connections. `link` belongs to the path that carried it. */
   onOther(page: string, message: object, link: string): void;
   /** `what` is the name of a counter. */
-  onRefused(what: string, reason: string): void;
+  onRejected(what: string, reason: string): void;
   /** A path has opened. It may replace another one. */
   onConnected(page: string): void;
   /** The network may have changed: a path gets no answers. */

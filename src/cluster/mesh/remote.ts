@@ -340,7 +340,7 @@ export class Remote {
       this.context.sendSignal(this.page, { type: 'signal', attempt: link, data });
     connection.onDisturbed = (isDisturbed) => this.#onDisturbed(link, isDisturbed);
     connection.onPermission = (state) => this.#onPermission(state);
-    connection.onRefused = (what, reason) => this.context.onRefused(what, reason);
+    connection.onRejected = (what, reason) => this.context.onRejected(what, reason);
     connection.onKind = () => this.context.onChange();
     this.#own(connection);
     connection.deliverEarly();

@@ -38,7 +38,7 @@ export interface SignalingHandlers {
   /** The server's STUN and TURN servers. Called before `onPeers`, and again before their credentials expire. */
   onIceServers(servers: RTCIceServer[]): void;
   /** The server sent an invalid message, or refused a request. */
-  onRefused(code: RefusalCode | 'unparsable', reason: string): void;
+  onRejected(code: RefusalCode | 'unparsable', reason: string): void;
 }
 
 /** Limits the time from dialling until the server confirms the join. */
@@ -59,9 +59,9 @@ export class SignalingClient {
   #isClosed = false;
   #pauseMs: number;
   #timer: ReturnType<typeof setTimeout> | null = null;
-  #lastRefusal: string | null = null;
+  #lastRejection: string | null = null;
   /** The server has refused the join. */
-  #refusal: 'full' | 'other' | null = null;
+  #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
   readonly #dialNow = (): void => this.#dialAtOnce();
 
@@ -121,8 +121,8 @@ export class SignalingClient {
     }
     socket.binaryType = 'arraybuffer';
     this.#socket = socket;
-    this.#lastRefusal = null;
-    this.#refusal = null;
+    this.#lastRejection = null;
+    this.#rejection = null;
     this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
     socket.addEventListener('open', () => {
       const { room, peer, relay } = this.options;
@@ -146,11 +146,11 @@ export class SignalingClient {
     this.#socket = null;
     this.#isJoined = false;
     if (this.#isClosed) return;
-    if (performance.now() < this.#handOverUntilMs && this.#refusal === null) {
+    if (performance.now() < this.#handOverUntilMs && this.#rejection === null) {
       this.handlers.onState({ state: 'connecting', detail: null });
     } else {
-      const why = this.#lastRefusal ?? `${this.options.url} does not answer`;
-      this.handlers.onState({ state: 'lost', detail: why, refusal: this.#refusal });
+      const why = this.#lastRejection ?? `${this.options.url} does not answer`;
+      this.handlers.onState({ state: 'lost', detail: why, refusal: this.#rejection });
     }
     this.#setTimer(this.#pauseMs, () => this.#dial());
     this.#pauseMs = Math.min(this.#pauseMs * 2, this.options.reconnectMs[1]);
@@ -165,7 +165,7 @@ export class SignalingClient {
     const parsed = parseServerMessage(typeof data === 'string' ? data : '');
     if (parsed.ok) this.#onMessage(parsed.message);
     // A newer server may say more than this page knows of.
-    else if (!parsed.isUnknown) this.handlers.onRefused('unparsable', parsed.reason);
+    else if (!parsed.isUnknown) this.handlers.onRejected('unparsable', parsed.reason);
   }
 
   #onMessage(message: ServerMessage): void {
@@ -196,17 +196,17 @@ export class SignalingClient {
         return;
       case 'refused':
         if (message.code === 'unknown-type') return;
-        this.#lastRefusal = message.reason;
+        this.#lastRejection = message.reason;
         if (message.code === 'shutting-down' && this.#isJoined) {
           this.#handOverUntilMs = performance.now() + HAND_OVER_MS;
           return;
         }
-        this.handlers.onRefused(message.code, message.reason);
+        this.handlers.onRejected(message.code, message.reason);
         // The server refused the join: the room is full, or there are too many rooms. It leaves the socket open, but
         // the socket is useless.
         if (!this.#isJoined) {
-          if (message.code === 'room-full') this.#refusal = 'full';
-          else if (message.code !== 'shutting-down') this.#refusal = 'other';
+          if (message.code === 'room-full') this.#rejection = 'full';
+          else if (message.code !== 'shutting-down') this.#rejection = 'other';
           this.#abandon();
         }
         return;
@@ -228,7 +228,7 @@ export class SignalingClient {
   #ping(timeoutMs: number): void {
     this.#send({ type: 'ping' });
     this.#setTimer(timeoutMs, () => {
-      this.#lastRefusal = 'the server has stopped answering';
+      this.#lastRejection = 'the server has stopped answering';
       this.#abandon();
     });
   }

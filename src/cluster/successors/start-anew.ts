@@ -63,8 +63,8 @@ export class FreshStart<V> {
     const joinsFork = choice === 'force' || (isForked && run.status?.hasQuorum === true);
     const known = choice === 'ignore' ? null : (successor ?? (joinsFork ? fork : null));
     if (known !== null) return this.#join(known, choice === 'force');
-    const refusal = whyNotStartAnew(run.status);
-    if (refusal !== null) throw invalid(refusal);
+    const rejection = whyNotStartAnew(run.status);
+    if (rejection !== null) throw invalid(rejection);
     try {
       const agreed = await (run.survivors?.agree(() => standIns.isSearching, choice !== 'ignore') ??
         run.bootstrapState());

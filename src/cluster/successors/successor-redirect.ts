@@ -12,7 +12,7 @@ const MAX_PREDECESSORS = 3;
 
 const NOTHING = (): void => undefined;
 
-interface SignpostDeps {
+interface SuccessorRedirectDeps {
   readonly platform: Platform;
   readonly network: NetworkOptions;
   readonly app: string | null;
@@ -28,17 +28,17 @@ interface Sign {
 }
 
 /** Tells the tabs of a cluster's predecessor and of its fork that this cluster has a quorum (docs/decisions/0030). */
-export class Signposts {
-  readonly #inPredecessor: Signpost;
-  readonly #inFork: Signpost;
+export class SuccessorRedirects {
+  readonly #inPredecessor: SuccessorRedirect;
+  readonly #inFork: SuccessorRedirect;
 
   /** `onFork`: a predecessor turns out to have a second successor. */
   constructor(
-    private readonly deps: SignpostDeps,
+    private readonly deps: SuccessorRedirectDeps,
     private readonly onFork: (twin: string) => void,
   ) {
-    this.#inPredecessor = new Signpost(deps);
-    this.#inFork = new Signpost(deps);
+    this.#inPredecessor = new SuccessorRedirect(deps);
+    this.#inFork = new SuccessorRedirect(deps);
   }
 
   /** `keys` are those of this tab's cluster. Null: this tab tells nothing. */
@@ -78,12 +78,12 @@ export class Signposts {
 }
 
 /** Stays in the signaling room of another cluster, without a node, and sends one message to each page there. */
-class Signpost {
+class SuccessorRedirect {
   #sign: Sign | null = null;
   #mesh: PageMesh | null = null;
-  #next: Signpost | null = null;
+  #next: SuccessorRedirect | null = null;
 
-  constructor(private readonly deps: SignpostDeps) {}
+  constructor(private readonly deps: SuccessorRedirectDeps) {}
 
   show(sign: Sign | null): void {
     if (sign?.room === this.#sign?.room) return;
@@ -112,7 +112,7 @@ class Signpost {
       {
         onChange: NOTHING,
         onSignaling: NOTHING,
-        onRefused: NOTHING,
+        onRejected: NOTHING,
         onConnected: greet,
         onGreeted: greet,
         onMessage: (_page, value) => {
@@ -123,6 +123,6 @@ class Signpost {
       },
     );
     this.#mesh = mesh;
-    (this.#next ??= new Signpost(this.deps)).show(sign.next?.(keys) ?? null);
+    (this.#next ??= new SuccessorRedirect(this.deps)).show(sign.next?.(keys) ?? null);
   }
 }

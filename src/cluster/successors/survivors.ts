@@ -5,7 +5,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
 import type { PageMesh } from '../platform.ts';
 import {
-  COPY_PART_BYTES,
+  COPY_CHUNK_BYTES,
   tell,
   tellAll,
   type DepartureMessage,
@@ -32,7 +32,7 @@ const PART_MS = 30_000;
 /** News that returns to a tab within this time is an echo. */
 const ECHO_MS = 10_000;
 
-const NO_ANSWER = 'The tab with the newest data does not answer. Try again.';
+const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
 
 interface SurvivorsDeps {
   readonly clock: Clock;
@@ -43,7 +43,7 @@ interface SurvivorsDeps {
   };
 }
 
-type Answer = readonly [page: string, answer: MessageOf<'survivor'>];
+type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
 /** Lets the tabs that are left of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030). */
 export class Survivors {
@@ -56,7 +56,7 @@ export class Survivors {
   #toldFork: boolean | null = null;
   /** When this tab passed on each recent message. */
   readonly #passedOn = new Map<string, number>();
-  readonly #answers = new Map<string, MessageOf<'survivor'>>();
+  readonly #responses = new Map<string, MessageOf<'survivor'>>();
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
   /** The copy that another tab is fetching. */
   #offered: { readonly page: string; readonly state: BootstrapState | null } | null = null;
@@ -86,10 +86,10 @@ export class Survivors {
   onMessage(page: string, message: Exclude<DepartureMessage, { type: 'presence' | 'goodbye' }>): void {
     switch (message.type) {
       case 'survey':
-        void this.#answer(page);
+        void this.#respond(page);
         return;
       case 'survivor':
-        this.#answers.set(page, message);
+        this.#responses.set(page, message);
         return;
       case 'copy-request':
         void this.#offer(page, message.offset);
@@ -178,11 +178,11 @@ export class Survivors {
     }
     const stored = run.status?.voting?.siblings?.stored ?? [];
     const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
-    const answers = await this.#survey(siblings.map(({ page }) => page));
-    const ends = [logEndOf(run.status), ...answers.map(([, answer]) => answer)];
+    const responses = await this.#survey(siblings.map(({ page }) => page));
+    const ends = [logEndOf(run.status), ...responses.map(([, response]) => response)];
     if (ends.every((each) => compareLogs(each, end) <= 0)) return null;
-    const state = await this.#newestCopy(answers);
-    if (state === null || state === 'later') throw new Error(NO_ANSWER);
+    const state = await this.#newestCopy(responses);
+    if (state === null || state === 'later') throw new Error(NO_RESPONSE);
     return state;
   }
 
@@ -197,43 +197,43 @@ export class Survivors {
   async #waitAsSurvivor(timeoutMs: number, holds: () => boolean): Promise<void> {
     const { run } = this.deps;
     await this.#wait(timeoutMs, () => whyNotStartAnew(run.status) !== null || holds());
-    const refusal = whyNotStartAnew(run.status);
-    if (refusal !== null) throw invalid(refusal);
+    const rejection = whyNotStartAnew(run.status);
+    if (rejection !== null) throw invalid(rejection);
   }
 
   /** `later`: another tab goes first, or the tab with the newest copy has left. */
   async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
-    const answers = await this.#survey(this.deps.mesh.connectedPages());
-    if (answers.some(([, { hasQuorum }]) => hasQuorum))
+    const responses = await this.#survey(this.deps.mesh.connectedPages());
+    if (responses.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
-    if (answers.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
+    if (responses.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
     this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
-    return this.#stage === 'idle' ? 'later' : this.#newestCopy(answers);
+    return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
 
-  async #survey(pages: readonly string[]): Promise<Answer[]> {
+  async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
-    this.#answers.clear();
+    this.#responses.clear();
     const asked = pages.filter((page) => tell(mesh, page, { type: 'survey' }));
     await run.refresh();
     const isDone = (page: string): boolean =>
-      this.#answers.has(page) || !mesh.connectedPages().includes(page);
+      this.#responses.has(page) || !mesh.connectedPages().includes(page);
     await this.#wait(SURVEY_MS, () => asked.every(isDone));
-    return [...this.#answers];
+    return [...this.#responses];
   }
 
   /** `later`: the tab with the newest copy has left. */
-  async #newestCopy(answers: readonly Answer[]): Promise<BootstrapState | null | 'later'> {
+  async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
     const { run } = this.deps;
-    const [newest] = answers.toSorted(([, one], [, other]) => compareLogs(other, one));
+    const [newest] = responses.toSorted(([, one], [, other]) => compareLogs(other, one));
     if (newest === undefined || compareLogs(newest[1], logEndOf(run.status)) <= 0)
       return run.bootstrapState();
     return (await this.#fetch(newest[0])) ?? 'later';
   }
 
   /** Of two tabs that ask at the same time, the one with the lower page id goes first. */
-  async #answer(page: string): Promise<void> {
+  async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;
     const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);
     if (!isAhead) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
@@ -251,11 +251,11 @@ export class Survivors {
     const { index, term, timeMs, bytes } = part;
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
     for (let offset = 0; part !== null; part = await this.#request(page, offset)) {
-      const piece = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
-      if (piece?.length !== Math.min(COPY_PART_BYTES, bytes - offset))
+      const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
+      if (chunk?.length !== Math.min(COPY_CHUNK_BYTES, bytes - offset))
         throw new Error('The tab with the newest data could not send it. Try again.');
-      data.set(piece, offset);
-      offset += piece.length;
+      data.set(chunk, offset);
+      offset += chunk.length;
       if (offset === bytes) return { index, term, timeMs, data, registers: [] };
     }
     return null;
@@ -270,15 +270,15 @@ export class Survivors {
     tell(mesh, page, { type: 'copy-request', offset });
     await this.#wait(PART_MS, () => take() !== null || hasLeft());
     if (hasLeft()) return null;
-    return take() ?? Promise.reject(new Error(NO_ANSWER));
+    return take() ?? Promise.reject(new Error(NO_RESPONSE));
   }
 
   async #offer(page: string, offset: number): Promise<void> {
     if (offset === 0) this.#offered = { page, state: await this.deps.run.bootstrapState() };
     const state = this.#offered?.page === page ? this.#offered.state : null;
     const { index = 0, term = 0, timeMs = 0, data = new Uint8Array() } = state ?? {};
-    const text = toBase64Url(data.subarray(offset, offset + COPY_PART_BYTES));
+    const text = toBase64Url(data.subarray(offset, offset + COPY_CHUNK_BYTES));
     tell(this.deps.mesh, page, { type: 'copy-part', index, term, timeMs, bytes: data.length, offset, text });
-    if (offset + COPY_PART_BYTES >= data.length) this.#offered = null;
+    if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered = null;
   }
 }

@@ -1,4 +1,4 @@
-import type { Wish } from '../../runtime/departures/placement.ts';
+import type { DepartureIntent } from '../../runtime/departures/placement.ts';
 import type { DepartureHint, NodeStatus, VotingStatus } from '../../node/contract.ts';
 import { MAX_PAGES } from '../mesh/messages.ts';
 import type { PageMesh, Platform } from '../platform.ts';
@@ -36,14 +36,14 @@ export class Announcements {
 
   constructor(
     private readonly deps: AnnouncementsDeps,
-    private wish: Wish,
+    private wish: DepartureIntent,
   ) {
     this.#openedAt = deps.platform.clock.now();
     this.#watchStoredLease(deps.member);
     deps.mesh.setLastWords(this.#goodbye());
   }
 
-  setWish(wish: Wish): void {
+  setWish(wish: DepartureIntent): void {
     this.wish = wish;
     this.#announce();
   }
@@ -96,7 +96,7 @@ export class Announcements {
     const connected = new Set(this.deps.mesh.connectedPages());
     for (const pages of [this.#logs, this.#withQuorum])
       for (const page of pages.keys()) if (!connected.has(page)) pages.delete(page);
-    for (const { page, memberId, isLocal } of this.deps.mesh.acquaintances())
+    for (const { page, memberId, isLocal } of this.deps.mesh.knownPeers())
       if (isLocal && memberId !== null) this.#watch(page, memberId);
   }
 

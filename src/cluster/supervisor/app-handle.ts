@@ -174,7 +174,7 @@ export class AppHandle extends NodeHandle {
       onGreeted: greet,
       onMessage: (page, value) => {
         const message = parseDeparture(value);
-        if (message === 'damaged') this.onRefused('control', `a control message of ${page} does not parse`);
+        if (message === 'damaged') this.onRejected('control', `a control message of ${page} does not parse`);
         else if (message !== 'unknown') this.#onMessage(page, message);
         return message !== 'unknown';
       },

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import { WISHES } from '../../runtime/departures/placement.ts';
+import { DEPARTURE_INTENTS } from '../../runtime/departures/placement.ts';
 import { Id, MAX_PAGES } from '../mesh/messages.ts';
 import type { PageMesh } from '../platform.ts';
 
 /** The most bytes of a state that one message carries. */
-export const COPY_PART_BYTES = 192 * 1024;
+export const COPY_CHUNK_BYTES = 192 * 1024;
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Members = v.pipe(v.array(Id), v.maxLength(MAX_PAGES));
@@ -26,7 +26,12 @@ const DepartureSchema = v.variant('type', [
   v.object({
     type: v.literal('presence'),
     member: Id,
-    presence: v.object({ wish: v.picklist(WISHES), ageMs: Count, stored: Members, closed: Members }),
+    presence: v.object({
+      wish: v.picklist(DEPARTURE_INTENTS),
+      ageMs: Count,
+      stored: Members,
+      closed: Members,
+    }),
     log: v.nullish(v.object({ ...LOG_END, ballot: Ballot }), null),
   }),
   /**
@@ -49,7 +54,7 @@ const DepartureSchema = v.variant('type', [
   v.object({
     type: v.literal('copy-part'),
     ...{ index: Count, term: Count, timeMs: Count, bytes: Count, offset: Count },
-    text: v.pipe(v.string(), v.maxLength(2 * COPY_PART_BYTES)),
+    text: v.pipe(v.string(), v.maxLength(2 * COPY_CHUNK_BYTES)),
   }),
   /**
    * A tab has started anew from the copy `base`, and this is the secret of the new cluster. `isLive`: the sender is a

@@ -33,7 +33,7 @@ export class NodeCalls<A extends object> {
 
   end(): void {
     this.hasEnded = true;
-    for (const refuse of this.#waiting) refuse(new NodeGone());
+    for (const reject of this.#waiting) reject(new NodeGone());
     this.#waiting.clear();
   }
 

@@ -16,7 +16,7 @@ import type { IceServers } from '../mesh/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
-import type { Acquaintance } from '../mesh/control-router.ts';
+import type { KnownPeer } from '../mesh/control-router.ts';
 import type { SignalingState } from '../mesh/signaling-client.ts';
 import { NodeCalls, NodeGone, nullIfGone } from './node-calls.ts';
 import { RELOAD, type NodeWorker, type PageMesh, type Platform } from '../platform.ts';
@@ -150,7 +150,7 @@ export class NodeHandle<
   #reported: S | null = null;
   #reportNumber = 0;
   /** The pages that were known when `status` was made. */
-  #acquaintances: readonly Acquaintance[] = [];
+  #knownPeers: readonly KnownPeer[] = [];
   #hasFollowed = false;
   #hasLed = false;
   #isEnding = false;
@@ -263,10 +263,10 @@ export class NodeHandle<
   }
 
   /** The node's answer; null where none comes in time. */
-  async within<T>(timeoutMs: number, answer: Promise<T>): Promise<T | null> {
+  async within<T>(timeoutMs: number, response: Promise<T>): Promise<T | null> {
     return new Promise((resolve, reject) => {
       const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
-      void answer.then(resolve, reject).finally(cancel);
+      void response.then(resolve, reject).finally(cancel);
     });
   }
 
@@ -280,8 +280,8 @@ export class NodeHandle<
     if (!this.hasNode && !wipe) return null;
     const ending = (wipe ? this.#calls.node.wipe() : this.#calls.node.stop()).then(() => true);
     try {
-      const answer = await this.within(END_TIMEOUT_MS, ending);
-      return answer === null ? 'the node did not answer.' : null;
+      const response = await this.within(END_TIMEOUT_MS, ending);
+      return response === null ? 'the node did not answer.' : null;
     } catch (error) {
       return messageOf(error);
     } finally {
@@ -329,7 +329,7 @@ export class NodeHandle<
   }
 
   /** A node that stopped on a full disk begins again once there is room. */
-  #startInRoom(): void {
+  #startWithSpace(): void {
     this.stoppedReason = null;
     this.stop({ reason: 'The browser has space again.', canRestart: true, isResolved: true, advice: RELOAD });
   }
@@ -343,7 +343,7 @@ export class NodeHandle<
   }
 
   /** Counts what was refused, and tells the person of the first of each kind. */
-  onRefused(what: string, reason: string): void {
+  onRejected(what: string, reason: string): void {
     const counter = `refused-${what}`;
     const count = (this.counters.get(counter) ?? 0) + 1;
     this.counters.set(counter, count);
@@ -360,7 +360,7 @@ export class NodeHandle<
   #noteReach(): void {
     const [status, mesh] = [this.#reported, this.#mesh];
     if (status === null) return;
-    this.#acquaintances = mesh?.acquaintances() ?? [];
+    this.#knownPeers = mesh?.knownPeers() ?? [];
     const members = status.members.map((member) => {
       const reachable = member.reachable || mesh?.isHeardByOthers(member.id) === true;
       return reachable === member.reachable ? member : { ...member, reachable };
@@ -378,7 +378,7 @@ export class NodeHandle<
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
     // The page has stopped the node itself, which is no news for the user.
     if (this.#isEnding && status.stoppedReason !== null && !status.removed) return;
-    const hadNoRoom = this.status?.room === 'short';
+    const wasOutOfSpace = this.status?.room === 'short';
     this.#reported = status;
     const { members, isFull, parent, joinRefusal } = status;
     this.#mesh?.setMembers(members, { isFull, parent, isRefused: joinRefusal !== null });
@@ -393,7 +393,7 @@ export class NodeHandle<
     }
     if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {
-      if (hadNoRoom && status.room !== 'short') this.#startInRoom();
+      if (wasOutOfSpace && status.room !== 'short') this.#startWithSpace();
       else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
     }
     for (const notice of notices) this.options.onNotice(notice);
@@ -411,7 +411,7 @@ export class NodeHandle<
       this.#linkHost(),
       {
         onChange: () => {
-          if (mesh.acquaintances() !== this.#acquaintances) this.#noteReach();
+          if (mesh.knownPeers() !== this.#knownPeers) this.#noteReach();
           this.messages?.onPeers();
           this.onChange();
         },
@@ -420,7 +420,7 @@ export class NodeHandle<
         onGreeted: (page, member) => this.messages?.onGreeted(page, member),
         onMessage: (page, message, link) =>
           this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
-        onRefused: (what, reason) => this.onRefused(what, reason),
+        onRejected: (what, reason) => this.onRejected(what, reason),
       },
     );
     if (signalingUrl === null) this.signaling = { state: 'none' };
@@ -434,7 +434,7 @@ export class NodeHandle<
       addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
       addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),
       removeLink: (link) => this.command({ type: 'remove', link }),
-      setReads: (link, reads) => this.command({ type: 'reads', link, reads }),
+      setCapabilities: (link, reads) => this.command({ type: 'reads', link, reads }),
       probeLink: (link) => this.command({ type: 'probe', link }),
     };
   }

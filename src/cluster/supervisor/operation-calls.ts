@@ -1,9 +1,9 @@
 import { Reader } from '../../core/bytes.ts';
 import { IntegerMap } from '../../core/integer-map.ts';
 import type { Failure } from '../../runtime/results.ts';
-import { writtenTogether } from '../../transport/batch-writer.ts';
+import { createBatchWriter } from '../../transport/batch-writer.ts';
 import type { CallOf, OperationName, ResultOf, NodeEvent, PageRequest } from '../../node/contract.ts';
-import { readAnswer, writeCall } from '../../node/operation-codec.ts';
+import { readResponse, writeCall } from '../../node/operation-codec.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 /** The worker keeps time itself; if even that does not answer, the page gives up a little later. */
@@ -38,7 +38,7 @@ export class OperationCalls {
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
   readonly #pending = new IntegerMap<Pending>();
-  readonly #write = writtenTogether((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
+  readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
   #sweeping: (() => void) | null = null;
 
@@ -48,7 +48,7 @@ export class OperationCalls {
   ) {
     port.onmessage = ({ data }: MessageEvent<Uint8Array | NodeEvent>) => {
       if (!('type' in data)) {
-        this.#onAnswers(data);
+        this.#onResponses(data);
         return;
       }
       if (data.type === 'lease') this.onLease(data.session);
@@ -84,15 +84,15 @@ export class OperationCalls {
     this.#sweeping?.();
   }
 
-  #onAnswers(bytes: Uint8Array): void {
+  #onResponses(bytes: Uint8Array): void {
     const reader = new Reader(bytes);
     while (!reader.isAtEnd) {
       const id = reader.integer();
-      const answer = readAnswer(reader);
+      const response = readResponse(reader);
       const pending = this.#pending.get(id);
       this.#pending.delete(id);
-      if (answer instanceof Error) pending?.reject(answer);
-      else pending?.resolve(answer as never);
+      if (response instanceof Error) pending?.reject(response);
+      else pending?.resolve(response as never);
     }
   }
 

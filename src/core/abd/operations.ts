@@ -15,7 +15,7 @@ import type { RegisterRules } from './rules.ts';
  * An operation in progress. In the first phase it asks a majority of the replicas what they hold. In the second phase
  * it has a majority store a value.
  */
-export interface UnderWay {
+export interface InFlight {
   readonly request: RequestId;
   readonly operation: RegisterOperation;
   /** The epoch whose replicas it asks. 0: it waits for the first epoch. */
@@ -28,7 +28,7 @@ export interface UnderWay {
 
 export interface OperationsImage {
   readonly epoch: Epoch | null;
-  readonly underWay: readonly UnderWay[];
+  readonly underWay: readonly InFlight[];
 }
 
 type Outgoing = Omit<RegisterQuery, 'from' | 'to'> | Omit<RegisterStore, 'from' | 'to'>;
@@ -42,7 +42,7 @@ interface Deps {
  * The reads and writes that this member runs. Their number is limited. Each ends with its result or at its deadline.
  */
 export class Operations {
-  readonly #underWay = new IntegerMap<UnderWay>();
+  readonly #inFlight = new IntegerMap<InFlight>();
   #epoch: Epoch | null = null;
 
   constructor(
@@ -52,33 +52,33 @@ export class Operations {
   ) {}
 
   get count(): number {
-    return this.#underWay.size;
+    return this.#inFlight.size;
   }
 
   image(): OperationsImage {
-    const underWay = [...this.#underWay].map(([, one]) => ({ ...one, answers: new Map(one.answers) }));
-    return { epoch: this.#epoch, underWay };
+    const inFlight = [...this.#inFlight].map(([, one]) => ({ ...one, answers: new Map(one.answers) }));
+    return { epoch: this.#epoch, underWay: inFlight };
   }
 
   restore({ epoch, underWay }: OperationsImage): void {
     this.#epoch = epoch;
-    for (const one of underWay) this.#underWay.set(one.request, { ...one, answers: new Map(one.answers) });
+    for (const one of underWay) this.#inFlight.set(one.request, { ...one, answers: new Map(one.answers) });
   }
 
   begin(request: RequestId, operation: RegisterOperation): void {
-    if (this.#underWay.size >= this.options.maxOperations) {
+    if (this.#inFlight.size >= this.options.maxOperations) {
       const reason = `This node already has ${this.options.maxOperations} operations in progress. Try again later.`;
       this.deps.reply(request, { outcome: 'failed', code: 'overloaded', reason });
       return;
     }
-    const started: UnderWay = {
+    const started: InFlight = {
       request,
       operation,
       epoch: this.#epoch?.number ?? 0,
       answers: new Map(),
       stored: null,
     };
-    this.#underWay.set(request, started);
+    this.#inFlight.set(request, started);
     this.#ask(started);
   }
 
@@ -88,23 +88,23 @@ export class Operations {
    */
   moveTo(epoch: Epoch): void {
     this.#epoch = epoch;
-    for (const [, underWay] of this.#underWay) {
-      underWay.epoch = epoch.number;
-      underWay.answers = new Map();
-      underWay.stored = this.rules.carriedOver(underWay.stored);
-      this.#ask(underWay);
+    for (const [, inFlight] of this.#inFlight) {
+      inFlight.epoch = epoch.number;
+      inFlight.answers = new Map();
+      inFlight.stored = this.rules.carriedOver(inFlight.stored);
+      this.#ask(inFlight);
     }
   }
 
   resend(): void {
-    for (const [, underWay] of this.#underWay) this.#ask(underWay);
+    for (const [, inFlight] of this.#inFlight) this.#ask(inFlight);
   }
 
   expire(request: RequestId): void {
-    const underWay = this.#underWay.get(request);
-    if (underWay === undefined) return;
-    const isWrite = underWay.operation.kind === 'write';
-    const isUnknown = isWrite && this.rules.isUncertain(underWay.stored !== null);
+    const inFlight = this.#inFlight.get(request);
+    if (inFlight === undefined) return;
+    const isWrite = inFlight.operation.kind === 'write';
+    const isUnknown = isWrite && this.rules.isUncertain(inFlight.stored !== null);
     const why =
       this.#epoch === null
         ? 'This node does not know a replica set yet.'
@@ -112,19 +112,19 @@ export class Operations {
     const reason = isUnknown
       ? `${why} The write may have happened, or may still happen.`
       : `${why} ${isWrite ? 'Nothing was written.' : 'Nothing was read.'}`;
-    this.#finish(underWay, { outcome: isUnknown ? 'unknown' : 'failed', code: 'timed-out', reason });
+    this.#finish(inFlight, { outcome: isUnknown ? 'unknown' : 'failed', code: 'timed-out', reason });
   }
 
   onResponse(message: RegisterQueryResponse | RegisterStoreResponse): void {
-    const underWay = this.#underWay.get(message.operation);
-    if (underWay?.epoch !== message.epoch) return;
+    const inFlight = this.#inFlight.get(message.operation);
+    if (inFlight?.epoch !== message.epoch) return;
     const isQuery = message.type === 'registerQueryResponse';
-    if (isQuery !== (underWay.stored === null) || !this.#replicas.includes(message.from)) return;
-    const { answers } = underWay;
-    answers.set(this.rules.nameOfAnswer(message.from, answers.size), isQuery ? message.held : null);
+    if (isQuery !== (inFlight.stored === null) || !this.#replicas.includes(message.from)) return;
+    const { answers } = inFlight;
+    answers.set(this.rules.nameOfResponse(message.from, answers.size), isQuery ? message.held : null);
     if (answers.size < this.#quorum) return;
-    if (isQuery) this.#onFound(underWay);
-    else this.#succeed(underWay, underWay.stored);
+    if (isQuery) this.#onFound(inFlight);
+    else this.#succeed(inFlight, inFlight.stored);
   }
 
   get #replicas(): readonly MemberId[] {
@@ -136,7 +136,7 @@ export class Operations {
   }
 
   /** Asks all replicas that have not answered yet. */
-  #ask({ request, operation, epoch, answers, stored }: UnderWay): void {
+  #ask({ request, operation, epoch, answers, stored }: InFlight): void {
     const { key } = operation;
     for (const replica of this.#replicas) {
       if (answers.has(replica)) continue;
@@ -146,8 +146,8 @@ export class Operations {
     }
   }
 
-  #onFound(underWay: UnderWay): void {
-    const { operation, request, answers } = underWay;
+  #onFound(inFlight: InFlight): void {
+    const { operation, request, answers } = inFlight;
     const found = [...answers.values()].filter((held) => held !== null);
     const latest = found.reduce<Found | null>(
       (best, held) => (best === null || compareTags(held.tag, best.tag) > 0 ? held : best),
@@ -155,27 +155,27 @@ export class Operations {
     );
     if (operation.kind === 'write') {
       const tag = this.rules.nextTag(latest?.tag ?? null, this.options.id, request);
-      this.#store(underWay, { tag, value: operation.value });
+      this.#store(inFlight, { tag, value: operation.value });
       return;
     }
     const holders = found.filter(({ tag }) => latest !== null && compareTags(tag, latest.tag) === 0).length;
-    if (latest !== null && this.rules.writesBack(holders, this.#quorum)) this.#store(underWay, latest);
-    else this.#succeed(underWay, latest);
+    if (latest !== null && this.rules.writesBack(holders, this.#quorum)) this.#store(inFlight, latest);
+    else this.#succeed(inFlight, latest);
   }
 
-  #store(underWay: UnderWay, stored: Found): void {
-    underWay.stored = stored;
-    underWay.answers = new Map();
-    this.#ask(underWay);
+  #store(inFlight: InFlight, stored: Found): void {
+    inFlight.stored = stored;
+    inFlight.answers = new Map();
+    this.#ask(inFlight);
   }
 
-  #succeed(underWay: UnderWay, held: Found | null): void {
-    const { epoch } = underWay;
-    this.#finish(underWay, { outcome: 'ok', value: held?.value ?? null, tag: held?.tag ?? null, epoch });
+  #succeed(inFlight: InFlight, held: Found | null): void {
+    const { epoch } = inFlight;
+    this.#finish(inFlight, { outcome: 'ok', value: held?.value ?? null, tag: held?.tag ?? null, epoch });
   }
 
-  #finish({ request }: UnderWay, result: RegisterResult): void {
-    this.#underWay.delete(request);
+  #finish({ request }: InFlight, result: RegisterResult): void {
+    this.#inFlight.delete(request);
     this.deps.reply(request, result);
   }
 }

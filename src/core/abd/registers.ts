@@ -190,15 +190,15 @@ export class Registers {
     if (!this.rules.serves(epoch, this.#state)) return;
     const found = this.#held.get(key);
     const held = found === undefined ? null : { tag: found.tag, value: found.value };
-    const answer = { type: 'registerQueryResponse', epoch, operation, held } as const;
-    this.#answer(from, answer, found?.sequence ?? 0);
+    const response = { type: 'registerQueryResponse', epoch, operation, held } as const;
+    this.#respond(from, response, found?.sequence ?? 0);
   }
 
   #onStore({ from, epoch, operation, register }: RegisterStore): void {
     if (!this.rules.serves(epoch, this.#state)) return;
     this.#hold(register);
     const sequence = this.#held.get(register.key)?.sequence ?? 0;
-    this.#answer(from, { type: 'registerStoreResponse', epoch, operation }, sequence);
+    this.#respond(from, { type: 'registerStoreResponse', epoch, operation }, sequence);
   }
 
   /** Keeps `register` if it is later than what is held of its key. */
@@ -216,13 +216,13 @@ export class Registers {
     this.#held.set(held.key, held);
   }
 
-  #answer(
+  #respond(
     to: MemberId,
     message: Omit<RegisterQueryResponse, 'from' | 'to'> | Omit<RegisterStoreResponse, 'from' | 'to'>,
     sequence: number,
   ): void {
-    const answer = { ...message, from: this.options.id, to } as RegisterMessage;
-    this.#send(answer, this.rules.awaits(Math.max(sequence, this.#stateSequence), message.type));
+    const response = { ...message, from: this.options.id, to } as RegisterMessage;
+    this.#send(response, this.rules.awaits(Math.max(sequence, this.#stateSequence), message.type));
   }
 
   // ── Epochs ────────────────────────────────────────────────────────────────────────────────────

@@ -31,7 +31,7 @@ export interface RegisterRules {
    * The name under which an answer counts, so that all answers of one replica count as one. `answers` is the number
    * of answers so far.
    */
-  nameOfAnswer(from: MemberId, answers: number): string;
+  nameOfResponse(from: MemberId, responses: number): string;
   /** What an operation stores in the next epoch, if it had begun to store: the same value under the same tag. */
   carriedOver(stored: Found | null): Found | null;
   /** Whether a write that timed out may have been stored, or may still be. */
@@ -47,7 +47,7 @@ export const REGISTER_RULES: RegisterRules = {
   serves: (epoch, { ready, sealed }) => epoch === ready && epoch > sealed,
   sealedOnTransfer: (sealed, ended) => Math.max(sealed, ended),
   transferQuorum: handoverQuorumOf,
-  nameOfAnswer: (from) => from,
+  nameOfResponse: (from) => from,
   carriedOver: (stored) => stored,
   isUncertain: (hasStored) => hasStored,
 };

@@ -18,7 +18,7 @@ const MIN_KEPT_SHARE = 1 / 5;
  * depends on its keys, not on its place. So items that have not changed are in the same pieces as in the snapshot before,
  * whatever has changed in front of them.
  */
-export function* itemPieces(
+export function* itemChunks(
   writer: Writer,
   { blocks, size, firstRevision }: TableView,
   hasRevisions: boolean,
@@ -42,7 +42,7 @@ export function* itemPieces(
       const begin = writer.length;
       if (areRecordsFinal) writer.raw(block.record(slot));
       else writeRecord(writer, key, readItem(block.reader(slot), firstRevision), hasRevisions);
-      if (!isPieceEnd(key, writer.length - begin, writer.length, pieceBytes)) continue;
+      if (!isChunkEnd(key, writer.length - begin, writer.length, pieceBytes)) continue;
       yield writer.finish();
       writer.clear();
     }
@@ -62,7 +62,7 @@ export function* followedBy(
  * Whether a piece of `length` bytes ends after this record. A large record may end even a short piece. Otherwise all pieces
  * would have the same number of such records, and one deleted key would shift all that follow.
  */
-function isPieceEnd(key: string, recordBytes: number, length: number, pieceBytes: number): boolean {
+function isChunkEnd(key: string, recordBytes: number, length: number, pieceBytes: number): boolean {
   if (length >= 2 * pieceBytes) return true;
   const isLarge = recordBytes > Math.max(MAX_PACKED_BYTES, pieceBytes / 8);
   if (!isLarge && length < pieceBytes / 2) return false;
@@ -83,7 +83,8 @@ export class ArrivingItems {
     this.#left ??= reader.whole(() => reader.integer());
     if (this.#left === null) return;
     if (this.#left > MAX_KEYS) throw new DecodeError(`${this.#left} items, but the limit is ${MAX_KEYS}`);
-    const readOne = (): true => (this.hasRevisions ? this.#readRecord(reader) : this.#readFirstLevel(reader));
+    const readOne = (): true =>
+      this.hasRevisions ? this.#readRecord(reader) : this.#readFirstVersion(reader);
     while (this.#left > 0 && !reader.isAtEnd && reader.whole(readOne) !== null) this.#left -= 1;
   }
 
@@ -103,7 +104,7 @@ export class ArrivingItems {
     return true;
   }
 
-  #readFirstLevel(reader: Reader): true {
+  #readFirstVersion(reader: Reader): true {
     const [key, value] = [readKey(reader), reader.text(MAX_TEXT_BYTES)];
     this.items.set(key, { value, created: 0, modified: 0, version: 0, owner: 0 });
     return true;

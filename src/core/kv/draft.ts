@@ -2,12 +2,12 @@ import type { Instruction } from './instruction.ts';
 import type { ItemTable } from './item-table.ts';
 import { isSameJson } from './json-equality.ts';
 import type { LockTable } from './locks.ts';
-import type { Refusal } from './transaction.ts';
+import type { Rejection } from './transaction.ts';
 
 /** What a machine knows of the entry that it applies. */
 export interface EntryContext {
   /** The cluster's. */
-  readonly level: number;
+  readonly clusterVersion: number;
   /** The index of the entry. */
   readonly revision: number;
   hasSession(id: number): boolean;
@@ -39,7 +39,7 @@ export class Draft {
   ) {}
 
   /** Returns why the instruction is refused. Null: it is not. */
-  add(instruction: Exclude<Instruction, { op: 'ELSE' }>): Refusal | null {
+  add(instruction: Exclude<Instruction, { op: 'ELSE' }>): Rejection | null {
     const { key } = instruction;
     switch (instruction.op) {
       case 'ASSERT': {
@@ -52,9 +52,9 @@ export class Draft {
         return { applied: false, key, expected: instruction.val, actual };
       }
       case 'ASSERT_REVISION':
-        return refusal(key, 'revision', instruction.revision, this.#revisionOf(key));
+        return rejection(key, 'revision', instruction.revision, this.#revisionOf(key));
       case 'ASSERT_VERSION':
-        return refusal(key, 'version', instruction.version, this.#versionOf(key));
+        return rejection(key, 'version', instruction.version, this.#versionOf(key));
       case 'ASSERT_LOCK':
         if (this.state.locks.isHeld(key, instruction.token)) return null;
         return { applied: false, key, measure: 'lock', actual: this.state.locks.queueOf(key)[0]?.token ?? 0 };
@@ -67,11 +67,11 @@ export class Draft {
         return null;
       case 'OWN':
         this.writes.set(key, { value: instruction.val, owner: instruction.owner });
-        return this.#refuseOwner(key, instruction.owner);
+        return this.#rejectOwner(key, instruction.owner);
       case 'LOCK':
         if (this.state.locks.isFull) return { applied: false, key, measure: 'room', actual: 0 };
         this.ownerChanges.push(instruction);
-        return this.#refuseOwner(key, instruction.owner);
+        return this.#rejectOwner(key, instruction.owner);
       case 'UNLOCK':
       case 'DISOWN':
         this.ownerChanges.push(instruction);
@@ -79,7 +79,7 @@ export class Draft {
     }
   }
 
-  #refuseOwner(key: string, owner: number): Refusal | null {
+  #rejectOwner(key: string, owner: number): Rejection | null {
     return this.at.hasSession(owner) ? null : { applied: false, key, measure: 'session', actual: owner };
   }
 
@@ -101,40 +101,40 @@ export class Draft {
   }
 }
 
-function refusal(
+function rejection(
   key: string,
   measure: 'revision' | 'version',
   expected: number,
   actual: number,
-): Refusal | null {
+): Rejection | null {
   return actual === expected ? null : { applied: false, key, measure, actual };
 }
 
 /** Something cannot be done, whatever the conditions say. So there is no alternative to it. */
-const isFinal = (refusal: Refusal): boolean =>
-  'measure' in refusal && (refusal.measure === 'session' || refusal.measure === 'room');
+const isFinal = (rejection: Rejection): boolean =>
+  'measure' in rejection && (rejection.measure === 'session' || rejection.measure === 'room');
 
 /** The changes of a transaction, and the first condition that failed. */
 export function evaluate(
   instructions: readonly Instruction[],
   state: State,
   at: EntryContext,
-): { readonly draft: Draft; readonly refused: Refusal | null } {
+): { readonly draft: Draft; readonly refused: Rejection | null } {
   let draft = new Draft(state, at);
-  let refused: Refusal | null = null;
+  let refused: Rejection | null = null;
   let isElse = false;
   for (const instruction of instructions) {
     if (instruction.op === 'ELSE') {
       if (refused === null || isElse) break;
       isElse = true;
     } else if (refused === null || isElse) {
-      const refusal = draft.add(instruction);
-      if (refusal === null) continue;
+      const rejection = draft.add(instruction);
+      if (rejection === null) continue;
       draft = new Draft(state, at);
-      if (isFinal(refusal)) return { draft, refused: refusal };
+      if (isFinal(rejection)) return { draft, refused: rejection };
       // If the alternative fails as well, nothing is changed.
       if (isElse) break;
-      refused = refusal;
+      refused = rejection;
     }
   }
   return { draft, refused };

@@ -1,16 +1,16 @@
-import { DecodeError, encodedTogether, Reader, type Writer } from '../bytes.ts';
+import { DecodeError, encodePooled, Reader, type Writer } from '../bytes.ts';
 import {
-  COORDINATION_LEVEL,
-  FIRST_LEVEL,
-  JSON_LEVEL,
-  LEVEL,
+  COORDINATION_VERSION,
+  FIRST_CLUSTER_VERSION,
+  JSON_VERSION,
+  CLUSTER_VERSION,
   NotYetError,
-  PREFIX_LEVEL,
+  PREFIX_VERSION,
   UnknownKindError,
 } from '../cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES } from './lock-mode.ts';
-import type { LockWish } from './locks.ts';
+import type { LockParameters } from './locks.ts';
 
 /** The conditions and changes that a transaction consists of. */
 
@@ -38,7 +38,7 @@ export type Instruction =
   /** Sets a key that is deleted when the session `owner` ends. */
   | { readonly op: 'OWN'; readonly key: string; readonly val: string; readonly owner: number }
   /** Asks for the lock with this name. */
-  | ({ readonly op: 'LOCK'; readonly key: string } & LockWish)
+  | ({ readonly op: 'LOCK'; readonly key: string } & LockParameters)
   /** Gives the lock back, or no longer waits for it. `id`: the index of the entry that asked. */
   | { readonly op: 'UNLOCK'; readonly key: string; readonly id: number }
   /** Ends whatever the session owns. */
@@ -53,17 +53,17 @@ const OPS = [
 ] as readonly Op[];
 const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
 
-function levelOf(op: Op): number {
-  if (op === 'ASSERT' || op === 'SET') return FIRST_LEVEL;
-  if (op === 'DELETE_PREFIX') return PREFIX_LEVEL;
-  return op === 'ASSERT_JSON' ? JSON_LEVEL : COORDINATION_LEVEL;
+function versionOf(op: Op): number {
+  if (op === 'ASSERT' || op === 'SET') return FIRST_CLUSTER_VERSION;
+  if (op === 'DELETE_PREFIX') return PREFIX_VERSION;
+  return op === 'ASSERT_JSON' ? JSON_VERSION : COORDINATION_VERSION;
 }
 
 /** Far more than a client may send. It only bounds what a damaged command can do. */
 const MAX_INSTRUCTIONS = 65_536;
 
 export function encodeTransaction(instructions: readonly Instruction[]): Uint8Array {
-  return encodedTogether((writer) => {
+  return encodePooled((writer) => {
     writer.integer(instructions.length);
     for (const instruction of instructions) {
       writer.byte(TAGS[instruction.op]);
@@ -134,11 +134,11 @@ export function firstKey(command: Uint8Array): string | null {
  * Reads a transaction of a cluster with this level. Throws `DecodeError`: an `UnknownKindError` for an instruction that only
  * a later release can know.
  */
-export function decodeTransaction(command: Uint8Array, level = LEVEL): Instruction[] {
+export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_VERSION): Instruction[] {
   const reader = new Reader(command);
   const instructions: Instruction[] = [];
   for (let left = reader.count(MAX_INSTRUCTIONS); left > 0; left -= 1) {
-    const op = readOp(reader, level);
+    const op = readOp(reader, clusterVersion);
     instructions.push(readRest(reader, op, reader.text(MAX_TEXT_BYTES)));
   }
   reader.end();
@@ -149,10 +149,10 @@ export function decodeTransaction(command: Uint8Array, level = LEVEL): Instructi
  * Throws the `DecodeError` of a transaction that `decodeTransaction` cannot read. It looks at no text, which makes it
  * much faster.
  */
-export function checkTransaction(command: Uint8Array, level: number): void {
+export function checkTransaction(command: Uint8Array, clusterVersion: number): void {
   const reader = new Reader(command);
   for (let left = reader.count(MAX_INSTRUCTIONS); left > 0; left -= 1) {
-    const op = readOp(reader, level);
+    const op = readOp(reader, clusterVersion);
     reader.skipBytes(MAX_TEXT_BYTES);
     if (op === 'ASSERT' || op === 'SET') {
       if (reader.bool()) reader.skipBytes(MAX_TEXT_BYTES);
@@ -163,11 +163,11 @@ export function checkTransaction(command: Uint8Array, level: number): void {
   reader.end();
 }
 
-function readOp(reader: Reader, level: number): Op {
+function readOp(reader: Reader, clusterVersion: number): Op {
   const tag = reader.byte();
   const op = OPS[tag];
   if (op === undefined) throw new UnknownKindError(`${tag} is not a kind of instruction`);
-  if (levelOf(op) > level) throw new NotYetError();
+  if (versionOf(op) > clusterVersion) throw new NotYetError();
   return op;
 }
 

@@ -2,7 +2,7 @@ import { DecodeError } from '../bytes.ts';
 import { decodeTransaction, encodeTransaction, type Instruction } from './instruction.ts';
 import { isSameJson } from './json-equality.ts';
 
-/** Expresses JSON conditions for a cluster below `JSON_LEVEL`, which can only compare strings. */
+/** Expresses JSON conditions for a cluster below `JSON_VERSION`, which can only compare strings. */
 
 export function hasJsonConditions(command: Uint8Array): boolean {
   try {

@@ -15,7 +15,7 @@ export interface LockRequest {
   readonly token: number | null;
 }
 
-export interface LockWish {
+export interface LockParameters {
   readonly owner: number;
   readonly mode: LockMode;
   /** Gives up if it would have to wait. */
@@ -49,7 +49,7 @@ export class LockTable {
   }
 
   /** `revision` is the index of the entry that asks. */
-  request(name: string, { owner, mode, ifAvailable, steal }: LockWish, revision: number): void {
+  request(name: string, { owner, mode, ifAvailable, steal }: LockParameters, revision: number): void {
     const queue = this.#queues.get(name) ?? [];
     const request: LockRequest = { id: revision, owner, mode, token: null };
     const isFree = queue.every((other) => other.token !== null && areCompatible(other, request));

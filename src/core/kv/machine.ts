@@ -1,5 +1,5 @@
 import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
-import { COORDINATION_LEVEL, judgeUndecodable, SHORT_REPLY_LEVEL } from '../cluster-version.ts';
+import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
 import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
@@ -7,7 +7,7 @@ import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
-import { ArrivingItems, followedBy, itemPieces } from './chunks.ts';
+import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
 import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
 
@@ -48,12 +48,12 @@ export class KeyValueMachine {
   apply(command: Uint8Array, at: EntryContext): Uint8Array {
     let instructions: Instruction[];
     try {
-      instructions = decodeTransaction(command, at.level);
+      instructions = decodeTransaction(command, at.clusterVersion);
     } catch (error) {
-      return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.level) });
+      return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.clusterVersion) });
     }
     const result = this.transact(instructions, at, command);
-    return encodeResult(at.level >= SHORT_REPLY_LEVEL ? shortened(result) : result);
+    return encodeResult(at.clusterVersion >= SHORT_REPLY_VERSION ? shortened(result) : result);
   }
 
   shorten(result: Uint8Array): Uint8Array {
@@ -131,8 +131,8 @@ export class KeyValueMachine {
   }
 
   /** The cluster has a higher level from here on. Before that, nodes knew different revisions of a key. */
-  raise(from: number, to: number, revision: number): void {
-    if (from >= COORDINATION_LEVEL || to < COORDINATION_LEVEL) return;
+  upgrade(from: number, to: number, revision: number): void {
+    if (from >= COORDINATION_VERSION || to < COORDINATION_VERSION) return;
     this.#revision = revision;
     this.#hasRevisions = true;
     this.#history.startAt(revision);
@@ -185,20 +185,24 @@ export class KeyValueMachine {
    * they are asked for. The machine may change meanwhile. The map's order depends only on the commands, so equal states
    * have equal bytes.
    */
-  capture(head: Writer, level: number, pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
-    const hasRevisions = level >= COORDINATION_LEVEL;
+  capture(
+    head: Writer,
+    clusterVersion: number,
+    pieceBytes: number,
+  ): Generator<Uint8Array<ArrayBuffer>, void> {
+    const hasRevisions = clusterVersion >= COORDINATION_VERSION;
     const rest = encoded((writer) => {
       if (!hasRevisions) return;
       writer.integer(this.#revision);
       this.#history.snapshot(writer);
       this.locks.snapshot(writer);
     });
-    return followedBy(itemPieces(head, this.view(), hasRevisions, pieceBytes), rest);
+    return followedBy(itemChunks(head, this.view(), hasRevisions, pieceBytes), rest);
   }
 
   /** Reads a snapshot beside the current state, which stays until `finish`. */
-  restoring(level: number): ArrivingState {
-    const hasRevisions = level >= COORDINATION_LEVEL;
+  restoring(clusterVersion: number): ArrivingState {
+    const hasRevisions = clusterVersion >= COORDINATION_VERSION;
     const arriving = new ArrivingItems(hasRevisions);
     return {
       read: (reader) => arriving.read(reader),

@@ -6,7 +6,7 @@ const MEASURES = ['revision', 'version', 'lock', 'session', 'room'] as const;
 type Measure = (typeof MEASURES)[number];
 
 /** Why a transaction was not applied: the first condition that failed. */
-export type Refusal =
+export type Rejection =
   | {
       readonly applied: false;
       readonly key: string;
@@ -19,7 +19,7 @@ export type Refusal =
 /** The result of a transaction. Either all of it was applied, or a condition failed and only the alternative was. */
 export type TransactionResult =
   | { readonly applied: true }
-  | Refusal
+  | Rejection
   /** The command cannot be decoded. It changes nothing, on all nodes alike. */
   | { readonly applied: false; readonly malformed: string };
 
@@ -61,19 +61,19 @@ export function encodeResult(result: TransactionResult): Uint8Array {
       writer.text(result.malformed);
     } else {
       writer.byte('measure' in result ? TAGS.measured : TAGS.refused);
-      writeRefusal(writer, result);
+      writeRejection(writer, result);
     }
   });
 }
 
-function writeRefusal(writer: Writer, refusal: Refusal): void {
-  writer.text(refusal.key);
-  if ('measure' in refusal) {
-    writer.byte(MEASURES.indexOf(refusal.measure));
-    writer.integer(refusal.actual);
+function writeRejection(writer: Writer, rejection: Rejection): void {
+  writer.text(rejection.key);
+  if ('measure' in rejection) {
+    writer.byte(MEASURES.indexOf(rejection.measure));
+    writer.integer(rejection.actual);
   } else {
-    writer.textOrNull(refusal.expected);
-    writer.textOrNull(refusal.actual);
+    writer.textOrNull(rejection.expected);
+    writer.textOrNull(rejection.actual);
   }
 }
 
@@ -92,7 +92,7 @@ function readResult(reader: Reader, tag: number): TransactionResult {
     case TAGS.malformed:
       return { applied: false, malformed: reader.text(MAX_TEXT_BYTES) };
     case TAGS.refused:
-      return readRefusal(reader);
+      return readRejection(reader);
     case TAGS.measured: {
       const key = reader.text(MAX_TEXT_BYTES);
       const measure = MEASURES[reader.byte()];
@@ -104,7 +104,7 @@ function readResult(reader: Reader, tag: number): TransactionResult {
   }
 }
 
-function readRefusal(reader: Reader): Refusal {
+function readRejection(reader: Reader): Rejection {
   const key = reader.text(MAX_TEXT_BYTES);
   const expected = reader.textOrNull(MAX_TEXT_BYTES);
   return { applied: false, key, expected, actual: reader.textOrNull(MAX_TEXT_BYTES) };

@@ -5,7 +5,7 @@ import { totalBytes } from './log.ts';
 import { MAX_ANCESTORS } from './log-entry.ts';
 import type { RaftMessage, Route, SnapshotResponse } from './message.ts';
 import { retryTick } from './retry.ts';
-import { sendPart, snapshotToSend } from './snapshot-sender.ts';
+import { sendChunk, snapshotToSend } from './snapshot-sender.ts';
 import {
   configurationInForce,
   configurationUpTo,
@@ -170,7 +170,7 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
     const { snapshot, receivedBytes } = child.transfer;
     // The observer may have all parts, and its last answer was lost. Any part makes it repeat that.
     const offset = Math.min(receivedBytes, snapshot.metadata.bytes - 1);
-    const end = sendPart(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
+    const end = sendChunk(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
     noteSupplied(raft, child, end - offset);
     return;
   }

@@ -1,5 +1,10 @@
 import type { MemberId } from '../ids.ts';
-import { encodeNotice, FIRST_LEVEL, levelOfSnapshot, NewerVersionError } from '../cluster-version.ts';
+import {
+  encodeVersionOnlySnapshot,
+  FIRST_CLUSTER_VERSION,
+  versionOfSnapshot,
+  NewerVersionError,
+} from '../cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { allMembers } from './configuration.ts';
 import { MAX_MEMBERS, type Entry, type HeldSnapshot, type Snapshot } from './log-entry.ts';
@@ -16,12 +21,12 @@ const PATIENCE_MS = 60_000;
 const MAX_KNOWN = 2 * MAX_MEMBERS;
 
 /** The newest level in the log, committed or not. All entries after it in the log may use it. */
-export function levelInForce({ levels }: Pick<Raft, 'levels'>): number {
-  return levels.at(-1)?.level ?? FIRST_LEVEL;
+export function versionInForce({ levels }: Pick<Raft, 'levels'>): number {
+  return levels.at(-1)?.level ?? FIRST_CLUSTER_VERSION;
 }
 
 /** The highest level that the data has, without that of a snapshot whose data is elsewhere. */
-export function storedLevel({
+export function storedVersion({
   snapshot,
   entries,
 }: {
@@ -29,18 +34,19 @@ export function storedLevel({
   readonly entries: readonly Entry[];
 }): number {
   const data = snapshot?.data ?? null;
-  let level = data === null ? FIRST_LEVEL : levelOfSnapshot(data);
-  for (const { payload } of entries) if (payload.kind === 'level') level = Math.max(level, payload.level);
-  return level;
+  let clusterVersion = data === null ? FIRST_CLUSTER_VERSION : versionOfSnapshot(data);
+  for (const { payload } of entries)
+    if (payload.kind === 'level') clusterVersion = Math.max(clusterVersion, payload.level);
+  return clusterVersion;
 }
 
 /**
  * The level to which the leader can raise the cluster at tick `at`, which may lie ahead. Null: it has to stay. Members
  * that are gone do not count: some never come back.
  */
-export function nextLevel(raft: Raft, leadership: Leadership, at = raft.ticks): number | null {
+export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks): number | null {
   const { options, log } = raft;
-  const current = levelInForce(raft);
+  const current = versionInForce(raft);
   // Without an entry of its own term, the leader may not know yet that the level has risen.
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // A transfer's target needs the whole log. One more entry could make it lose the election.
@@ -49,30 +55,37 @@ export function nextLevel(raft: Raft, leadership: Leadership, at = raft.ticks): 
   const there = allMembers(configurationInForce(raft).configuration).filter(
     ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= patienceTicks,
   );
-  const read = there.map(({ id }) => (id === raft.id ? options.level : levelOf(raft, id)));
-  const next = Math.min(options.level, raft.rules.commonLevel(read));
+  const read = there.map(({ id }) => (id === raft.id ? options.level : versionOf(raft, id)));
+  const next = Math.min(options.level, raft.rules.commonVersion(read));
   return next > current ? next : null;
 }
 
 /** A member that has not said what it reads may be of release 0.0.1. */
-export function levelOf(raft: Raft, id: MemberId): number {
-  return raft.memberLevels.get(id) ?? FIRST_LEVEL;
+export function versionOf(raft: Raft, id: MemberId): number {
+  return raft.memberLevels.get(id) ?? FIRST_CLUSTER_VERSION;
 }
 
 // ── Servers that read less ──────────────────────────────────────────────────────────────────────
 
 /** The server has said that it reads less than the cluster's level. */
 export function isOutdated(raft: Raft, id: MemberId): boolean {
-  const level = levelInForce(raft);
-  return level > FIRST_LEVEL && (raft.memberLevels.get(id) ?? level) < level;
+  const clusterVersion = versionInForce(raft);
+  return (
+    clusterVersion > FIRST_CLUSTER_VERSION && (raft.memberLevels.get(id) ?? clusterVersion) < clusterVersion
+  );
 }
 
 /** A server has said what it reads. If that changes whether it can follow, the leader starts anew with it. */
-export function handleLevel(raft: Raft, member: MemberId, level: number, observers = false): void {
+export function handleMemberVersion(
+  raft: Raft,
+  member: MemberId,
+  clusterVersion: number,
+  observers = false,
+): void {
   const { memberLevels, suppliers, leadership, log, ticks } = raft;
   const wasOutdated = isOutdated(raft, member);
   memberLevels.delete(member);
-  memberLevels.set(member, level);
+  memberLevels.set(member, clusterVersion);
   if (observers) suppliers.add(member);
   else suppliers.delete(member);
   for (const oldest of memberLevels.keys()) {
@@ -89,13 +102,13 @@ export function handleLevel(raft: Raft, member: MemberId, level: number, observe
  * server has said what it reads, it waits. An observer that has the log up to `after` has said it that way.
  */
 export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
-  const level = levelInForce(raft);
+  const clusterVersion = versionInForce(raft);
   if (after >= (raft.levels.at(-1)?.index ?? 0) && after > 0) return false;
-  if (level === FIRST_LEVEL || levelOf(raft, joiner) >= level) return false;
+  if (clusterVersion === FIRST_CLUSTER_VERSION || versionOf(raft, joiner) >= clusterVersion) return false;
   if (isOutdated(raft, joiner)) {
-    const { metadata, data: part } = newerNotice(raft);
+    const { metadata, data: chunk } = versionOnlySnapshot(raft);
     const envelope = { from: raft.id, to: joiner, term: raft.term };
-    send(raft, { type: 'snapshotRequest', ...envelope, metadata, offset: 0, part });
+    send(raft, { type: 'snapshotRequest', ...envelope, metadata, offset: 0, part: chunk });
   }
   return true;
 }
@@ -104,8 +117,8 @@ export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
  * Takes the place of a snapshot, for a server that cannot read the cluster's own. It covers the whole log, so that no
  * receiver believes that it has everything already.
  */
-export function newerNotice(raft: Raft): Snapshot {
-  const data = encodeNotice(levelInForce(raft));
+export function versionOnlySnapshot(raft: Raft): Snapshot {
+  const data = encodeVersionOnlySnapshot(versionInForce(raft));
   const { index: configurationIndex, configuration } = configurationInForce(raft);
   const { lastIndex: index, lastTerm: term } = raft.log;
   const covered = { index, term, timeMs: raft.logTimeMs, configuration, configurationIndex };
@@ -114,9 +127,9 @@ export function newerNotice(raft: Raft): Snapshot {
 
 /** Stops this server before it stores or applies what it cannot read. */
 export function checkEntries(raft: Raft, entries: readonly Entry[]): void {
-  for (const { payload } of entries) if (payload.kind === 'level') checkLevel(raft, payload.level);
+  for (const { payload } of entries) if (payload.kind === 'level') checkClusterVersion(raft, payload.level);
 }
 
-export function checkLevel({ options }: Raft, level: number): void {
-  if (level > options.level) throw new NewerVersionError();
+export function checkClusterVersion({ options }: Raft, clusterVersion: number): void {
+  if (clusterVersion > options.level) throw new NewerVersionError();
 }

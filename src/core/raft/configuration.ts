@@ -114,8 +114,8 @@ export function applyChanges(
   assert(current.outgoing === null, 'the cluster leaves a joint configuration before the next change');
   let next = current;
   for (const change of changes) {
-    const refusal = refuseChange(next, change);
-    if (refusal !== null) return { ok: false, reason: refusal };
+    const rejection = rejectChange(next, change);
+    if (rejection !== null) return { ok: false, reason: rejection };
     next = applyChange(next, change, configuredNames);
   }
   const [before, after] = [voters(current), voters(next)];
@@ -131,7 +131,7 @@ export function leaveJoint(configuration: Configuration): Configuration {
   return { ...configuration, outgoing: null };
 }
 
-function refuseChange(configuration: Configuration, change: ConfigurationChange): string | null {
+function rejectChange(configuration: Configuration, change: ConfigurationChange): string | null {
   const member = configuration.members.find(({ id }) => id === change.id) ?? null;
   switch (change.kind) {
     case 'add-learner':

@@ -9,7 +9,7 @@ import {
   becomeFollower,
   configurationInForce,
   ownKind,
-  refuse,
+  reject,
   resetElectionTimer,
   send,
   setLeader,
@@ -30,7 +30,7 @@ export function tick(raft: Raft): void {
   raft.electionElapsedTicks += 1;
   if (raft.leader === null && mayCampaign(raft) && isAlone(raft)) campaignAlone(raft);
   else if (raft.electionElapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
-  else askInHurry(raft);
+  else campaignEarly(raft);
 }
 
 /**
@@ -112,7 +112,7 @@ function campaign(raft: Raft, force: boolean): void {
 export function forceCampaign(raft: Raft): void {
   if (raft.leadership !== null) return;
   if (mayCampaign(raft)) campaign(raft, true);
-  else refuse(raft, raft.id, 'campaign', 'only a voter can campaign');
+  else reject(raft, raft.id, 'campaign', 'only a voter can campaign');
 }
 
 /** Called when the driver reports a completed write. Counts a candidate's own vote once that vote is durable. */
@@ -152,7 +152,7 @@ function turnTicks({ options, timeoutTicks: [shortest] }: Raft): number {
 }
 
 /** Stops being loyal to a leader that has left. The election itself is the usual one, with its pre-vote. */
-export function handleHurry(raft: Raft, gone: MemberId | null): void {
+export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
   if (raft.leadership !== null || raft.parent !== null) return;
   if (raft.leader !== null && raft.leader !== gone) return;
   setLeader(raft, null);
@@ -163,11 +163,11 @@ export function handleHurry(raft: Raft, gone: MemberId | null): void {
     untilTick: raft.ticks + raft.timeoutTicks[0],
     askAtTick: raft.ticks + turn * turnTicks(raft),
   };
-  askInHurry(raft);
+  campaignEarly(raft);
 }
 
 /** Asks once a tick, because a voter stays loyal until the hint has reached it, too. */
-function askInHurry(raft: Raft): void {
+function campaignEarly(raft: Raft): void {
   const { hurry, ticks } = raft;
   if (hurry === null) return;
   if (raft.leader !== null || raft.term !== hurry.term || ticks > hurry.untilTick) raft.hurry = null;
@@ -188,10 +188,12 @@ function passTurn(raft: Raft, canWin: boolean): void {
 
 // ── Voters ──────────────────────────────────────────────────────────────────────────────────────
 
-function isLoyalToLeader(raft: Raft): boolean {
+function followsRecentLeader(raft: Raft): boolean {
   if (raft.leadership !== null) return true;
   const [minTimeoutTicks] = raft.timeoutTicks;
-  return raft.leader !== null && raft.rules.isLoyal(raft.ticks - raft.leaderHeardAtTick, minTimeoutTicks);
+  return (
+    raft.leader !== null && raft.rules.hasRecentLeader(raft.ticks - raft.leaderHeardAtTick, minTimeoutTicks)
+  );
 }
 
 /**
@@ -201,7 +203,7 @@ function isLoyalToLeader(raft: Raft): boolean {
 export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void {
   dismissStranger(raft, message.from);
   const granted =
-    message.term > raft.term && !isLoyalToLeader(raft) && raft.rules.isUpToDate(message, raft.log);
+    message.term > raft.term && !followsRecentLeader(raft) && raft.rules.isUpToDate(message, raft.log);
   if (granted) trace(raft, { kind: 'vote', candidate: message.from, term: message.term, preVote: true });
   const term = granted ? message.term : raft.term;
   send(raft, { type: 'preVoteResponse', from: raft.id, to: message.from, term, granted });
@@ -221,7 +223,7 @@ export function handlePreVoteResponse(raft: Raft, message: PreVoteResponse): voi
 /** Whether this server handles the vote request. It ignores any other one completely, including its term. */
 export function mayConsiderVote(raft: Raft, message: VoteRequest): boolean {
   dismissStranger(raft, message.from);
-  return message.force || message.term <= raft.term || !isLoyalToLeader(raft);
+  return message.force || message.term <= raft.term || !followsRecentLeader(raft);
 }
 
 /** RequestVote, receiver's side (Figure 2). This server has already adopted the message's term. */

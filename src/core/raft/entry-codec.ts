@@ -1,7 +1,7 @@
 import { unreachable } from '../assert.ts';
 import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL, UNKNOWN_LEVEL } from '../cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, UNKNOWN_CLUSTER_VERSION } from '../cluster-version.ts';
 import {
   MAX_COMMAND_BYTES,
   MAX_MEMBERS,
@@ -134,13 +134,13 @@ function readPayload(reader: Reader): Payload {
     case PAYLOAD_TAGS.configuration:
       return { kind: 'configuration', configuration: readConfiguration(reader) };
     case PAYLOAD_TAGS.level: {
-      const level = reader.integer();
-      if (level <= FIRST_LEVEL) throw new DecodeError('an entry has an invalid level');
-      return { kind: 'level', level };
+      const clusterVersion = reader.integer();
+      if (clusterVersion <= FIRST_CLUSTER_VERSION) throw new DecodeError('an entry has an invalid level');
+      return { kind: 'level', level: clusterVersion };
     }
     default:
       reader.skipRest();
-      return { kind: 'level', level: UNKNOWN_LEVEL };
+      return { kind: 'level', level: UNKNOWN_CLUSTER_VERSION };
   }
 }
 
@@ -188,7 +188,7 @@ function writeRun(writer: Writer, entries: readonly Entry[]): void {
 
 /** The entry has a kind that this release does not know. A run ends with the first such entry. */
 export function isUnknown(payload: Payload | undefined): boolean {
-  return payload?.kind === 'level' && payload.level === UNKNOWN_LEVEL;
+  return payload?.kind === 'level' && payload.level === UNKNOWN_CLUSTER_VERSION;
 }
 
 export function readEntries(reader: Reader): Entry[] {

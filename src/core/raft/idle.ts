@@ -1,6 +1,6 @@
 import { haveChildrenToWait } from './children.ts';
 import { allMembers } from './configuration.ts';
-import { nextLevel } from './cluster-versions.ts';
+import { nextVersion } from './cluster-versions.ts';
 import { crowdTicks, idleHeartbeatTicks, patienceTicks } from './pace.ts';
 import { configurationInForce, ownKind, type Leadership, type Parent, type Raft } from './state.ts';
 import { dueChanges, isAway } from './server-placement.ts';
@@ -65,7 +65,7 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
     return hasAll && heardAtTick >= oldestTick - crowdTicks(raft, configuration, id);
   });
   // While data flow, a leader is hardly ever at rest, and need not look any further.
-  if (!areAtRest || nextLevel(raft, leadership, raft.ticks + ahead) !== null) return false;
+  if (!areAtRest || nextVersion(raft, leadership, raft.ticks + ahead) !== null) return false;
   return !isChangeDue(raft, leadership, ahead);
 }
 

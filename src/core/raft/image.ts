@@ -1,5 +1,5 @@
 import { IntegerMap } from '../integer-map.ts';
-import { FIRST_LEVEL } from '../cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { RaftLog } from './log.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';
@@ -42,7 +42,7 @@ const missingOfLeader = (): Partial<Leadership> => ({
 /** Creates a `Raft` that continues from the image. */
 export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   const image = copied(rest) as typeof rest;
-  const options = { ...{ level: FIRST_LEVEL }, ...image.options };
+  const options = { ...{ level: FIRST_CLUSTER_VERSION }, ...image.options };
   return {
     ...missing(options),
     ...image,

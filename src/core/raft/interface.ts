@@ -21,7 +21,7 @@ export type Input =
   | {
       readonly type: 'applied';
       readonly index: number;
-      readonly answers: readonly Answer[];
+      readonly answers: readonly CommandResponse[];
       readonly stateBytes?: number;
     }
   /** The disk of this server or another member has hardly any space left, or all have enough again. */
@@ -75,7 +75,7 @@ export type Input =
       readonly observers?: boolean;
     };
 
-export interface Answer {
+export interface CommandResponse {
   readonly index: number;
   readonly term: number;
   readonly value: Uint8Array;
@@ -225,7 +225,7 @@ export interface InitialState {
   /** Without data: the state machine already has its state. */
   readonly snapshot: HeldSnapshot | null;
   /** The level of a snapshot without data. Absent: the first. */
-  readonly snapshotLevel?: number;
+  readonly snapshotVersion?: number;
   /** Contiguous. The first entry follows directly on the snapshot, or is covered by it. */
   readonly entries: readonly Entry[];
 }

@@ -13,7 +13,7 @@ import {
   isTransferring,
   leaveParent,
   ownKind,
-  refuse,
+  reject,
   send,
   trace,
   type Leadership,
@@ -24,7 +24,7 @@ import { dueChanges, longestAway } from './server-placement.ts';
 /** Membership: joint consensus, learners, replacement of lost voters (dissertation, chapter 4). */
 
 /** A refusal counts until this many join requests have had no answer. */
-const LATELY = 4;
+const REJECTION_EXPIRY_REQUESTS = 4;
 
 export type ChangeResult =
   { readonly ok: true; readonly index: number } | { readonly ok: false; readonly reason: string };
@@ -144,7 +144,7 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
     const { configuration } = configurationInForce(raft);
     // A server may ask for itself. Only a member or an observer may forward another server's request.
     if (from !== joiner && !isChild && findMember(configuration, from) === null) {
-      refuse(raft, message.from, message.type, 'it asks for another server');
+      reject(raft, message.from, message.type, 'it asks for another server');
       return;
     }
     if (findMember(configuration, joiner) !== null) callAgain(raft.leadership, joiner);
@@ -187,7 +187,7 @@ function admit(raft: Raft, leadership: Leadership, { members }: Configuration, j
 }
 
 /** Remembers why the leader does not add this server. */
-export function handleJoinRefusal(
+export function handleJoinRejection(
   raft: Raft,
   { outcome, reason }: { outcome: string; reason: string },
 ): void {
@@ -195,10 +195,10 @@ export function handleJoinRefusal(
 }
 
 /** Why the leader does not add this server. Null: it has not refused it lately. */
-export function joinRefusal(raft: Raft): string | null {
-  const { joinRefusal: refusal, options, ticks } = raft;
-  if (refusal === null || !wantsToJoin(raft)) return null;
-  return ticks - refusal.atTick <= LATELY * options.joinTicks ? refusal.reason : null;
+export function joinRejection(raft: Raft): string | null {
+  const { joinRefusal: rejection, options, ticks } = raft;
+  if (rejection === null || !wantsToJoin(raft)) return null;
+  return ticks - rejection.atTick <= REJECTION_EXPIRY_REQUESTS * options.joinTicks ? rejection.reason : null;
 }
 
 /**

@@ -4,12 +4,12 @@ import { MAX_ANCESTORS } from './log-entry.ts';
 import { sendJoinRequest, wantsToJoin } from './membership.ts';
 import type { AppendRequest, Route, SnapshotRequest } from './message.ts';
 import { contradictsCommitted, respondAccepted, takeEntries } from './replication.ts';
-import { receivePart } from './snapshot-receiver.ts';
+import { receiveChunk } from './snapshot-receiver.ts';
 import {
   becomeFollower,
   configurationUpTo,
   leaveParent,
-  refuse,
+  reject,
   resetElectionTimer,
   send,
   type Parent,
@@ -25,7 +25,7 @@ import {
 /** Takes what a parent has sent. The first server that sends something becomes the parent. */
 export function handleSupply(raft: Raft, message: AppendRequest | SnapshotRequest, route: Route): void {
   if (!followParent(raft, message, route)) return;
-  if (message.type === 'snapshotRequest') receivePart(raft, message);
+  if (message.type === 'snapshotRequest') receiveChunk(raft, message);
   else takeCommitted(raft, message);
   const { configuration } = configurationUpTo(raft, raft.commitIndex);
   // The leader has made it a member, and sends it the log from now on.
@@ -74,7 +74,7 @@ function takeCommitted(raft: Raft, message: AppendRequest): void {
   // It was sent before this server restarted, or says only that the parent is there.
   if (entries.length === 0 || prevIndex > raft.commitIndex) return;
   if (contradictsCommitted(raft, message)) {
-    refuse(raft, from, type, 'it contradicts committed entries');
+    reject(raft, from, type, 'it contradicts committed entries');
     return;
   }
   takeEntries(raft, entries);

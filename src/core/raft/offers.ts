@@ -1,5 +1,5 @@
-import { OFFER_LEVEL } from '../cluster-version.ts';
-import { levelInForce, levelOf } from './cluster-versions.ts';
+import { OFFER_VERSION } from '../cluster-version.ts';
+import { versionInForce, versionOf } from './cluster-versions.ts';
 import { MAX_PLACEMENTS, type CommitOffer } from './message.ts';
 import { configurationInForce, send, waitFor, type Leadership, type Origin, type Raft } from './state.ts';
 
@@ -14,7 +14,7 @@ import { configurationInForce, send, waitFor, type Leadership, type Origin, type
 export function planOffer(raft: Raft, { unoffered }: Leadership, origin: Origin, index: number): void {
   const { node, request, attempt } = origin;
   if (raft.options.offersCommit !== true) return;
-  if (Math.min(levelInForce(raft), levelOf(raft, node)) < OFFER_LEVEL) return;
+  if (Math.min(versionInForce(raft), versionOf(raft, node)) < OFFER_VERSION) return;
   const placements = unoffered.get(node) ?? [];
   if (placements.length < MAX_PLACEMENTS) placements.push({ request, attempt, index });
   unoffered.set(node, placements);

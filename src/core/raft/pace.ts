@@ -1,6 +1,6 @@
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL } from '../cluster-version.ts';
-import { levelOf } from './cluster-versions.ts';
+import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
+import { versionOf } from './cluster-versions.ts';
 import { placeInCrowd } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
@@ -15,7 +15,7 @@ const IDLE_FACTOR = 2;
 /** An idle leader does not go below this many heartbeats in the shortest election timeout. */
 const HEARTBEATS_PER_TIMEOUT = 5;
 /** A learner among many takes its leader for gone after so many election timeouts. */
-const CROWD_PATIENCE = 2;
+const LEARNER_TIMEOUT_FACTOR = 2;
 
 /** The shortest election timeout outlasts a few retransmissions of one packet, which hold back all later ones. */
 const TIMEOUT_ROUND_TRIPS = 8;
@@ -72,7 +72,7 @@ export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberI
   if (placeInCrowd(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
   // Release 0.0.1 has no more patience than a voter.
-  const isPatient = levelOf(raft, id) > FIRST_LEVEL;
+  const isPatient = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
   return isPatient ? crowdFactor(raft.options) * ticks : ticks;
 }
 
@@ -85,5 +85,5 @@ export function headStartTicks({ options }: Raft, configuration: Configuration, 
 export function patienceTicks(raft: Raft): number {
   const { configuration } = configurationInForce(raft);
   const isOneOfMany = placeInCrowd(configuration, raft.id) !== null;
-  return isOneOfMany ? CROWD_PATIENCE * raft.electionTimeoutTicks : raft.electionTimeoutTicks;
+  return isOneOfMany ? LEARNER_TIMEOUT_FACTOR * raft.electionTimeoutTicks : raft.electionTimeoutTicks;
 }

@@ -143,13 +143,13 @@ export function forgetOldestInflight(progress: Progress): void {
 export function recordAccepted(progress: Progress, matchIndex: number): void {
   progress.matchIndex = Math.max(progress.matchIndex, matchIndex);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
-  let answered = 0;
+  let responded = 0;
   for (const { lastIndex, bytes } of progress.inflight) {
     if (lastIndex > progress.matchIndex) break;
     progress.inflightBytes -= bytes;
-    answered += 1;
+    responded += 1;
   }
-  if (answered > 0) progress.inflight.splice(0, answered);
+  if (responded > 0) progress.inflight.splice(0, responded);
   const isInstalled = progress.matchIndex >= (progress.transfer?.snapshot.metadata.index ?? 0);
   if (progress.state === 'replicate' || !isInstalled) return;
   progress.state = 'replicate';

@@ -1,9 +1,9 @@
 import { unreachable } from '../assert.ts';
 import { forgetSilent, hearChild, supplyChildren } from './children.ts';
 import * as election from './election.ts';
-import type { Answer, Effect, Input } from './interface.ts';
+import type { CommandResponse, Effect, Input } from './interface.ts';
 import { entryBytes } from './log.ts';
-import { handleLevel, nextLevel } from './cluster-versions.ts';
+import { handleMemberVersion, nextVersion } from './cluster-versions.ts';
 import * as membership from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import * as observer from './observer.ts';
@@ -50,7 +50,7 @@ export function step(raft: Raft, inputs: readonly Input[]): Effect[] {
   supplyChildren(raft);
   emitWrites(raft);
   emitCommitted(raft);
-  reads.answerReads(raft);
+  reads.respondToReads(raft);
   observer.askForNeeded(raft);
   emitSends(raft);
   const { runEntries } = raft.options;
@@ -92,7 +92,7 @@ function handleInput(raft: Raft, input: Input): void {
       snapshots.handleSnapshotFailed(raft, input.index);
       return;
     case 'partStaged':
-      receiver.handlePartStaged(raft, input.metadata, input.bytes);
+      receiver.handleChunkStaged(raft, input.metadata, input.bytes);
       return;
     case 'stateLoaded':
       receiver.handleStateLoaded(raft, input.metadata, input.level);
@@ -110,7 +110,7 @@ function handleInput(raft: Raft, input: Input): void {
       election.forceCampaign(raft);
       return;
     case 'hurry':
-      election.handleHurry(raft, input.member);
+      election.handleEarlyElection(raft, input.member);
       return;
     case 'roundTrip':
       handleRoundTrip(raft, input.ms);
@@ -119,7 +119,7 @@ function handleInput(raft: Raft, input: Input): void {
       membership.handleLinks(raft, input.linked);
       return;
     case 'level':
-      handleLevel(raft, input.member, input.level, input.observers);
+      handleMemberVersion(raft, input.member, input.level, input.observers);
       return;
     default:
       unreachable(input);
@@ -132,8 +132,8 @@ function handleTick(raft: Raft): void {
   forgetSilent(raft);
   if (raft.leadership !== null) {
     membership.maintainConfiguration(raft, raft.leadership);
-    const level = nextLevel(raft, raft.leadership);
-    if (level !== null) replication.appendAsLeader(raft, { kind: 'level', level });
+    const clusterVersion = nextVersion(raft, raft.leadership);
+    if (clusterVersion !== null) replication.appendAsLeader(raft, { kind: 'level', level: clusterVersion });
   }
   transfer.expireTransfer(raft);
   requests.repeatLostRequests(raft);
@@ -267,10 +267,10 @@ function handlePersisted(raft: Raft, sequence: number): void {
   election.countOwnVote(raft);
 }
 
-function handleApplied(raft: Raft, index: number, answers: readonly Answer[]): void {
+function handleApplied(raft: Raft, index: number, responses: readonly CommandResponse[]): void {
   raft.appliedIndex = Math.max(raft.appliedIndex, index);
-  for (const { index: answered, term, value } of answers) {
-    requests.settleWaiters(raft, answered, term, value);
+  for (const { index: responded, term, value } of responses) {
+    requests.settleWaiters(raft, responded, term, value);
   }
 }
 

@@ -4,11 +4,11 @@ import type { ReadIndexRequest, ReadIndexResponse } from './message.ts';
 import { broadcastHeartbeat, noteUse, tellCommitIndex } from './replication.ts';
 import {
   ACCEPTED,
-  answer,
+  respond,
   configurationInForce,
   needEntry,
   NO_VALUE,
-  refuseStranger,
+  rejectStranger,
   send,
   stillPending,
   type Leadership,
@@ -103,13 +103,13 @@ function confirmBatch(raft: Raft, readIndex: number): void {
 }
 
 /** Answers confirmed reads once this node has applied all entries up to their read index. */
-export function answerReads(raft: Raft): void {
+export function respondToReads(raft: Raft): void {
   const { reads } = raft;
   if (reads.confirmed.length === 0) return;
   const isDue = ({ readIndex }: { readIndex: number }): boolean => readIndex <= raft.appliedIndex;
   for (const { readIndex, requests } of reads.confirmed.filter(isDue)) {
     const result = { outcome: 'ok' as const, index: readIndex, term: raft.term, value: NO_VALUE };
-    for (const request of requests) answer(raft, { node: raft.id, request, attempt: 0 }, result);
+    for (const request of requests) respond(raft, { node: raft.id, request, attempt: 0 }, result);
   }
   reads.confirmed = reads.confirmed.filter((batch) => !isDue(batch));
 }
@@ -119,10 +119,10 @@ export function answerReads(raft: Raft): void {
 export function handleReadIndexRequest(raft: Raft, message: ReadIndexRequest): void {
   const { from, batch } = message;
   if (raft.leadership === null) {
-    respond(raft, from, batch, null);
+    sendReadIndex(raft, from, batch, null);
   } else if (findMember(configurationInForce(raft).configuration, from) === null) {
-    refuseStranger(raft, from, message.type);
-    respond(raft, from, batch, null);
+    rejectStranger(raft, from, message.type);
+    sendReadIndex(raft, from, batch, null);
   } else {
     noteUse(raft, raft.leadership, from);
     // A node has one batch in flight at a time, so its newest question replaces its older one.
@@ -158,14 +158,14 @@ function mayServeReads({ rules, log, commitIndex, term }: Raft): boolean {
   return rules.mayServeReads(log.termAt(commitIndex), term);
 }
 
-function respond(raft: Raft, to: MemberId, batch: number, readIndex: number | null): void {
+function sendReadIndex(raft: Raft, to: MemberId, batch: number, readIndex: number | null): void {
   send(raft, { type: 'readIndexResponse', from: raft.id, to, term: raft.term, batch, readIndex });
 }
 
 /** Starts a heartbeat round for all waiting batches, unless a round is in flight. */
 export function startReadRound(raft: Raft, leadership: Leadership): void {
-  const isUnderWay = leadership.confirmedRound < leadership.readRound;
-  if (leadership.waitingReads.size === 0 || isUnderWay) return;
+  const isInFlight = leadership.confirmedRound < leadership.readRound;
+  if (leadership.waitingReads.size === 0 || isInFlight) return;
   if (!mayServeReads(raft)) return;
   leadership.readRound += 1;
   leadership.roundReadIndex = readIndexOf(raft, leadership);
@@ -208,6 +208,6 @@ function grant(
   } else if (node !== raft.id) {
     // The node answers the reads once it has applied the read index, so it must learn the commit index now.
     tellCommitIndex(raft, leadership, node);
-    respond(raft, node, batch, readIndex);
+    sendReadIndex(raft, node, batch, readIndex);
   } else if (raft.reads.underWay?.batch === batch) confirmBatch(raft, readIndex);
 }

@@ -4,7 +4,7 @@ import { allMembers, findMember, isQuorum } from './configuration.ts';
 import { isHeldBack } from './idle-learners.ts';
 import { totalBytes } from './log.ts';
 import type { Entry, Payload } from './log-entry.ts';
-import { checkEntries, isOutdated, newerNotice } from './cluster-versions.ts';
+import { checkEntries, isOutdated, versionOnlySnapshot } from './cluster-versions.ts';
 import type {
   AppendRequest,
   AppendResponse,
@@ -22,8 +22,8 @@ import {
   becomeFollower,
   configurationInForce,
   leaveParent,
-  refuse,
-  refuseStranger,
+  reject,
+  rejectStranger,
   resetElectionTimer,
   send,
   setLeader,
@@ -155,7 +155,7 @@ export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
 function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   if (isOutdated(raft, to)) {
     // One that has the whole log reads it. It has not said so yet.
-    if (progress.matchIndex < raft.log.lastIndex) sendSnapshot(raft, to, progress, newerNotice(raft));
+    if (progress.matchIndex < raft.log.lastIndex) sendSnapshot(raft, to, progress, versionOnlySnapshot(raft));
     return;
   }
   const prevIndex = progress.nextIndex - 1;
@@ -204,7 +204,7 @@ export function handleAppendResponse(raft: Raft, message: AppendResponse): void 
   const { result } = message;
   if (result.kind === 'accepted') {
     if (result.matchIndex > raft.log.lastIndex) {
-      refuse(raft, message.from, message.type, 'it acknowledges entries that were never sent');
+      reject(raft, message.from, message.type, 'it acknowledges entries that were never sent');
       return;
     }
     progressOf.recordAccepted(progress, result.matchIndex);
@@ -251,7 +251,7 @@ export function handleSnapshotResponse(raft: Raft, message: SnapshotResponse): v
 function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
   if (raft.leadership === null) return null;
   const progress = progressOfMember(raft, raft.leadership, id);
-  if (progress === null) refuseStranger(raft, id, what);
+  if (progress === null) rejectStranger(raft, id, what);
   else progress.heardAtTick = raft.ticks;
   return progress;
 }
@@ -300,7 +300,7 @@ export function followLeader(
   // A leader sends this only to members, so it has just made this observer one.
   leaveParent(raft);
   if (raft.role === 'leader' || (raft.leader !== null && raft.leader !== from)) {
-    refuse(raft, from, type, `term ${raft.term} has another leader`);
+    reject(raft, from, type, `term ${raft.term} has another leader`);
     return false;
   }
   becomeFollower(raft, raft.term, from);
@@ -314,13 +314,13 @@ export function handleAppendRequest(raft: Raft, message: AppendRequest): void {
   if (!followLeader(raft, message)) return;
   const { prevIndex, prevTerm, entries } = message;
   if (contradictsCommitted(raft, message)) {
-    refuse(raft, message.from, message.type, 'it contradicts committed entries');
+    reject(raft, message.from, message.type, 'it contradicts committed entries');
     return;
   }
   // Compacted entries are committed, so the leader's log has the same ones (Leader Completeness).
   const isCompacted = prevIndex < raft.log.firstIndex && prevIndex <= raft.commitIndex;
   if (!isCompacted && raft.log.termAt(prevIndex) !== prevTerm) {
-    reject(raft, message);
+    rejectAppend(raft, message);
     return;
   }
   takeEntries(raft, entries);
@@ -363,7 +363,7 @@ export function respondAccepted(raft: Raft, to: MemberId, matchIndex: number): v
   send(raft, { type: 'appendResponse', from: raft.id, to, term: raft.term, result });
 }
 
-function reject(raft: Raft, { from, prevIndex, prevTerm }: AppendRequest): void {
+function rejectAppend(raft: Raft, { from, prevIndex, prevTerm }: AppendRequest): void {
   const possible = raft.log.lastPossibleAgreement(prevIndex, prevTerm);
   // Committed entries agree with every leader's log.
   const hintIndex = Math.max(possible, Math.min(raft.commitIndex, prevIndex));

@@ -1,9 +1,9 @@
 import { unreachable } from '../assert.ts';
 import type { MemberId, RequestId } from '../ids.ts';
 import { findMember } from './configuration.ts';
-import { levelInForce } from './cluster-versions.ts';
+import { versionInForce } from './cluster-versions.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
-import { changeConfiguration, handleJoinRefusal } from './membership.ts';
+import { changeConfiguration, handleJoinRejection } from './membership.ts';
 import { JOIN_REQUEST } from './message.ts';
 import type {
   ConfigurationChange,
@@ -17,15 +17,15 @@ import type {
 import { planOffer } from './offers.ts';
 import { appendAsLeader, noteUse } from './replication.ts';
 import { transitTicks } from './retry.ts';
-import { whyNoRoom } from './size-limit.ts';
+import { whyNoSpace } from './size-limit.ts';
 import {
   ACCEPTED,
-  answer,
+  respond,
   configurationInForce,
   isFull,
   isTransferring,
   needEntry,
-  refuseStranger,
+  rejectStranger,
   send,
   stillPending,
   waitFor,
@@ -46,30 +46,30 @@ function failed(code: FailureCode, reason: string): OperationResult {
 }
 
 /** The answer to a command that makes no sense. A copy of it may have been in the log of an earlier leader. */
-export function refused(why: string): OperationResult {
+export function rejected(why: string): OperationResult {
   return { outcome: 'unknown', code: 'session-expired', reason: `The command was refused: ${why}.` };
 }
 
 // ── The node that a client talks to ─────────────────────────────────────────────────────────────
 
 export function handleRequest(raft: Raft, request: RequestId, operation: Operation): void {
-  const underWay = raft.requests.size;
+  const inFlight = raft.requests.size;
   const stage = { kind: 'queued' as const, notBeforeTick: raft.ticks };
   raft.requests.set(request, { operation, stage, attempts: 0, isUncertain: false });
   if (raft.removed) {
-    answer(raft, own(raft, request), failed('not-a-member', 'This node was removed from the cluster.'));
-  } else if (underWay >= raft.options.maxPendingRequests) {
-    const reason = `This node already has ${underWay} operations in progress.`;
-    answer(raft, own(raft, request), failed('overloaded', reason));
+    respond(raft, own(raft, request), failed('not-a-member', 'This node was removed from the cluster.'));
+  } else if (inFlight >= raft.options.maxPendingRequests) {
+    const reason = `This node already has ${inFlight} operations in progress.`;
+    respond(raft, own(raft, request), failed('overloaded', reason));
   } else if (operation.kind === 'command' && operation.command.length > MAX_COMMAND_BYTES) {
     const reason = `The command has ${operation.command.length} bytes. The limit is ${MAX_COMMAND_BYTES}.`;
-    answer(raft, own(raft, request), failed('too-large', reason));
+    respond(raft, own(raft, request), failed('too-large', reason));
   } else if (operation.kind === 'read') {
     raft.reads.waiting.push(request);
   } else {
-    const problem = operation.kind === 'command' ? whyNoRoom(raft, operation, false) : null;
+    const problem = operation.kind === 'command' ? whyNoSpace(raft, operation, false) : null;
     if (problem === null) raft.queued.push(request);
-    else answer(raft, own(raft, request), failed('too-large', problem));
+    else respond(raft, own(raft, request), failed('too-large', problem));
   }
 }
 
@@ -91,7 +91,7 @@ export function handleExpiry(raft: Raft, request: RequestId): void {
             ? 'No answer came in the time given.'
             : 'No answer came in the time given. The operation may have happened, or may still happen.',
       };
-  answer(raft, own(raft, request), result);
+  respond(raft, own(raft, request), result);
 }
 
 /** Hands queued operations to the leader, if one is known. */
@@ -159,7 +159,7 @@ function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingReque
 
 export function handleForwardResponse(raft: Raft, message: ForwardResponse): void {
   const { from, request, attempt, result } = message;
-  if (request === JOIN_REQUEST && result.outcome !== 'ok') handleJoinRefusal(raft, result);
+  if (request === JOIN_REQUEST && result.outcome !== 'ok') handleJoinRejection(raft, result);
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
@@ -168,7 +168,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
     raft.options.commitsOnAnswers && pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
     const { index, term } = result;
-    raft.commitIndex = raft.rules.commitIndexAfterAnswer(
+    raft.commitIndex = raft.rules.commitIndexAfterResponse(
       raft.commitIndex,
       index,
       term,
@@ -184,7 +184,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
     // without pause.
     queueAgain(raft, request, pending, raft.ticks + raft.options.heartbeatTicks);
   } else {
-    answer(raft, own(raft, request), result);
+    respond(raft, own(raft, request), result);
   }
 }
 
@@ -200,24 +200,24 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
   const origin: Origin = { node: message.from, request: message.request, attempt: message.attempt };
   if (message.operation.kind !== 'command' && isCopy(raft, origin)) return;
   if (raft.leadership === null || isTransferring(raft)) {
-    answer(raft, origin, failed('no-leader', 'The node that was asked is not the leader.'));
+    respond(raft, origin, failed('no-leader', 'The node that was asked is not the leader.'));
   } else if (findMember(configurationInForce(raft).configuration, message.from) === null) {
-    refuseStranger(raft, message.from, message.type);
+    rejectStranger(raft, message.from, message.type);
     // An observer asks again once it has another parent.
     if (isFull(raft))
-      answer(raft, origin, failed('no-leader', 'The node that was asked does not supply this one.'));
-    else answer(raft, origin, failed('not-a-member', 'This node is not a member of the cluster.'));
+      respond(raft, origin, failed('no-leader', 'The node that was asked does not supply this one.'));
+    else respond(raft, origin, failed('not-a-member', 'This node is not a member of the cluster.'));
   } else {
     noteUse(raft, raft.leadership, message.from);
     const unreadable = whyUnreadable(raft, message.operation);
     if (unreadable === null) accept(raft, raft.leadership, origin, message.operation);
-    else answer(raft, origin, refused(unreadable));
+    else respond(raft, origin, rejected(unreadable));
   }
 }
 
 function whyUnreadable(raft: Raft, operation: LeaderOperation): string | null {
   return operation.kind === 'command'
-    ? raft.rules.whyUnreadable(operation.command, levelInForce(raft))
+    ? raft.rules.whyUnreadable(operation.command, versionInForce(raft))
     : null;
 }
 
@@ -240,17 +240,17 @@ function isCopy({ forwarded }: Raft, { node, request, attempt }: Origin): boolea
 }
 
 function accept(raft: Raft, leadership: Leadership, origin: Origin, operation: LeaderOperation): void {
-  const underWay = raft.waiters.size;
-  if (underWay >= raft.options.maxPendingRequests * 4) {
-    answer(raft, origin, failed('overloaded', `The leader already has ${underWay} operations in progress.`));
+  const inFlight = raft.waiters.size;
+  if (inFlight >= raft.options.maxPendingRequests * 4) {
+    respond(raft, origin, failed('overloaded', `The leader already has ${inFlight} operations in progress.`));
     return;
   }
   switch (operation.kind) {
     case 'command': {
       const { kind, command } = operation;
-      const problem = whyNoRoom(raft, operation, origin.node !== raft.id);
+      const problem = whyNoSpace(raft, operation, origin.node !== raft.id);
       if (problem !== null) {
-        answer(raft, origin, failed('too-large', problem));
+        respond(raft, origin, failed('too-large', problem));
         return;
       }
       const index = appendAsLeader(raft, { kind, command, timeMs: raft.logTimeMs });
@@ -283,7 +283,7 @@ function acceptChange(
     leadership.promotedOnRequest = changes.some(({ kind }) => kind === 'promote');
     waitFor(raft, changed.index, origin);
   } else {
-    answer(raft, origin, failed('change-refused', `The configuration did not change: ${changed.reason}.`));
+    respond(raft, origin, failed('change-refused', `The configuration did not change: ${changed.reason}.`));
   }
 }
 
@@ -292,7 +292,7 @@ function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: 
   const needsVote = raft.transfer === null && isSpareLearner(raft, leadership, to);
   const changed = needsVote ? changeConfiguration(raft, [{ kind: 'promote', id: to }]) : null;
   if (changed?.ok === false)
-    answer(raft, origin, failed('transfer-failed', `Nothing was done: ${changed.reason}.`));
+    respond(raft, origin, failed('transfer-failed', `Nothing was done: ${changed.reason}.`));
   else beginTransfer(raft, origin, to);
 }
 
@@ -306,7 +306,7 @@ export function settleWaiters(raft: Raft, index: number, term: number, value: Ui
   if (waiters === undefined) return;
   raft.waiters.delete(index);
   for (const waiter of waiters) {
-    if (waiter.term === term) answer(raft, waiter.origin, { outcome: 'ok', index, term, value });
+    if (waiter.term === term) respond(raft, waiter.origin, { outcome: 'ok', index, term, value });
     else replaced(raft, waiter.origin);
   }
 }
@@ -315,10 +315,10 @@ function replaced(raft: Raft, origin: Origin): void {
   const result = failed('lost-leadership', 'Another leader committed a different entry in its place.');
   const pending = origin.node === raft.id ? raft.requests.get(origin.request) : undefined;
   if (pending === undefined || origin.node !== raft.id) {
-    answer(raft, origin, result);
+    respond(raft, origin, result);
   } else if (pending.attempts === origin.attempt) {
     if (isRepeatedLater(pending, result)) queueAgain(raft, origin.request, pending, raft.ticks);
-    else answer(raft, origin, result);
+    else respond(raft, origin, result);
   }
 }
 
@@ -337,5 +337,5 @@ function abandon(raft: Raft, origin: Origin): void {
   const isRepeatable = pending?.operation.kind === 'command' && pending.operation.repeatable;
   if (isRepeatable) return; // `repeatLostRequests` retries it
   const reason = 'This node received a snapshot, which does not show whether the operation happened.';
-  answer(raft, origin, { outcome: 'unknown', code: 'lost-leadership', reason });
+  respond(raft, origin, { outcome: 'unknown', code: 'lost-leadership', reason });
 }

@@ -69,7 +69,7 @@ export const RULES = {
   },
 
   /** Dissertation §4.2.3: a server that has recently heard from a leader does not help to depose it. */
-  isLoyal(ticksSinceLeader: number, minElectionTimeoutTicks: number): boolean {
+  hasRecentLeader(ticksSinceLeader: number, minElectionTimeoutTicks: number): boolean {
     return ticksSinceLeader < minElectionTimeoutTicks;
   },
 
@@ -120,7 +120,7 @@ export const RULES = {
    * A leader answers a command once its entry is committed. If this log has that entry, it also has all before it (Log
    * Matching). Another term at that index proves nothing.
    */
-  commitIndexAfterAnswer(commitIndex: number, index: number, term: number, ownTerm: number | null): number {
+  commitIndexAfterResponse(commitIndex: number, index: number, term: number, ownTerm: number | null): number {
     return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
   },
 
@@ -199,7 +199,7 @@ export const RULES = {
    * Why a leader must not append this command of another server to the log of a cluster of this level. Null: it may.
    * Raft itself takes any command.
    */
-  whyUnreadable: (() => null) as (command: Uint8Array, level: number) => string | null,
+  whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
 
   /** The length of a command before a node has compressed it. Raft itself compresses nothing. */
   uncompressedLength: (command: Uint8Array): number => command.length,
@@ -258,7 +258,7 @@ export const RULES = {
   },
 
   /** The level that all members can follow, from what each of them reads (docs/decisions/0032). */
-  commonLevel(read: readonly number[]): number {
+  commonVersion(read: readonly number[]): number {
     return Math.min(...read);
   },
 

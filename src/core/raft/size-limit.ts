@@ -14,7 +14,7 @@ function expectedBytes({ stateBytes, appliedIndex, log }: Raft): number {
 }
 
 /** Whether the driver must measure how much each command adds to the state. Otherwise its length is enough. */
-export function isRoomScarce(raft: Raft): boolean {
+export function isSpaceScarce(raft: Raft): boolean {
   return raft.isDiskShort || expectedBytes(raft) > raft.options.maxStateBytes / 2;
 }
 
@@ -25,7 +25,7 @@ export function isRoomScarce(raft: Raft): boolean {
  * again, and leaves more room to commands of other nodes (`isForwarded`): it cannot tell for certain that no copy of
  * such a command is on its way, so its refusal ends as `unknown`.
  */
-export function whyNoRoom(
+export function whyNoSpace(
   raft: Raft,
   { command, growth = raft.rules.uncompressedLength(command) }: Command,
   isForwarded: boolean,

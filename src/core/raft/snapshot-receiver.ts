@@ -1,14 +1,14 @@
 import { concatenate } from '../bytes.ts';
 import type { MemberId } from '../ids.ts';
-import { FIRST_LEVEL, isNotice, levelOfSnapshot } from '../cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, isVersionOnlySnapshot, versionOfSnapshot } from '../cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { findMember } from './configuration.ts';
-import { checkLevel } from './cluster-versions.ts';
+import { checkClusterVersion } from './cluster-versions.ts';
 import { MAX_SNAPSHOT_BYTES, type HeldSnapshot, type SnapshotMetadata } from './log-entry.ts';
 import type { SnapshotRequest } from './message.ts';
 import { followLeader, respondAccepted } from './replication.ts';
 import { abandonWaiters } from './requests.ts';
-import { isSameSnapshot, refuse, send, trace, type IncomingSnapshot, type Raft } from './state.ts';
+import { isSameSnapshot, reject, send, trace, type IncomingSnapshot, type Raft } from './state.ts';
 
 /**
  * The receiver's side of InstallSnapshot (§7, Figure 13). The parts of a small snapshot are collected in memory. Those of
@@ -17,11 +17,11 @@ import { isSameSnapshot, refuse, send, trace, type IncomingSnapshot, type Raft }
  */
 
 export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): void {
-  if (followLeader(raft, message)) receivePart(raft, message);
+  if (followLeader(raft, message)) receiveChunk(raft, message);
 }
 
 /** The sender is this server's leader, or its parent. */
-export function receivePart(raft: Raft, message: SnapshotRequest): void {
+export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   const { metadata, offset, part, from } = message;
   if (isCovered(raft, metadata)) {
     raft.incoming = null;
@@ -29,7 +29,7 @@ export function receivePart(raft: Raft, message: SnapshotRequest): void {
     return;
   }
   if (metadata.bytes > MAX_SNAPSHOT_BYTES) {
-    refuse(raft, from, message.type, `a snapshot of ${metadata.bytes} bytes is too large`);
+    reject(raft, from, message.type, `a snapshot of ${metadata.bytes} bytes is too large`);
     return;
   }
   if (raft.incoming === null || !isSameSnapshot(raft.incoming.metadata, metadata)) {
@@ -68,7 +68,7 @@ function respondReceived(raft: Raft, to: MemberId, index: number, receivedBytes:
 }
 
 /** The first `bytes` of the snapshot are durable. */
-export function handlePartStaged(raft: Raft, metadata: SnapshotMetadata, bytes: number): void {
+export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes: number): void {
   const { incoming, leader } = raft;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
   if (bytes <= incoming.stagedBytes || bytes > incoming.receivedBytes) return;
@@ -81,13 +81,13 @@ export function handlePartStaged(raft: Raft, metadata: SnapshotMetadata, bytes: 
 }
 
 /** The state machine has the state of the staged snapshot beside its own. */
-export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, level: number): void {
+export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, clusterVersion: number): void {
   const { incoming, leader } = raft;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
   raft.incoming = null;
   if (!isCovered(raft, metadata)) {
-    checkLevel(raft, level);
-    install(raft, { metadata, data: null }, level);
+    checkClusterVersion(raft, clusterVersion);
+    install(raft, { metadata, data: null }, clusterVersion);
   }
   if (leader !== null && leader !== raft.id) respondAccepted(raft, leader, metadata.index);
 }
@@ -97,13 +97,13 @@ function installCollected(raft: Raft, from: MemberId, incoming: IncomingSnapshot
   raft.incoming = null;
   const { metadata, parts } = incoming;
   const data = concatenate(parts, metadata.bytes);
-  const level = levelOfSnapshot(data);
-  checkLevel(raft, level);
-  if (isNotice(data)) {
-    refuse(raft, from, 'snapshotRequest', 'this server reads the level that it is told of');
+  const clusterVersion = versionOfSnapshot(data);
+  checkClusterVersion(raft, clusterVersion);
+  if (isVersionOnlySnapshot(data)) {
+    reject(raft, from, 'snapshotRequest', 'this server reads the level that it is told of');
     return;
   }
-  install(raft, { metadata, data }, level);
+  install(raft, { metadata, data }, clusterVersion);
   respondAccepted(raft, from, metadata.index);
 }
 
@@ -116,13 +116,13 @@ function isIntact(
   if (receivedBytes === metadata.bytes && checksum === metadata.checksum) return true;
   raft.incoming = null;
   if (from === null) return false;
-  refuse(raft, from, 'snapshotRequest', 'the parts do not match the announced checksum');
+  reject(raft, from, 'snapshotRequest', 'the parts do not match the announced checksum');
   respondReceived(raft, from, metadata.index, 0);
   return false;
 }
 
 /** Replaces the whole log, which ends before the snapshot or contradicts it (§7). */
-function install(raft: Raft, snapshot: HeldSnapshot, level: number): void {
+function install(raft: Raft, snapshot: HeldSnapshot, clusterVersion: number): void {
   const { index, term, timeMs, configuration, configurationIndex, bytes } = snapshot.metadata;
   raft.durableIndex = Math.min(raft.durableIndex, raft.commitIndex);
   for (const write of raft.writes) write.lastIndex = Math.min(write.lastIndex, raft.commitIndex);
@@ -133,7 +133,7 @@ function install(raft: Raft, snapshot: HeldSnapshot, level: number): void {
   raft.log.reset({ index, term });
   raft.unwrittenFrom = index + 1;
   raft.configurations = [{ index: configurationIndex, configuration }];
-  raft.levels = level === FIRST_LEVEL ? [] : [{ index, level }];
+  raft.levels = clusterVersion === FIRST_CLUSTER_VERSION ? [] : [{ index, level: clusterVersion }];
   if (findMember(configuration, raft.id) !== null) raft.removed = false;
   raft.snapshotUnderWay = null;
   raft.deliveredBytes = 0;

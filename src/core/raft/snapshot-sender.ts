@@ -3,14 +3,14 @@ import type { HeldSnapshot } from './log-entry.ts';
 import type { Route, SnapshotResponse } from './message.ts';
 import { awaitSnapshot, beginSnapshot, messageBytes, type Progress } from './progress.ts';
 import { retryTick } from './retry.ts';
-import { isSnapshotDurable, refuse, send, sendStored, type Raft } from './state.ts';
+import { isSnapshotDurable, reject, send, sendStored, type Raft } from './state.ts';
 
 /**
  * The leader's side of InstallSnapshot (§7). The leader sends a snapshot in parts, and keeps several in flight. The parts of
  * a large snapshot come from the storage.
  */
 
-const WINDOW_PARTS = 4;
+const WINDOW_CHUNKS = 4;
 
 /** Sends this server's snapshot to `to`, which lacks compacted entries. */
 export function offerSnapshot(raft: Raft, to: MemberId, progress: Progress): void {
@@ -28,7 +28,7 @@ export function snapshotToSend(raft: Raft): HeldSnapshot | null {
 /** Starts to send `snapshot` to `to`, which lacks compacted entries. */
 export function sendSnapshot(raft: Raft, to: MemberId, progress: Progress, snapshot: HeldSnapshot): void {
   beginSnapshot(progress, snapshot);
-  sendParts(raft, to, progress);
+  sendChunks(raft, to, progress);
 }
 
 /** The large snapshots that members are getting. The storage has to keep them, also when it gets a newer one. */
@@ -39,22 +39,22 @@ export function snapshotsInTransfer({ leadership, children }: Raft): number[] {
   return [...sent];
 }
 
-function sendParts(raft: Raft, to: MemberId, progress: Progress): void {
+function sendChunks(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;
   if (transfer === null) return;
   const { metadata } = transfer.snapshot;
   const partBytes = messageBytes(progress, raft.options.maxAppendBytes);
   while (
     transfer.sentBytes < metadata.bytes &&
-    transfer.sentBytes - transfer.acknowledgedBytes < WINDOW_PARTS * partBytes
+    transfer.sentBytes - transfer.acknowledgedBytes < WINDOW_CHUNKS * partBytes
   ) {
-    transfer.sentBytes = sendPart(raft, to, transfer.snapshot, transfer.sentBytes, partBytes);
+    transfer.sentBytes = sendChunk(raft, to, transfer.snapshot, transfer.sentBytes, partBytes);
     progress.retryAtTick = retryTick(raft, transfer.sentBytes - transfer.acknowledgedBytes);
   }
 }
 
 /** Sends up to `partBytes` of the snapshot. Returns where they end. `route`: the receiver is an observer. */
-export function sendPart(
+export function sendChunk(
   raft: Raft,
   to: MemberId,
   { metadata, data }: HeldSnapshot,
@@ -74,7 +74,7 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
   const { transfer } = progress;
   if (transfer?.snapshot.metadata.index !== message.index) return;
   if (message.receivedBytes > transfer.snapshot.metadata.bytes) {
-    refuse(raft, message.from, message.type, 'it acknowledges more bytes than the snapshot has');
+    reject(raft, message.from, message.type, 'it acknowledges more bytes than the snapshot has');
     return;
   }
   // The receiver's count decides: it may have lost all parts, or have some from an earlier leader.
@@ -84,7 +84,7 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
   transfer.acknowledgedBytes = message.receivedBytes;
   if (isLost) transfer.sentBytes = message.receivedBytes;
   transfer.sentBytes = Math.max(transfer.sentBytes, message.receivedBytes);
-  sendParts(raft, message.from, progress);
+  sendChunks(raft, message.from, progress);
 }
 
 /**
@@ -100,5 +100,5 @@ export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): vo
   transfer.sentBytes = transfer.acknowledgedBytes;
   // All parts arrived, but no acknowledgement of the installed snapshot came. Any part makes the receiver repeat it.
   if (transfer.sentBytes === transfer.snapshot.metadata.bytes) transfer.sentBytes -= 1;
-  sendParts(raft, to, progress);
+  sendChunks(raft, to, progress);
 }

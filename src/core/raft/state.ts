@@ -1,6 +1,6 @@
 import type { MemberId, RequestId } from '../ids.ts';
 import { IntegerMap } from '../integer-map.ts';
-import { FIRST_LEVEL, levelOfSnapshot } from '../cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../cluster-version.ts';
 import { createRandom, nextInteger, type Random } from '../random.ts';
 import { EMPTY_CONFIGURATION, findMember, isVoter } from './configuration.ts';
 import type { Effect, InitialState, RaftEvent, RaftOptions, RaftRole } from './interface.ts';
@@ -125,7 +125,7 @@ export interface Transfer {
 }
 
 /** An election that does not wait for the timeout. It lasts until `untilTick`, a new term or a leader. */
-export interface Hurry {
+export interface EarlyElection {
   readonly term: number;
   readonly untilTick: number;
   /** When this server next asks for pre-votes. */
@@ -133,7 +133,7 @@ export interface Hurry {
 }
 
 /** A batch that was handed to the driver and is not durable yet. */
-interface WriteUnderWay {
+interface WriteInFlight {
   readonly sequence: number;
   lastIndex: number;
 }
@@ -190,7 +190,7 @@ export interface KnownConfiguration {
 }
 
 /** A level of the cluster, and the index of the entry that raised the cluster to it. */
-export interface KnownLevel {
+export interface KnownVersion {
   readonly index: number;
   readonly level: number;
 }
@@ -210,7 +210,7 @@ export interface Raft {
   /** The configurations in the snapshot and the log, oldest first. The last one is in force (dissertation §4.1). */
   configurations: KnownConfiguration[];
   /** The levels in the snapshot and the log, oldest first. Empty: the cluster has the first level. */
-  levels: KnownLevel[];
+  levels: KnownVersion[];
   /** What other servers have said they read. */
   readonly memberLevels: Map<MemberId, number>;
   /** The servers that have said that they supply observers. */
@@ -224,7 +224,7 @@ export interface Raft {
   votes: readonly Vote[];
   leadership: Leadership | null;
   transfer: Transfer | null;
-  hurry: Hurry | null;
+  hurry: EarlyElection | null;
   /** The newest commit offer that this follower has not used up. */
   offer: { readonly term: number; readonly storedIndex: number } | null;
   /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
@@ -279,7 +279,7 @@ export interface Raft {
   durableSequence: number;
   /** The newest batch that every message waits for. It changed the term or the vote, or gave away a sole vote. */
   termSequence: number;
-  writes: WriteUnderWay[];
+  writes: WriteInFlight[];
   /** No batch has carried the entries from this one on yet. */
   unwrittenFrom: number;
   /** Whether no batch has carried `snapshot` yet. */
@@ -314,7 +314,7 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     log,
     snapshot,
     configurations: storedConfigurations(stored),
-    levels: storedLevels(stored),
+    levels: storedVersions(stored),
     memberLevels: new Map(),
     suppliers: new Set(),
     parent: null,
@@ -393,14 +393,19 @@ function storedConfigurations({ snapshot, entries }: InitialState): KnownConfigu
   return configurations;
 }
 
-function storedLevels({ snapshot, snapshotLevel = FIRST_LEVEL, entries }: InitialState): KnownLevel[] {
+function storedVersions({
+  snapshot,
+  snapshotVersion = FIRST_CLUSTER_VERSION,
+  entries,
+}: InitialState): KnownVersion[] {
   const covered = snapshot?.metadata.index ?? 0;
   const data = snapshot?.data ?? null;
-  const level = data === null ? snapshotLevel : levelOfSnapshot(data);
-  const levels: KnownLevel[] = level === FIRST_LEVEL ? [] : [{ index: covered, level }];
+  const clusterVersion = data === null ? snapshotVersion : versionOfSnapshot(data);
+  const clusterVersions: KnownVersion[] =
+    clusterVersion === FIRST_CLUSTER_VERSION ? [] : [{ index: covered, level: clusterVersion }];
   for (const { index, payload } of entries)
-    if (payload.kind === 'level' && index > covered) levels.push({ index, level: payload.level });
-  return levels;
+    if (payload.kind === 'level' && index > covered) clusterVersions.push({ index, level: payload.level });
+  return clusterVersions;
 }
 
 function storedTimeMs({ snapshot, entries }: InitialState): number {
@@ -466,13 +471,13 @@ export function sendStored(raft: Raft, message: Omit<SnapshotRequest, 'part'>, p
   raft.outbox.push({ message, partBytes });
 }
 
-export function refuse(raft: Raft, from: MemberId, what: string, reason: string): void {
+export function reject(raft: Raft, from: MemberId, what: string, reason: string): void {
   trace(raft, { kind: 'refused', what, from, reason });
 }
 
 /** A full cluster has observers, whose messages may come when this server no longer supplies them. That is no fault. */
-export function refuseStranger(raft: Raft, from: MemberId, what: string): void {
-  if (!isFull(raft)) refuse(raft, from, what, 'it is not a member');
+export function rejectStranger(raft: Raft, from: MemberId, what: string): void {
+  if (!isFull(raft)) reject(raft, from, what, 'it is not a member');
 }
 
 export function resetElectionTimer(raft: Raft): void {
@@ -544,7 +549,7 @@ export function waitFor(raft: Raft, index: number, origin: Origin): void {
  * Sends the result to the client, or to the node that forwarded the request. If the request has already ended, the
  * result is dropped. A failure becomes `unknown` if another attempt may still succeed.
  */
-export function answer(raft: Raft, origin: Origin, result: OperationResult): void {
+export function respond(raft: Raft, origin: Origin, result: OperationResult): void {
   if (origin.node !== raft.id) {
     const { request, attempt } = origin;
     const envelope = { from: raft.id, to: origin.node, term: raft.term };

@@ -3,7 +3,7 @@ import { isVoter } from './configuration.ts';
 import { forceCampaign } from './election.ts';
 import type { OperationResult, TimeoutNow } from './message.ts';
 import {
-  answer,
+  respond,
   configurationInForce,
   send,
   trace,
@@ -17,15 +17,15 @@ import {
  * and tells the target to campaign. If the target has not taken over after an election timeout, the leader resumes.
  */
 export function beginTransfer(raft: Raft, origin: Origin, to: MemberId): void {
-  const refusal = refuseTransfer(raft, to);
-  if (refusal !== null) {
-    answer(raft, origin, {
+  const rejection = rejectTransfer(raft, to);
+  if (rejection !== null) {
+    respond(raft, origin, {
       outcome: 'failed',
       code: 'transfer-failed',
-      reason: `Nothing was done: ${refusal}.`,
+      reason: `Nothing was done: ${rejection}.`,
     });
   } else if (to === raft.id) {
-    answer(raft, origin, transferred(raft));
+    respond(raft, origin, transferred(raft));
   } else {
     const deadlineTick = raft.ticks + raft.timeoutTicks[0];
     raft.transfer = { to, origin, term: raft.term, deadlineTick, isSent: false };
@@ -33,7 +33,7 @@ export function beginTransfer(raft: Raft, origin: Origin, to: MemberId): void {
   }
 }
 
-function refuseTransfer(raft: Raft, to: MemberId): string | null {
+function rejectTransfer(raft: Raft, to: MemberId): string | null {
   if (raft.transfer !== null) return 'another transfer is in progress';
   const { configuration } = configurationInForce(raft);
   return isVoter(configuration, to) ? null : 'only a voter can lead';
@@ -59,7 +59,7 @@ export function settleTransfer(raft: Raft): void {
   raft.transfer = null;
   if (raft.leader === transfer.to) {
     trace(raft, { kind: 'transfer', to: transfer.to, outcome: 'done' });
-    answer(raft, transfer.origin, transferred(raft));
+    respond(raft, transfer.origin, transferred(raft));
   } else {
     giveUp(raft, transfer, 'Another member was elected meanwhile.');
   }
@@ -75,7 +75,7 @@ export function expireTransfer(raft: Raft): void {
 function giveUp(raft: Raft, transfer: NonNullable<Raft['transfer']>, reason: string): void {
   trace(raft, { kind: 'transfer', to: transfer.to, outcome: 'given-up' });
   const outcome = transfer.isSent ? 'unknown' : 'failed';
-  answer(raft, transfer.origin, { outcome, code: 'transfer-failed', reason });
+  respond(raft, transfer.origin, { outcome, code: 'transfer-failed', reason });
 }
 
 /** Obeys only the leader of the current term: a late message must not depose a later leader. */

@@ -1,12 +1,12 @@
-import { DecodeError, encoded, encodedTogether, Reader } from '../bytes.ts';
+import { DecodeError, encoded, encodePooled, Reader } from '../bytes.ts';
 import { compress, readCompressed, readCompressedLength } from '../compression.ts';
 import {
-  COMPRESSION_LEVEL,
-  LEVEL,
+  COMPRESSION_VERSION,
+  CLUSTER_VERSION,
   NotYetError,
-  ORDER_LEVEL,
+  ORDER_VERSION,
   UnknownKindError,
-  VOTING_LEVEL,
+  VOTING_VERSION,
 } from '../cluster-version.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
@@ -69,7 +69,7 @@ const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated', 'earl
 const MAX_REASON_BYTES = 4096;
 
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
-  return encodedTogether((writer) => {
+  return encodePooled((writer) => {
     writer.byte(ENVELOPE_KINDS.indexOf(envelope.kind));
     if (envelope.kind === 'open') {
       writer.integer(envelope.ttlMs);
@@ -93,8 +93,8 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
  * Compresses an encoded envelope if the cluster has a level that allows it, and if that saves enough. Returns the same
  * bytes otherwise.
  */
-export function compressEnvelope(bytes: Uint8Array, level: number): Uint8Array {
-  const compressed = level >= COMPRESSION_LEVEL ? compress(bytes) : null;
+export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uint8Array {
+  const compressed = clusterVersion >= COMPRESSION_VERSION ? compress(bytes) : null;
   if (compressed === null) return bytes;
   return encoded((writer) => {
     writer.byte(COMPRESSED);
@@ -117,12 +117,15 @@ export function uncompressedLength(bytes: Uint8Array): number {
  * Reads an envelope in a cluster with this level. Throws `DecodeError`: an `UnknownKindError` if only another release can
  * know the envelope.
  */
-export function decodeEnvelope(bytes: Uint8Array, level = LEVEL): Envelope {
-  return decodeUncompressed(bytes[0] === COMPRESSED ? uncompressed(bytes, level) : bytes, level);
+export function decodeEnvelope(bytes: Uint8Array, clusterVersion = CLUSTER_VERSION): Envelope {
+  return decodeUncompressed(
+    bytes[0] === COMPRESSED ? uncompressed(bytes, clusterVersion) : bytes,
+    clusterVersion,
+  );
 }
 
-function uncompressed(bytes: Uint8Array, level: number): Uint8Array {
-  if (level < COMPRESSION_LEVEL) throw new NotYetError();
+function uncompressed(bytes: Uint8Array, clusterVersion: number): Uint8Array {
+  if (clusterVersion < COMPRESSION_VERSION) throw new NotYetError();
   const reader = new Reader(bytes);
   reader.byte();
   const envelope = readCompressed(reader);
@@ -130,11 +133,11 @@ function uncompressed(bytes: Uint8Array, level: number): Uint8Array {
   return envelope;
 }
 
-function decodeUncompressed(bytes: Uint8Array, level: number): Envelope {
+function decodeUncompressed(bytes: Uint8Array, clusterVersion: number): Envelope {
   const reader = new Reader(bytes);
   const kind = ENVELOPE_KINDS[reader.byte()];
-  if (kind === 'ordered' && level < ORDER_LEVEL) throw new NotYetError();
-  if (kind === 'voting' && level < VOTING_LEVEL) throw new NotYetError();
+  if (kind === 'ordered' && clusterVersion < ORDER_VERSION) throw new NotYetError();
+  if (kind === 'voting' && clusterVersion < VOTING_VERSION) throw new NotYetError();
   const envelope = readEnvelope(reader, kind);
   reader.end();
   return envelope;
@@ -168,7 +171,7 @@ function readEnvelope(reader: Reader, kind: (typeof ENVELOPE_KINDS)[number] | un
 }
 
 export function encodeReply(reply: Reply): Uint8Array {
-  return encodedTogether((writer) => {
+  return encodePooled((writer) => {
     const isRepeated = reply.kind === 'done' && reply.index !== undefined;
     writer.byte(REPLY_KINDS.indexOf(isRepeated ? 'repeated' : reply.kind));
     if (isRepeated) writer.integer(reply.index);

@@ -2,42 +2,42 @@ import { EpochMachine } from '../abd/epochs.ts';
 import { concatenate, DecodeError, encoded, Writer, type Reader } from '../bytes.ts';
 import { IntegerMap } from '../integer-map.ts';
 import {
-  COORDINATION_LEVEL,
-  FIRST_LEVEL,
+  COORDINATION_VERSION,
+  FIRST_CLUSTER_VERSION,
   judgeUndecodable,
-  readLevel,
-  SHORT_REPLY_LEVEL,
-  VOTING_LEVEL,
-  writeLevel,
+  readClusterVersion,
+  SHORT_REPLY_VERSION,
+  VOTING_VERSION,
+  writeClusterVersion,
 } from '../cluster-version.ts';
 import type { EntryContext } from '../kv/draft.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 import { followedBy } from '../kv/chunks.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { decodeEnvelope, encodeReply, type Envelope, type Reply } from './envelope.ts';
-import { PiecewiseRestoring, type Restoring } from './restoring.ts';
+import { ChunkedRestoring, type Restoring } from './restoring.ts';
 import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 
 /** A deterministic state machine that knows nothing of sessions. */
 export interface InnerMachine {
   apply(command: Uint8Array, at: EntryContext): Uint8Array;
-  /** Converts a result from below `SHORT_REPLY_LEVEL` to the form of that level. */
+  /** Converts a result from below `SHORT_REPLY_VERSION` to the form of that level. */
   shorten(result: Uint8Array): Uint8Array;
   /** The size of the state. */
   readonly bytes: number;
   /** By how much the command would change `bytes` now, at most. Negative: it frees room. */
   growthBy(command: Uint8Array): number;
   /** The cluster's level rises with the entry `revision`. */
-  raise(from: number, to: number, revision: number): void;
+  upgrade(from: number, to: number, revision: number): void;
   /** These sessions end with the entry `revision`. */
   end(sessions: readonly number[], revision: number): void;
   /** The sessions that own something. */
   owners(): Iterable<number>;
   isOwner(session: number): boolean;
   /** A snapshot of the state as it is now, after what `head` holds. The machine may change meanwhile. */
-  capture(head: Writer, level: number, pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
+  capture(head: Writer, clusterVersion: number, pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
   /** Reads a snapshot beside the current state. */
-  restoring(level: number): ArrivingState;
+  restoring(clusterVersion: number): ArrivingState;
 }
 
 /** The answer to a command, and the entry with which it was applied. 0: the cluster had the first level then. */
@@ -65,7 +65,7 @@ type SessionCommand = Extract<Envelope, { kind: 'session' | 'ordered' }>;
  */
 const MAX_SESSIONS = 4096;
 /** The size of the pieces in which a snapshot is encoded that is wanted at once. */
-const PIECE_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 const MAX_TTL_MS = 30 * 24 * 3_600_000;
 /** Replies kept for one session. A client with more unanswered commands has given up on the oldest ones. */
 export const MAX_REPLIES = 8192;
@@ -84,7 +84,7 @@ export class SessionMachine {
   #timeMs = 0;
   /** What the inner machine is told of the entry that is applied. */
   protected readonly at = {
-    level: FIRST_LEVEL,
+    clusterVersion: FIRST_CLUSTER_VERSION,
     revision: 0,
     hasSession: (id: number): boolean => this.#sessions.has(id),
   };
@@ -107,9 +107,9 @@ export class SessionMachine {
     }
     let envelope: Envelope;
     try {
-      envelope = decodeEnvelope(bytes, this.at.level);
+      envelope = decodeEnvelope(bytes, this.at.clusterVersion);
     } catch (error) {
-      return encodeReply({ kind: 'malformed', reason: judgeUndecodable(error, this.at.level) });
+      return encodeReply({ kind: 'malformed', reason: judgeUndecodable(error, this.at.clusterVersion) });
     }
     const reply = this.#apply(envelope, index);
     return reply.kind === 'done' && reply.index === undefined ? this.#encodeDone(reply) : encodeReply(reply);
@@ -123,10 +123,11 @@ export class SessionMachine {
   }
 
   /** The cluster has a higher level from here on. */
-  raise(level: number, index: number): void {
-    this.inner.raise(this.at.level, level, index);
-    if (this.at.level < SHORT_REPLY_LEVEL && level >= SHORT_REPLY_LEVEL) this.#shortenReplies();
-    this.at.level = level;
+  upgrade(clusterVersion: number, index: number): void {
+    this.inner.upgrade(this.at.clusterVersion, clusterVersion, index);
+    if (this.at.clusterVersion < SHORT_REPLY_VERSION && clusterVersion >= SHORT_REPLY_VERSION)
+      this.#shortenReplies();
+    this.at.clusterVersion = clusterVersion;
   }
 
   #shortenReplies(): void {
@@ -136,8 +137,8 @@ export class SessionMachine {
   }
 
   /** The cluster's level at the last entry that was applied. */
-  get level(): number {
-    return this.at.level;
+  get clusterVersion(): number {
+    return this.at.clusterVersion;
   }
 
   /** The log time at which the first session ends that owns something. Null: none does. */
@@ -184,8 +185,8 @@ export class SessionMachine {
   }
 
   snapshot(): Uint8Array {
-    const pieces = [...this.capture(PIECE_BYTES)];
-    return concatenate(pieces);
+    const chunks = [...this.capture(CHUNK_BYTES)];
+    return concatenate(chunks);
   }
 
   /**
@@ -194,11 +195,11 @@ export class SessionMachine {
    */
   capture(pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
     const head = new Writer();
-    writeLevel(head, this.at.level);
+    writeClusterVersion(head, this.at.clusterVersion);
     head.integer(this.#timeMs);
-    if (this.at.level >= VOTING_LEVEL) writeVoting(head, this.voting);
+    if (this.at.clusterVersion >= VOTING_VERSION) writeVoting(head, this.voting);
     this.writeSessions(head);
-    const body = this.inner.capture(head, this.at.level, pieceBytes);
+    const body = this.inner.capture(head, this.at.clusterVersion, pieceBytes);
     return followedBy(
       body,
       encoded((writer) => this.epochs.snapshot(writer)),
@@ -214,17 +215,17 @@ export class SessionMachine {
 
   /** Reads a snapshot that comes in pieces. This machine keeps its state until the end. */
   restoring(): Restoring {
-    return new PiecewiseRestoring((start) => {
-      const level = readLevel(start);
+    return new ChunkedRestoring((start) => {
+      const clusterVersion = readClusterVersion(start);
       const timeMs = start.integer();
-      const voting = level >= VOTING_LEVEL ? readVoting(start) : null;
-      const replaceSessions = this.readSessions(start, level);
-      const inner = this.inner.restoring(level);
+      const voting = clusterVersion >= VOTING_VERSION ? readVoting(start) : null;
+      const replaceSessions = this.readSessions(start, clusterVersion);
+      const inner = this.inner.restoring(clusterVersion);
       return {
         read: (reader) => inner.read(reader),
         finish: (reader) => {
           inner.finish(reader);
-          this.at.level = level;
+          this.at.clusterVersion = clusterVersion;
           this.#timeMs = timeMs;
           this.voting = voting;
           this.newest = null;
@@ -296,7 +297,7 @@ export class SessionMachine {
     this.beforeCommand(id, sequence, this.at.revision);
     session.lastApplied = Math.max(lastApplied, sequence);
     const value = this.inner.apply(command, this.at);
-    const hasRevisions = this.at.level >= COORDINATION_LEVEL;
+    const hasRevisions = this.at.clusterVersion >= COORDINATION_VERSION;
     session.replies.set(sequence, { value, index: hasRevisions ? this.at.revision : 0 });
     forgetBelow(session, Math.max(lowestPending, sequence - MAX_REPLIES));
     return { kind: 'done', value };
@@ -342,13 +343,13 @@ export class SessionMachine {
       for (const [sequence, reply] of replies) {
         writer.integer(sequence);
         writer.bytes(reply.value);
-        if (this.at.level >= COORDINATION_LEVEL) writer.integer(reply.index);
+        if (this.at.clusterVersion >= COORDINATION_VERSION) writer.integer(reply.index);
       }
     }
   }
 
   /** Changes nothing. Returns what puts the sessions in the place of the current ones. */
-  protected readSessions(reader: Reader, level: number): () => void {
+  protected readSessions(reader: Reader, clusterVersion: number): () => void {
     const sessions = new Map<number, Session>();
     for (let left = reader.count(MAX_SESSIONS); left > 0; left -= 1) {
       const id = reader.integer();
@@ -362,7 +363,7 @@ export class SessionMachine {
       for (let replies = reader.count(MAX_REPLIES + 1); replies > 0; replies -= 1) {
         const sequence = reader.integer();
         const value = reader.bytes(MAX_COMMAND_BYTES).slice();
-        const index = level >= COORDINATION_LEVEL ? reader.integer() : 0;
+        const index = clusterVersion >= COORDINATION_VERSION ? reader.integer() : 0;
         session.replies.set(sequence, { value, index });
         session.lastApplied = Math.max(session.lastApplied, sequence);
       }

@@ -8,9 +8,9 @@ import { compressEnvelope, decodeEnvelope } from './envelope.ts';
  * The operation as a node hands it to leaders, with a large command compressed. `level`: that of an entry which the node
  * has applied. So no later leader has a lower one.
  */
-export function proposalOf(operation: Operation, level: number): Operation {
+export function proposalOf(operation: Operation, clusterVersion: number): Operation {
   if (operation.kind !== 'command') return operation;
-  const command = compressEnvelope(operation.command, level);
+  const command = compressEnvelope(operation.command, clusterVersion);
   return command === operation.command ? operation : { ...operation, command };
 }
 
@@ -18,11 +18,11 @@ export function proposalOf(operation: Operation, level: number): Operation {
  * Why a leader must not append this command of another server to the log of a cluster of this level. Null: it may. What
  * one server cannot decode could stop them all.
  */
-export function whyUnreadable(command: Uint8Array, level: number): string | null {
+export function whyUnreadable(command: Uint8Array, clusterVersion: number): string | null {
   try {
-    const envelope = decodeEnvelope(command, level);
+    const envelope = decodeEnvelope(command, clusterVersion);
     if (envelope.kind === 'epochs') decodeEpochCommand(envelope.command);
-    else if ('command' in envelope) checkTransaction(envelope.command, level);
+    else if ('command' in envelope) checkTransaction(envelope.command, clusterVersion);
     return null;
   } catch (error) {
     if (error instanceof DecodeError) return error.message;

@@ -4,12 +4,12 @@ import type { ArrivingState } from '../kv/machine.ts';
 /** Reads a snapshot that comes in pieces, beside the machine's current state. Both methods throw `DecodeError`. */
 export interface Restoring {
   /** Reads the next piece. Pieces may end anywhere. The state may keep the bytes, so they must not change. */
-  add(piece: Uint8Array): void;
+  add(chunk: Uint8Array): void;
   /** All pieces are there. Their state takes the place of the current one. */
   finish(): void;
 }
 
-export class PiecewiseRestoring implements Restoring {
+export class ChunkedRestoring implements Restoring {
   /** The bytes that the last attempt left unread. */
   #unread = new Uint8Array();
   /** The pieces that have arrived since that attempt. */
@@ -20,9 +20,9 @@ export class PiecewiseRestoring implements Restoring {
   /** `begin` reads the start of the snapshot. It changes nothing, because it is repeated until the start is there. */
   constructor(private readonly begin: (reader: Reader) => ArrivingState) {}
 
-  add(piece: Uint8Array): void {
-    this.#added.push(piece);
-    this.#addedBytes += piece.length;
+  add(chunk: Uint8Array): void {
+    this.#added.push(chunk);
+    this.#addedBytes += chunk.length;
     // The sessions and the history are read as a whole, and may span many pieces. An attempt for each piece would take
     // quadratic time, so the next one waits until the bytes have doubled.
     if (this.#addedBytes >= this.#unread.length) this.#read();

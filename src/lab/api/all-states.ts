@@ -30,7 +30,7 @@ function pairsOf({ texts }: StatesPage): [string, string][] {
   return pairs;
 }
 
-function answered<T extends object>(answer: T | Failure): T {
-  if ('reason' in answer) throw new Error(answer.reason);
-  return answer;
+function answered<T extends object>(response: T | Failure): T {
+  if ('reason' in response) throw new Error(response.reason);
+  return response;
 }

@@ -1,7 +1,7 @@
 import type { FaultRule, LinkCounters, Status, Tabraft } from '../api.ts';
 import type { ClusterPort, MemberAction } from '../consistency/cluster.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../consistency/endpoint.ts';
-import { CALL_METHODS, type CallAnswer, type CallMethod } from '../tabs/messages.ts';
+import { CALL_METHODS, type CallResponse, type CallMethod } from '../tabs/messages.ts';
 import { strangerAmong } from '../../faults/rules.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
@@ -31,13 +31,13 @@ export async function invoke(
   api: PageClusterDeps['api'],
   method: CallMethod,
   args: readonly unknown[],
-): Promise<CallAnswer> {
+): Promise<CallResponse> {
   if (method === 'ping') return api.ping(String(args[0]));
   const [group, name] = method.split('.') as ['raft' | 'abd' | 'trace' | 'tests' | 'node', string];
   // All `CALL_METHODS` exist. Each method checks its own arguments.
   const target = api[group] as unknown as Record<
     string,
-    (...all: unknown[]) => Promise<CallAnswer | undefined>
+    (...all: unknown[]) => Promise<CallResponse | undefined>
   >;
   const called = group === 'node' ? target[name]?.() : target[name]?.(...args);
   return (await called) ?? null;

@@ -52,10 +52,10 @@ export function createApi(deps: ApiDeps): Tabraft {
     startAnew: async () => {
       const current = running(member());
       await current.refresh();
-      const refusal = deps.isTesting()
+      const rejection = deps.isTesting()
         ? 'A test or a lesson runs. It may be why a majority is missing, so end it first.'
         : whyNotStartAnew(current.status);
-      if (refusal !== null) throw new Error(refusal);
+      if (rejection !== null) throw new Error(rejection);
       await deps.startAnew();
     },
     cluster: deps.data,

@@ -171,10 +171,10 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       const ask = (awaited: number | null): Promise<Failure | number | null> =>
         withNode<number | null>(timeoutMs, (node) => node.takeSnapshot(timeoutMs, awaited));
       const deadline = performance.now() + LONGEST_SNAPSHOT_MS;
-      let answer = await ask(null);
-      while (typeof answer === 'number' && performance.now() < deadline) answer = await ask(answer);
-      if (typeof answer === 'number') throw new Error('The snapshot is not complete after ten minutes.');
-      if (answer !== null) throw new Error(answer.reason);
+      let response = await ask(null);
+      while (typeof response === 'number' && performance.now() < deadline) response = await ask(response);
+      if (typeof response === 'number') throw new Error('The snapshot is not complete after ten minutes.');
+      if (response !== null) throw new Error(response.reason);
     },
   };
 }

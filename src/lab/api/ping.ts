@@ -17,6 +17,6 @@ export async function pingMember(deps: PingDeps, name: string): Promise<PingResu
   const [near, far] = await Promise.all([deps.ping(voter.name), deps.pingFrom(voter, name)]);
   if (!near.ok) return near;
   if (far.kind !== 'answered') return { ok: false, reason: far.reason };
-  const answer = far.answer as PingResult;
-  return answer.ok ? { ok: true, rttMs: near.rttMs + answer.rttMs } : answer;
+  const response = far.answer as PingResult;
+  return response.ok ? { ok: true, rttMs: near.rttMs + response.rttMs } : response;
 }

@@ -37,6 +37,6 @@ export async function enterRoom(
       ...{ signalingUrl, reconnectMs: config.signaling.reconnectMs },
     },
     WITHOUT_NODE,
-    { onSignaling: () => handlers.onChange(), onRefused: () => undefined, ...handlers },
+    { onSignaling: () => handlers.onChange(), onRejected: () => undefined, ...handlers },
   );
 }

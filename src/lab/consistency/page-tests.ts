@@ -24,10 +24,10 @@ export interface TestsDeps {
   /** The names of other members whose tabs run a test or a lesson. */
   testers(): readonly string[];
   /** The lesson that this page plays. */
-  lessonUnderWay(): string | null;
+  runningLesson(): string | null;
   onChange(): void;
   /** A test has begun or ended. The other tabs should hear of it at once. */
-  onUnderWay(): void;
+  onRunning(): void;
 }
 
 /** Runs the consistency tests in this page, one at a time. */
@@ -42,7 +42,7 @@ export class Tests {
 
   constructor(private readonly deps: TestsDeps) {}
 
-  get underWay(): string | null {
+  get running(): string | null {
     return this.#running === null ? null : (this.view?.name ?? null);
   }
 
@@ -61,9 +61,9 @@ export class Tests {
     if (typeof test === 'string') throw new TypeError(test);
     const checked = checkOptions(options, algorithm);
     const [other] = this.deps.testers();
-    if (this.underWay !== null)
-      throw new Error(`The test ${this.underWay} is under way: wait for its end, or cancel it.`);
-    if (this.deps.lessonUnderWay() !== null)
+    if (this.running !== null)
+      throw new Error(`The test ${this.running} is under way: wait for its end, or cancel it.`);
+    if (this.deps.runningLesson() !== null)
       throw new Error('A lesson is under way: play it to its end, or leave it.');
     if (other !== undefined)
       throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
@@ -75,7 +75,7 @@ export class Tests {
     });
     const running = this.#run(test, checked);
     this.#running = running;
-    this.deps.onUnderWay();
+    this.deps.onRunning();
     try {
       const { report, history, historyBegin, openWrites, check } = await running;
       this.#history = history;
@@ -87,7 +87,7 @@ export class Tests {
       throw error;
     } finally {
       this.#running = null;
-      this.deps.onUnderWay();
+      this.deps.onRunning();
     }
   }
 
@@ -105,7 +105,7 @@ export class Tests {
   /** Clears the fault rules of a test whose tab closed in the middle. Otherwise they would stay for ever. */
   async heal(): Promise<void> {
     const ids = this.deps.ruleIds().filter((id) => id.startsWith(RULE_PREFIX));
-    if (ids.length > 0 && this.underWay === null) await this.deps.port.clearRules(ids);
+    if (ids.length > 0 && this.running === null) await this.deps.port.clearRules(ids);
   }
 
   async #run(test: Exclude<ReturnType<typeof findTest>, string>, options: TestOptions): Promise<TestResult> {

@@ -238,8 +238,8 @@ export class TestRun {
     const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     for (;;) {
       const result = await raft.removeMember(name);
-      const isRefused = result.outcome === 'failed' && result.code === 'change-refused';
-      if (!isRefused || performance.now() > deadline) return result;
+      const isRejected = result.outcome === 'failed' && result.code === 'change-refused';
+      if (!isRejected || performance.now() > deadline) return result;
       await sleep(POLL_MS);
     }
   }

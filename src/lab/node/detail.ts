@@ -10,14 +10,14 @@ const MAX_TERM_RUNS = 64;
 type NameOf = (id: MemberId) => string | null;
 
 /**
- * The state of a server as Figure 2 describes it. `untoldTicks`: ticks that have passed without the core being told.
+ * The state of a server as Figure 2 describes it. `deferredTicks`: ticks that have passed without the core being told.
  */
-export function detailOf(raft: Raft, untoldTicks: number, nameOf: NameOf): NodeDetail {
+export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): NodeDetail {
   const { votedFor, leadership } = raft;
   const named = (id: MemberId): string => nameOf(id) ?? id;
   return {
     votedFor: votedFor === null ? null : named(votedFor),
-    timer: timerOf(raft, untoldTicks),
+    timer: timerOf(raft, deferredTicks),
     log: summaryOf(raft),
     progress: [...(leadership?.progress ?? [])].map(([id, { state, matchIndex, nextIndex }]) => ({
       name: named(id),
@@ -29,12 +29,12 @@ export function detailOf(raft: Raft, untoldTicks: number, nameOf: NameOf): NodeD
 }
 
 /** Only a server that may be elected has an election timer, and a leader needs none. */
-function timerOf(raft: Raft, untoldTicks: number): NodeDetail['timer'] {
+function timerOf(raft: Raft, deferredTicks: number): NodeDetail['timer'] {
   const isVoter = findMember(configurationInForce(raft).configuration, raft.id)?.kind === 'voter';
   if (!isVoter || raft.leadership !== null) return null;
   const { electionElapsedTicks, electionTimeoutTicks, options } = raft;
   return {
-    elapsedMs: (electionElapsedTicks + untoldTicks) * options.tickMs,
+    elapsedMs: (electionElapsedTicks + deferredTicks) * options.tickMs,
     timeoutMs: electionTimeoutTicks * options.tickMs,
   };
 }

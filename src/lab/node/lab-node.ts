@@ -9,7 +9,7 @@ import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import type { ItemsResult, NodeNotice } from '../../node/contract.ts';
-import type { NodeObserver } from '../../node/replica.ts';
+import type { NodeHooks } from '../../node/replica.ts';
 import type { HostedReplica, HostedParts } from '../../node/worker-main.ts';
 import { NetworkedReplica, type NodeExtension } from '../../node/networked-replica.ts';
 import { mixSeed } from '../../core/random.ts';
@@ -64,8 +64,8 @@ export class LabNode implements HostedReplica<LabStatus> {
     return this.#node.operations;
   }
 
-  get standing(): string {
-    return this.#node.standing;
+  get urgentStatusKey(): string {
+    return this.#node.urgentStatusKey;
   }
 
   bootstrapState(): BootstrapState | null {
@@ -84,7 +84,7 @@ export class LabNode implements HostedReplica<LabStatus> {
       counters: { ...status.counters, ...this.plug.counters },
       traffic: this.plug.traffic.views(new Set(status.members.map(({ id }) => id as MemberId))),
       registers: this.#registerStatus(),
-      detail: detailOf(raft, driver.untoldTicks, (id) => this.#node.nameOf(id)),
+      detail: detailOf(raft, driver.deferredTicks, (id) => this.#node.nameOf(id)),
     };
   }
 
@@ -103,15 +103,15 @@ export class LabNode implements HostedReplica<LabStatus> {
     if (id === null) return { outcome: 'failed', code: 'invalid', reason: `There is no member "${name}".` };
     const operation: Operation =
       kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
-    const answerOf = (result: OperationResult): WriteResult =>
+    const responseOf = (result: OperationResult): WriteResult =>
       result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result;
     const { trace } = this.plug.instruments;
     return new Promise((resolve) => {
-      const onResult = trace?.operations.follow(kind, name, answerOf, resolve);
+      const onResult = trace?.operations.follow(kind, name, responseOf, resolve);
       this.#node.core.driver.request(
         operation,
         timeoutMs,
-        onResult ?? ((result) => resolve(answerOf(result))),
+        onResult ?? ((result) => resolve(responseOf(result))),
       );
     });
   }
@@ -206,8 +206,8 @@ export class LabNode implements HostedReplica<LabStatus> {
   campaign(): WriteResult {
     const { raft, driver } = this.#node.core;
     const kind = findMember(configurationInForce(raft).configuration, this.parts.memberId)?.kind;
-    const refusal = driver.stoppedReason ?? (kind === 'voter' ? null : 'Only a voter can be elected.');
-    if (refusal !== null) return { outcome: 'failed', code: 'invalid', reason: refusal };
+    const rejection = driver.stoppedReason ?? (kind === 'voter' ? null : 'Only a voter can be elected.');
+    if (rejection !== null) return { outcome: 'failed', code: 'invalid', reason: rejection };
     this.parts.tracer?.record({ kind: 'campaign' });
     driver.campaign();
     return { outcome: 'ok', index: raft.log.lastIndex, term: raft.term };
@@ -222,8 +222,8 @@ export class LabNode implements HostedReplica<LabStatus> {
     return this.#node.stateBytes;
   }
 
-  setRoom(room: QuotaState): void {
-    this.#node.setRoom(room);
+  setQuota(quota: QuotaState): void {
+    this.#node.setQuota(quota);
   }
 
   fail(error: StorageError): void {
@@ -280,7 +280,7 @@ class Plug extends InstrumentPlug {
     });
   }
 
-  override observe(raft: Raft, deliver: (message: Message, stamp: Stamp | null) => boolean): NodeObserver {
+  override observe(raft: Raft, deliver: (message: Message, stamp: Stamp | null) => boolean): NodeHooks {
     const observer = super.observe(raft, deliver);
     this.#raft = raft;
     return {
@@ -302,8 +302,8 @@ class Plug extends InstrumentPlug {
     this.traffic.onReceived(message.from);
   }
 
-  override onRefused(what: 'frames' | 'messages', reason: string, isFirst: boolean): void {
-    super.onRefused(what, reason, isFirst);
+  override onRejected(what: 'frames' | 'messages', reason: string, isFirst: boolean): void {
+    super.onRejected(what, reason, isFirst);
     const text =
       what === 'frames'
         ? `A frame of another tab was dropped: ${reason}.`

@@ -2,7 +2,7 @@ import { expose } from 'comlink';
 import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/error-text.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import { gistOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
+import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
 import type { Identity } from '../../node/stores.ts';
 import { after, wallClock } from '../../runtime/clock.ts';
 import { whyNoPrivateFiles } from '../../storage/private-files.ts';
@@ -38,8 +38,8 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return this.#node;
   }
 
-  gist(snapshot: LabStatus): unknown {
-    return [...gistOf(snapshot), snapshot.registers];
+  statusKey(snapshot: LabStatus): unknown {
+    return [...statusKeyOf(snapshot), snapshot.registers];
   }
 
   async wipe({ clusterId, memberId }: Identity): Promise<void> {
@@ -112,7 +112,7 @@ function watchEvents(after: number, limit: number): Watched | null {
 
 const api: LabNodeApi = {
   ...host.api,
-  setSeen: (isSeen) => host.setSeen(isSeen),
+  setSeen: (isPageVisible) => host.setSeen(isPageVisible),
   setRules: (rules) => kind.setRules(rules),
   openSession: (timeoutMs) => host.node.openSession(timeoutMs),
   briefLog: (from, to) => host.node.briefLog(from, to),

@@ -19,7 +19,7 @@ export interface KeepRequest {
   readonly type: 'keep';
 }
 
-export interface KeepAnswer {
+export interface KeepResponse {
   /** The browser can open the page without its server, perhaps in an older build. */
   readonly isReady: boolean;
   /** Why the browser does not have the newest build. Null: it has all of it. */

@@ -2,7 +2,7 @@ import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/error-text.ts';
 import { loadConfig } from '../load-config.ts';
 import type { OfflineView } from '../view.ts';
-import { buildCache, pageCache, type KeepAnswer, type KeepRequest } from './contract.ts';
+import { buildCache, pageCache, type KeepResponse, type KeepRequest } from './contract.ts';
 import { newestBuild } from './server.ts';
 
 /** Tabs stay open for days. */
@@ -56,7 +56,7 @@ export class OfflineCopy {
   }
 
   async #check(build: string, running: PageConfig): Promise<void> {
-    const { isReady, problem } = await askWorker({ type: 'keep' }).catch((error: unknown): KeepAnswer => ({
+    const { isReady, problem } = await askWorker({ type: 'keep' }).catch((error: unknown): KeepResponse => ({
       isReady: false,
       problem: reasonOf(error),
     }));
@@ -81,7 +81,7 @@ function comparable(config: PageConfig): string {
 }
 
 /** Rejects if this browser has no service worker for this page. */
-async function askWorker(request: KeepRequest): Promise<KeepAnswer> {
+async function askWorker(request: KeepRequest): Promise<KeepResponse> {
   // Types promise it everywhere. Private windows of some browsers lack it.
   if (!('serviceWorker' in navigator)) throw new Error('This browser keeps no pages');
   const registration = await navigator.serviceWorker.register(`${FOLDER}sw.js`);
@@ -89,8 +89,8 @@ async function askWorker(request: KeepRequest): Promise<KeepAnswer> {
   if (worker === null) throw new Error('The browser has not started the service worker');
   const { port1, port2 } = new MessageChannel();
   const answered = new AbortController();
-  return new Promise<KeepAnswer>((resolve) => {
-    port1.onmessage = ({ data }: MessageEvent<KeepAnswer>) => resolve(data);
+  return new Promise<KeepResponse>((resolve) => {
+    port1.onmessage = ({ data }: MessageEvent<KeepResponse>) => resolve(data);
     // A new worker may take over before the old one has the question.
     const askAgain = (): void => {
       if (worker.state === 'redundant') resolve(askWorker(request));

@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/error-text.ts';
 import { Builds } from './builds.ts';
-import { buildIn, type KeepAnswer } from './contract.ts';
+import { buildIn, type KeepResponse } from './contract.ts';
 import { ask, patienceMs, within } from './server.ts';
 
 // Opens the page without its server. docs/internals/lab.md has the design.
@@ -44,32 +44,32 @@ scope.addEventListener('fetch', (event) => {
   if (method !== 'GET' || !url.startsWith(folder)) return;
   const path = url.slice(folder.length).replace(/#.*/, '');
   if (mode === 'navigate') {
-    if (PAGE.test(path)) event.respondWith(answerPage(event));
+    if (PAGE.test(path)) event.respondWith(servePage(event));
   } else if (HASHED.test(path)) {
-    event.respondWith(answerFile(event.request));
+    event.respondWith(serveFile(event.request));
   }
 });
 
 scope.addEventListener('message', (event) => {
   const { type } = event.data as { type?: unknown };
   // A newer page may ask for something else.
-  if (type === 'keep') event.waitUntil(keep().then((answer) => event.ports[0]?.postMessage(answer)));
+  if (type === 'keep') event.waitUntil(keep().then((response) => event.ports[0]?.postMessage(response)));
 });
 
-async function answerFile(request: Request): Promise<Response> {
+async function serveFile(request: Request): Promise<Response> {
   return (await builds.file(request)) ?? fetch(request);
 }
 
 /** The server's page, once the browser has all files of its build. Else the one that the browser has. */
-async function answerPage(event: FetchEvent): Promise<Response> {
+async function servePage(event: FetchEvent): Promise<Response> {
   const { request } = event;
   const kept = await builds.page();
   if (kept === undefined) return fetch(request);
-  const answer = await within(patience, ask(request));
-  if (answer === null) return kept;
-  const build = answer.ok ? buildIn(await answer.clone().text()) : null;
+  const response = await within(patience, ask(request));
+  if (response === null) return kept;
+  const build = response.ok ? buildIn(await response.clone().text()) : null;
   // Null: a login page, an error, the dev server, or another program at this address.
-  if (build === null || (await builds.isComplete(build))) return answer;
+  if (build === null || (await builds.isComplete(build))) return response;
   const keeping = builds.keepNewest().then(
     () => builds.page(),
     // The browser has no room for the build, or the host alters files. The server's page works as without this worker.
@@ -79,7 +79,7 @@ async function answerPage(event: FetchEvent): Promise<Response> {
   return (await within(Math.max(patience, NEW_BUILD_MS), keeping)) ?? kept;
 }
 
-async function keep(): Promise<KeepAnswer> {
+async function keep(): Promise<KeepResponse> {
   try {
     // A first visit, or a reload that passed the worker by, is not yet under its control.
     await scope.clients.claim();

@@ -12,7 +12,7 @@ import * as actions from '../common/texts/actions.ts';
 export class ConfirmDialog extends LitElement {
   @state() private question: Confirmation | null = null;
   @query('dialog') private readonly dialog?: HTMLDialogElement;
-  #answer: ((isConfirmed: boolean) => void) | null = null;
+  #respond: ((isConfirmed: boolean) => void) | null = null;
 
   static override readonly styles = [
     controls,
@@ -33,12 +33,12 @@ export class ConfirmDialog extends LitElement {
 
   /** False: the person chose Cancel or Escape, or another question replaced this one. */
   async ask(question: Confirmation): Promise<boolean> {
-    this.#answer?.(false);
+    this.#respond?.(false);
     this.question = question;
     await this.updateComplete;
     this.dialog?.showModal();
     return new Promise((resolve) => {
-      this.#answer = resolve;
+      this.#respond = resolve;
     });
   }
 
@@ -58,8 +58,8 @@ export class ConfirmDialog extends LitElement {
   }
 
   readonly #onClose = (): void => {
-    this.#answer?.(this.dialog?.returnValue === 'yes');
-    this.#answer = null;
+    this.#respond?.(this.dialog?.returnValue === 'yes');
+    this.#respond = null;
     if (this.dialog) this.dialog.returnValue = '';
   };
 }

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../cluster/index.ts';
 import type { PageConfig } from '../../config/schema.ts';
-import type { OperationAnswer, OperationCall } from '../../node/contract.ts';
+import type { OperationResponse, OperationCall } from '../../node/contract.ts';
 import { itemView } from '../../node/item-view.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import type { Act } from '../../sim/steered/script.ts';
@@ -9,17 +9,17 @@ import { EVER, exportRange } from '../../trace/export.ts';
 import type { Instruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
 import { createOperations, type OperationDeps } from '../api/operations.ts';
 import { describeEntry } from '../node/log-view.ts';
-import { SEED_RULE, type Observer } from './world-view.ts';
+import { SEED_RULE, type WorldView } from './world-view.ts';
 import type { Player } from './player.ts';
 import * as text from './texts/player.ts';
 
 export interface SimulatedParts {
   readonly config: PageConfig;
   readonly player: Player;
-  observer(): Observer;
+  observer(): WorldView;
 }
 
-const refuse = (): Promise<never> =>
+const reject = (): Promise<never> =>
   Promise.reject(new ClusterError('invalid', 'failed', text.needsRealTabs));
 
 /** The calls of `window.tabraft` at one simulated node. Each call that changes the run becomes an act of its script. */
@@ -34,9 +34,9 @@ export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft
     ...createOperations(operationDeps(parts, name)),
     status,
     ready: status,
-    startAnew: refuse,
+    startAnew: reject,
     // Only `put` is ever called: for an ephemeral key.
-    cluster: { put: refuse } as unknown as Tabraft['cluster'],
+    cluster: { put: reject } as unknown as Tabraft['cluster'],
     node: {
       pause: act('pause'),
       resume: act('resume'),
@@ -53,16 +53,16 @@ export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft
           .live.events.map((event) => `${formatEvent(event)}\n`);
         return Promise.resolve(exportRange(lines.join(''), span, format));
       },
-      page: refuse,
-      recording: refuse,
+      page: reject,
+      recording: reject,
     },
-    tests: { list: () => [], run: refuse, cancel: refuse, history: refuse, agent: refuse },
+    tests: { list: () => [], run: reject, cancel: reject, history: reject, agent: reject },
   };
 }
 
 async function expectDone(player: Player, act: Act): Promise<void> {
-  const answer = await player.act(act);
-  if (answer !== null && answer.outcome !== 'ok') throw new Error(answer.reason);
+  const response = await player.act(act);
+  if (response !== null && response.outcome !== 'ok') throw new Error(response.reason);
 }
 
 function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
@@ -75,9 +75,9 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
       const log = findNode(player.run.world, name)?.raft.log;
       return Promise.resolve(log?.range(from, Math.min(to, log.lastIndex)).map(describeEntry) ?? []);
     },
-    ping: refuse,
-    openSession: refuse,
-    captureStates: refuse,
+    ping: reject,
+    openSession: reject,
+    captureStates: reject,
   };
   const calls = {
     write: (instructions: Instruction[], timeoutMs: number) =>
@@ -88,7 +88,7 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
     config,
     // An answer is of the kind that its call asks for. A simulated node always answers, so `within` needs no timer.
     calls: calls as OperationDeps['calls'],
-    running: () => ({ node: node as never, within: (_, answer) => answer }),
+    running: () => ({ node: node as never, within: (_, response) => response }),
     snapshot: () => parts.observer().status(name),
     rules: () => parts.observer().rules(),
     setRules: (rules) => expectDone(player, ['set-rules', [...rules]]),
@@ -102,7 +102,7 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
     },
     links: () => Promise.resolve(parts.observer().links()),
     between: () => null,
-    call: refuse,
+    call: reject,
   };
 }
 
@@ -112,11 +112,11 @@ async function callAt(
   name: string,
   call: OperationCall,
   timeoutMs: number,
-): Promise<OperationAnswer | null> {
+): Promise<OperationResponse | null> {
   if (call.method === 'readRegister') return player.act(['read-register', name, call.key, timeoutMs]);
   if (call.method === 'writeRegister')
     return player.act(['write-register', name, call.key, call.value, timeoutMs]);
-  if (call.method !== 'items' || 'limit' in call.of) return refuse();
+  if (call.method !== 'items' || 'limit' in call.of) return reject();
   const node = findNode(player.run.world, name);
   if (call.consistency !== 'local' || node?.isUp !== true)
     return player.act(['read', name, [...call.of], timeoutMs]);

@@ -17,7 +17,7 @@ import { pageTime } from '../page-time.ts';
 import { stateOf, type LessonAct, type PageController, type PageView } from '../view.ts';
 import { createSimulatedApi } from './api.ts';
 import type { SimulatedView, Steer } from './contract.ts';
-import { Observer } from './world-view.ts';
+import { WorldView } from './world-view.ts';
 import { FIRST_SETUP, Player } from './player.ts';
 import * as text from './texts/player.ts';
 
@@ -37,22 +37,22 @@ const OF_REAL_TABS = {
   wasDiscarded: false,
 } as const satisfies Partial<PageView>;
 
-const refuse = (): Promise<never> => Promise.reject(new Error(text.needsRealTabs));
+const reject = (): Promise<never> => Promise.reject(new Error(text.needsRealTabs));
 
 /** A simulated cluster behind the lab's views. It needs no document: `page.ts` gives it frames and shows it. */
 export class SimulatedController implements PageController {
   readonly carriedLink = null;
-  readonly pairing = refuse;
-  readonly openClass = refuse;
-  readonly newCluster = refuse;
-  readonly keepData = refuse;
+  readonly pairing = reject;
+  readonly openClass = reject;
+  readonly newCluster = reject;
+  readonly keepData = reject;
   readonly player: Player;
   readonly playback = new Playback(pageTime, {
     now: () => this.now(),
     isPaused: () => this.player.isPaused,
     flights: () => this.#observer.flights(),
   });
-  #observer!: Observer;
+  #observer!: WorldView;
   #seat = 'A';
   /** Null: something has changed since it was built. */
   #view: PageView | null = null;
@@ -66,7 +66,7 @@ export class SimulatedController implements PageController {
   constructor(private readonly address: string) {
     this.player = new Player({
       onRun: (run) => {
-        this.#observer = new Observer(run);
+        this.#observer = new WorldView(run);
         this.#view = null;
       },
       onSlice: () => {
@@ -227,7 +227,7 @@ export class SimulatedController implements PageController {
       ruleIds: () => [],
       testers: () => [],
       onChange: () => (this.#view = null),
-      onUnderWay: () => undefined,
+      onRunning: () => undefined,
     });
     return lessons;
   }

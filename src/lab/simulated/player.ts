@@ -1,4 +1,4 @@
-import type { OperationAnswer } from '../../node/contract.ts';
+import type { OperationResponse } from '../../node/contract.ts';
 import type { Failure } from '../../runtime/results.ts';
 import { findMutant } from '../../sim/mutants.ts';
 import { findNode } from '../../sim/steered/actor.ts';
@@ -29,7 +29,7 @@ export interface PlayerHooks {
 
 interface Pending {
   readonly isAlive: () => boolean;
-  readonly resolve: (answer: Failure) => void;
+  readonly resolve: (response: Failure) => void;
 }
 
 /** Moves a simulated cluster through time for a person. It does one thing at a time, in the order of the calls. */
@@ -145,13 +145,13 @@ export class Player {
   }
 
   /** Resolves once the act is done. A call of a client resolves with its answer, which takes virtual time. */
-  async act(act: Act): Promise<OperationAnswer | null> {
+  async act(act: Act): Promise<OperationResponse | null> {
     const { answer } = await this.#inTurn(async () => {
       if (this.run.isOver || this.timeline.acts >= MAX_ACTS)
         throw new Error(this.run.isOver ? text.isOver : text.tooManyActs(MAX_ACTS));
       const { process } = (typeof act[1] === 'string' ? findNode(this.run.world, act[1]) : undefined) ?? {};
-      let done: (answer: OperationAnswer | null) => void = () => undefined;
-      const answered = new Promise<OperationAnswer | null>((resolve) => (done = resolve));
+      let done: (response: OperationResponse | null) => void = () => undefined;
+      const answered = new Promise<OperationResponse | null>((resolve) => (done = resolve));
       const pending = { isAlive: () => process?.isAlive !== false, resolve: done };
       this.#pending.add(pending);
       this.notice = null;

@@ -27,7 +27,7 @@ export const SEED_RULE = 'seed:';
 const MEMBER_ID = /member-0000-\d{4}/g;
 
 /** Describes one simulated world in the terms of the lab's views. It only reads. */
-export class Observer {
+export class WorldView {
   readonly moments = new Moments();
   notices: Notice[] = [];
   #events: readonly TraceEvent[] = [];
@@ -204,7 +204,7 @@ export class Observer {
 
   #liveNode(node: SimNode): LiveNode {
     const { id, raft, driver, isUp } = node;
-    const detail = detailOf(raft, isUp ? driver.untoldTicks : 0, nameOf);
+    const detail = detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf);
     const leader = raft.leader === null ? null : nameOf(raft.leader);
     return {
       memberId: id,

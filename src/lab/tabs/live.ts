@@ -15,7 +15,7 @@ import type { LabStatus, Watched, WatchedEvents } from '../node/contract.ts';
 /** The time between two questions to the nodes. */
 const PERIOD_MS = 150;
 /** A node that has not answered within this time is asked again. */
-const ANSWER_MS = 1000;
+const RESPONSE_MS = 1000;
 /** Events that the page takes at a time, from all nodes together and from one. It gets a sample of the others. */
 const MAX_EVENTS = 240;
 const MAX_EVENTS_OF_ONE = 80;
@@ -41,7 +41,7 @@ export interface LiveDeps {
   others(): readonly { readonly page: string; readonly memberId: string }[];
   send(page: string, message: LabMessage): boolean;
   onChange(): void;
-  onRefused(reason: string): void;
+  onRejected(reason: string): void;
 }
 
 /**
@@ -139,7 +139,7 @@ export class LiveFeed {
     // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
     if (this.#timer === null || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
-    if (problem !== null) this.deps.onRefused(problem);
+    if (problem !== null) this.deps.onRejected(problem);
     const node = { memberId, role, term, leader, detail, at: pageTime() };
     this.#take(node, { events, ...watched }, askedAt);
   }
@@ -174,7 +174,7 @@ export class LiveFeed {
       this.#invariants = invariants;
       this.deps.onChange();
     } catch (error) {
-      this.deps.onRefused(`a part of this page could not be loaded (${String(error)}); reload the page`);
+      this.deps.onRejected(`a part of this page could not be loaded (${String(error)}); reload the page`);
     } finally {
       this.#isLoading = false;
     }
@@ -203,7 +203,7 @@ export class LiveFeed {
 
   #mayAsk(memberId: string): boolean {
     const now = performance.now();
-    if (now - (this.#asked.get(memberId) ?? Number.NEGATIVE_INFINITY) < ANSWER_MS) return false;
+    if (now - (this.#asked.get(memberId) ?? Number.NEGATIVE_INFINITY) < RESPONSE_MS) return false;
     this.#asked.set(memberId, now);
     return true;
   }

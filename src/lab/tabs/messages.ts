@@ -104,7 +104,7 @@ const AnswerSchema = v.nullable(
     v.object({ lines: v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH)), next: v.nullable(Version) }),
   ]),
 );
-export type CallAnswer = v.InferOutput<typeof AnswerSchema>;
+export type CallResponse = v.InferOutput<typeof AnswerSchema>;
 
 export const Name = v.pipe(v.string(), v.maxLength(64));
 const Index = Version;

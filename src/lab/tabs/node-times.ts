@@ -35,10 +35,10 @@ export class NodeTimes {
   readonly #common = new CommonTime();
 
   /** The new events of one node, in the page's time. */
-  take(node: MemberId, events: readonly TraceEvent[], answer: Answer): TraceEvent[] {
+  take(node: MemberId, events: readonly TraceEvent[], response: Answer): TraceEvent[] {
     const last = events.at(-1);
     if (last === undefined) return [];
-    this.#learn(node, events, last, answer);
+    this.#learn(node, events, last, response);
     this.#common.use([...this.#clocks.values()].flatMap(({ stretches }) => stretches));
     return events.map((event) => {
       const { time, sentAt } = this.#common.place(event);
@@ -52,12 +52,12 @@ export class NodeTimes {
     this.#clocks.delete(node);
   }
 
-  #learn(node: MemberId, events: readonly TraceEvent[], last: TraceEvent, answer: Answer): void {
+  #learn(node: MemberId, events: readonly TraceEvent[], last: TraceEvent, response: Answer): void {
     const run = runOf(last.seq);
     let clock = this.#clocks.get(node);
     if (clock?.run !== run) this.#clocks.set(node, (clock = { run, lead: new Lead(), stretches: [] }));
     const { lead, stretches } = clock;
-    const { askedAt, heardAt, now } = answer;
+    const { askedAt, heardAt, now } = response;
     const isKnown = now !== null && askedAt !== null;
     const [earliest, itsTime] = isKnown ? [askedAt, now] : [heardAt - SILENCE_MS, last.time];
     // The page's clock shows whole milliseconds.

@@ -1,6 +1,6 @@
 import type { LinkCounters, LinkTraffic, NodeAction } from '../api.ts';
 import { messageOf } from '../../core/error-text.ts';
-import { MAX_PROBLEM_LENGTH, type CallAnswer, type CallMethod, type LabMessage } from './messages.ts';
+import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';
 import { isAsleep, type Sight } from './visibility.ts';
@@ -25,7 +25,7 @@ export interface RemoteNodesDeps {
   /** The report about this page's own node. */
   report(): NodeReport;
   /** Calls this page's own `window.tabraft`. */
-  invoke(method: CallMethod, args: readonly unknown[]): Promise<CallAnswer>;
+  invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** A page that ran a consistency test or a lesson closed before the end. */
   onTestAbandoned(): void;
 }
@@ -41,7 +41,7 @@ export interface RemoteMember {
  * unknown, because the connection ended or no answer came in time.
  */
 export type CallOutcome =
-  | { readonly kind: 'answered'; readonly answer: CallAnswer }
+  | { readonly kind: 'answered'; readonly answer: CallResponse }
   | { readonly kind: 'threw' | 'unsent' | 'ended' | 'silent'; readonly reason: string };
 
 interface Calling {
@@ -163,7 +163,7 @@ export class RemoteNodes {
     if (method.startsWith('node.')) await this.deps.refresh();
   }
 
-  onAnswer({ token, answer, problem }: LabMessage & { type: 'answer' }): void {
+  onResponse({ token, answer, problem }: LabMessage & { type: 'answer' }): void {
     this.#calling
       .get(token)
       ?.done(problem === null ? { kind: 'answered', answer } : { kind: 'threw', reason: problem });

@@ -15,7 +15,7 @@ const EVENTS: readonly (readonly [type: string, (before: Sight) => Sight])[] = [
 ];
 
 /** Follows the tab. `onChange` is called within the event: the page may not run afterwards. */
-export class OwnSight {
+export class PageVisibility {
   now: Sight = document.visibilityState;
 
   constructor(onChange: () => void) {

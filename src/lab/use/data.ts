@@ -1,7 +1,7 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
-import type { KeepingView } from '../persistence.ts';
+import type { PersistenceView } from '../persistence.ts';
 import './persistence.ts';
 import './key-value-form.ts';
 import type { StatesView } from './local-states.ts';
@@ -22,7 +22,7 @@ export class Data extends LitElement {
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
   /** Null: this kind of cluster offers no locks. */
   @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
-  @property({ attribute: false }) keeping: KeepingView | null = null;
+  @property({ attribute: false }) keeping: PersistenceView | null = null;
 
   static override readonly styles = [
     controls,

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { KeepingView } from '../persistence.ts';
+import type { PersistenceView } from '../persistence.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
@@ -8,8 +8,8 @@ import * as text from './texts/keeping.ts';
 
 /** How long the browser keeps this tab's copy, and what the person can do about it. */
 @customElement('tabraft-keeping')
-export class Keeping extends LitElement {
-  @property({ attribute: false }) keeping: KeepingView = { state: 'unknown', isDeletedUnused: false };
+export class StoragePersistence extends LitElement {
+  @property({ attribute: false }) keeping: PersistenceView = { state: 'unknown', isDeletedUnused: false };
 
   static override readonly styles = [
     controls,
@@ -42,7 +42,7 @@ export class Keeping extends LitElement {
     `;
   }
 
-  #renderState(state: Exclude<KeepingView['state'], 'unknown'>): unknown {
+  #renderState(state: Exclude<PersistenceView['state'], 'unknown'>): unknown {
     if (state === 'kept')
       return html`<p class="small soft" role="status">
         <span class="good">${icon('ok')}</span> ${text.kept}
@@ -67,6 +67,6 @@ export class Keeping extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-keeping': Keeping;
+    'tabraft-keeping': StoragePersistence;
   }
 }

@@ -8,8 +8,8 @@ import type { ConfigurationChange, LeaderOperation } from '../../core/raft/messa
  */
 
 /** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
-export const WISHES = ['stay', 'yield', 'leave'] as const;
-export type Wish = (typeof WISHES)[number];
+export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
+export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 
 export interface Placed {
   readonly id: MemberId;
@@ -22,7 +22,7 @@ export interface Placed {
    * also fall.
    */
   readonly presence: 'here' | 'quiet' | 'silent' | 'gone';
-  readonly wish: Wish;
+  readonly wish: DepartureIntent;
   readonly isCaughtUp: boolean;
   /** False: it runs an earlier release, which would not place the votes as leader. */
   readonly placesVotes: boolean;
@@ -39,7 +39,7 @@ export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): 
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
   if (count === 1) return inOneBrowser(voters, candidates, policy);
-  const absent = [...kept.filter(answers), ...kept.filter((member) => !answers(member))];
+  const absent = [...kept.filter(responses), ...kept.filter((member) => !responses(member))];
   return onePerBrowser([...spread, ...absent]).slice(0, count);
 }
 
@@ -73,7 +73,7 @@ function inOneBrowser(
   const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
   const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, keeper);
-  if (isLeft && !own.some(answers)) return lastVoter(voters);
+  if (isLeft && !own.some(responses)) return lastVoter(voters);
   if (own.length === 0) return voters;
   const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
   const count = voterCount(own.length + guest.length, policy);
@@ -82,7 +82,7 @@ function inOneBrowser(
 
 /** No tab that stays answers, and some leave for good. One voter keeps the cluster, so that the others can go. */
 function lastVoter(voters: readonly Placed[]): readonly Placed[] {
-  const present = voters.filter(answers);
+  const present = voters.filter(responses);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
   return last === undefined ? voters : [last];
 }
@@ -101,17 +101,17 @@ function inBrowser(members: readonly Placed[], wanted: string | undefined): Plac
   return members.filter(({ browser }) => browser === wanted);
 }
 
-function answers({ presence }: Placed): boolean {
+function responses({ presence }: Placed): boolean {
   return presence === 'here';
 }
 
 function isFit(member: Placed): boolean {
-  return answers(member) && member.isCaughtUp && member.wish === 'stay';
+  return responses(member) && member.isCaughtUp && member.wish === 'stay';
 }
 
 /** Whether more than half of these voters answer. */
 function canDecide(voters: readonly Placed[]): boolean {
-  return 2 * voters.filter(answers).length > voters.length;
+  return 2 * voters.filter(responses).length > voters.length;
 }
 
 /**

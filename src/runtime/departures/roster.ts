@@ -1,10 +1,10 @@
 import type { MemberId } from '../../core/ids.ts';
-import type { Wish } from './placement.ts';
+import type { DepartureIntent } from './placement.ts';
 import type { Clock } from '../clock.ts';
 
 /** What a tab tells the others about itself and its browser. */
 export interface Presence {
-  readonly wish: Wish;
+  readonly wish: DepartureIntent;
   /** For how long the tab has been open. */
   readonly ageMs: number;
   /** The members that its browser stores. */
@@ -111,7 +111,7 @@ export class Roster {
   }
 
   /** Null: the member's tab has not told any, or runs an earlier release. */
-  wishOf(member: string): Wish | null {
+  wishOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.presence?.wish ?? null;
   }
 

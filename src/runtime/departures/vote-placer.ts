@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/ids.ts';
-import { VOTING_LEVEL } from '../../core/cluster-version.ts';
-import { levelOf } from '../../core/raft/cluster-versions.ts';
+import { VOTING_VERSION } from '../../core/cluster-version.ts';
+import { versionOf } from '../../core/raft/cluster-versions.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../core/raft/message.ts';
@@ -128,15 +128,15 @@ export class VotePlacer {
     if (leadership === null) return pinger.isReachable(id) ? 'here' : 'gone';
     const silent = silentTicks(leadership, id, raft.ticks);
     const silentMs = silent * raft.options.tickMs;
-    const hasAnswered = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
+    const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
     // Both limits grow with the election timeout, which follows the round trips.
     const laterMs = (raft.timeoutTicks[1] - raft.options.electionTimeoutTicks[1]) * raft.options.tickMs;
-    if (Math.max(silentMs, hasAnswered ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
+    if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
       roster.setAway(id, true);
       return silentMs >= GONE_MS + laterMs ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
     }
-    if (!hasAnswered || silent > raft.timeoutTicks[0] || !pinger.isReachable(id)) return 'quiet';
+    if (!hasResponded || silent > raft.timeoutTicks[0] || !pinger.isReachable(id)) return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
     return 'here';
   }
@@ -150,5 +150,5 @@ export class VotePlacer {
 
 /** Whether a member runs a release that tells its presence, and places votes when it leads. */
 export function placesVotes(raft: Raft, id: MemberId): boolean {
-  return id === raft.id || levelOf(raft, id) >= VOTING_LEVEL;
+  return id === raft.id || versionOf(raft, id) >= VOTING_VERSION;
 }

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../check/history.ts';
 import type { Random } from '../../core/random.ts';
-import type { AssembledParts } from '../assembled-chunks.ts';
+import type { AssembledChunks } from '../assembled-chunks.ts';
 import type { SimNode } from '../node.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { Claims } from './claims.ts';
@@ -51,7 +51,7 @@ export class Coordination {
     this.#watchers = ['', 'key/'].map((prefix) => new Watcher({ ...common, prefix }));
   }
 
-  onAssembled({ process, node: { values }, watches }: AssembledParts): void {
+  onAssembled({ process, node: { values }, watches }: AssembledChunks): void {
     const { parts } = this;
     values.listener = {
       onSet: (key, value, previous) => {
@@ -60,10 +60,10 @@ export class Coordination {
       },
       onRestored: (before) => watches.onRestored(before),
     };
-    const [raise, end] = [values.raise.bind(values), values.end.bind(values)];
+    const [upgrade, end] = [values.upgrade.bind(values), values.end.bind(values)];
     const { onLock } = values;
-    values.raise = (from, to, revision) => {
-      raise(from, to, revision);
+    values.upgrade = (from, to, revision) => {
+      upgrade(from, to, revision);
       if (values.hasRevisions) this.#truth.onRaised(revision);
       if (values.hasRevisions) parts.count('revisions begin');
     };

@@ -115,14 +115,14 @@ export class KeyClient {
   }
 
   /** The answer names the entry that has made the change, also if that was an earlier attempt. */
-  #check(key: string, value: string, answer: CommandResult & { outcome: 'ok' }): void {
+  #check(key: string, value: string, response: CommandResult & { outcome: 'ok' }): void {
     const { truth, violate } = this.parts;
     this.acknowledged += 1;
-    const result = decodeResult(answer.value);
+    const result = decodeResult(response.value);
     const made = truth.changes.filter((change) => change.value === value);
     // Without its session, a key that goes with a tab is not set, and no alternative was given.
     if ('measure' in result && result.measure === 'session' && made.length === 0) return;
-    const { revision = answer.index } = answer;
+    const { revision = response.index } = response;
     const expected = { key: result.applied ? key : `else/${key}`, revision };
     const [change] = made;
     if (made.length === 1 && change?.key === expected.key && change.revision === expected.revision) return;

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../check/history.ts';
 import { encodeTransaction, type Instruction } from '../../core/kv/instruction.ts';
-import type { LockWish } from '../../core/kv/locks.ts';
+import type { LockParameters } from '../../core/kv/locks.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/random.ts';
 import type { LockMessage } from '../../runtime/held-locks.ts';
@@ -70,7 +70,7 @@ export class LockClient {
     const { scheduler, random, claims } = this.parts;
     const { process, locks } = node;
     const name = nextFraction(random) < 0.2 ? STOLEN : 'job';
-    const wish = drawWish(random, name);
+    const wish = drawLockParameters(random, name);
     const holdMs = nextFraction(random) < 0.1 ? 12_000 : nextInteger(random, 20, 1500);
     const patienceMs = nextFraction(random) < 0.15 ? nextInteger(random, 1, 1500) : null;
     const answered = this.#recorder.begin({ f: 'acquire', key: name, value: wish });
@@ -145,7 +145,7 @@ export class LockClient {
   }
 }
 
-function drawWish(random: Random, name: string): Omit<LockWish, 'owner'> {
+function drawLockParameters(random: Random, name: string): Omit<LockParameters, 'owner'> {
   const chance = nextFraction(random);
   return {
     mode: chance < 0.2 ? 'shared' : 'exclusive',

@@ -4,7 +4,7 @@ import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
 import type { LockRules } from '../../runtime/held-locks.ts';
 import { resultOf } from '../../runtime/session.ts';
-import type { AssembledParts } from '../assembled-chunks.ts';
+import type { AssembledChunks } from '../assembled-chunks.ts';
 
 /** What a mutant can change of locks, sessions and watches. */
 export interface CoordinationMutant {
@@ -13,11 +13,11 @@ export interface CoordinationMutant {
   readonly bug: string;
   readonly lockRules?: LockRules;
   /** Changes what a node is made of, before it runs. */
-  readonly assembled?: (parts: AssembledParts) => void;
+  readonly assembled?: (parts: AssembledChunks) => void;
 }
 
 /** Sends requests for locks outside of the node's session, so that a copy of one counts again. */
-function askWithoutSession({ node: { session, driver } }: AssembledParts): void {
+function askWithoutSession({ node: { session, driver } }: AssembledChunks): void {
   const command = session.command.bind(session);
   session.command = (bytes, timeoutMs, onResult) => {
     if (!decodeTransaction(bytes).some(({ op }) => op === 'LOCK')) {
@@ -33,7 +33,7 @@ function askWithoutSession({ node: { session, driver } }: AssembledParts): void 
 }
 
 /** Frees all locks at the first command after an election, at the new leader alone. */
-function freeLocksWhenElected({ node: { values, raft } }: AssembledParts): void {
+function freeLocksWhenElected({ node: { values, raft } }: AssembledChunks): void {
   const apply = values.apply.bind(values);
   let ledTerm = 0;
   values.apply = (command, at) => {
@@ -45,12 +45,12 @@ function freeLocksWhenElected({ node: { values, raft } }: AssembledParts): void 
   };
 }
 
-function forgetHistoryWhenRestored({ node: { values } }: AssembledParts): void {
+function forgetHistoryWhenRestored({ node: { values } }: AssembledChunks): void {
   const restoring = values.restoring.bind(values);
   const changesFrom = values.changesFrom.bind(values);
   let restoredAt = 0;
-  values.restoring = (level) => {
-    const state = restoring(level);
+  values.restoring = (clusterVersion) => {
+    const state = restoring(clusterVersion);
     const finish = (rest: Reader): void => {
       state.finish(rest);
       restoredAt = values.revision;

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../check/history.ts';
 import { Recorder } from '../../check/recorder.ts';
-import type { RequestedChange, Condition, LockWish, Transaction } from '../../check/store/request.ts';
+import type { RequestedChange, Condition, LockParameters, Transaction } from '../../check/store/request.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
 import type { Failure } from '../../runtime/results.ts';
@@ -10,13 +10,13 @@ import type { CommandResult } from '../../runtime/session.ts';
 type Asked =
   | { readonly f: 'transact'; readonly key: ''; readonly value: Transaction }
   | { readonly f: 'entries'; readonly key: string; readonly value: null }
-  | { readonly f: 'acquire'; readonly key: string; readonly value: LockWish }
+  | { readonly f: 'acquire'; readonly key: string; readonly value: LockParameters }
   | { readonly f: 'release' | 'lose'; readonly key: string; readonly value: number };
 
 type Answer = Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
 
 /** Records the answer to a call. The first one counts. */
-export type Answered = (type: 'ok' | 'fail' | 'info', answer?: Answer) => void;
+export type Answered = (type: 'ok' | 'fail' | 'info', response?: Answer) => void;
 
 /** Records what one client asks, and what it is told. */
 export class StoreRecorder {
@@ -32,10 +32,10 @@ export class StoreRecorder {
     this.#end('info');
     this.#recorder.record('invoke', asked);
     let isOpen = true;
-    this.#end = (type, answer = {}) => {
+    this.#end = (type, response = {}) => {
       if (!isOpen) return;
       isOpen = false;
-      this.#recorder.record(type, { ...asked, value: null }, answer);
+      this.#recorder.record(type, { ...asked, value: null }, response);
     };
     return this.#end;
   }
@@ -53,11 +53,11 @@ export function recordWrite(answered: Answered, result: CommandResult | Failure)
     return;
   }
   const { revision = result.index } = result;
-  const answer = decodeResult(result.value);
+  const response = decodeResult(result.value);
   // The session has ended, so nothing was done, not even the alternative.
-  const isUndone = 'measure' in answer && answer.measure === 'session';
+  const isUndone = 'measure' in response && response.measure === 'session';
   if (isUndone) answered('fail');
-  else answered('ok', answer.applied ? { revision } : { revision, applied: false });
+  else answered('ok', response.applied ? { revision } : { revision, applied: false });
 }
 
 /** A transaction as a history has it. */

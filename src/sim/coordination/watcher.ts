@@ -1,6 +1,6 @@
 import type { StoredChange } from '../../core/kv/history.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/random.ts';
-import type { WatchAnswer, WatchMessage } from '../../node/contract.ts';
+import type { WatchResponse, WatchMessage } from '../../node/contract.ts';
 import type { WatchPort } from '../../node/watches.ts';
 import type { SimNode } from '../node.ts';
 import type { Process, Scheduler } from '../scheduler.ts';
@@ -34,8 +34,8 @@ class SimPort implements WatchPort {
     this.isOpen = false;
   }
 
-  answer(data: WatchAnswer): void {
-    const event = { data } as MessageEvent<WatchAnswer>;
+  answer(data: WatchResponse): void {
+    const event = { data } as MessageEvent<WatchResponse>;
     this.process.run(() => {
       this.onmessage?.call(this as unknown as MessagePort, event);
     });

@@ -3,7 +3,7 @@ import type { Operation } from '../../core/raft/message.ts';
 import { patienceTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import type { OperationAnswer } from '../../node/contract.ts';
+import type { OperationResponse } from '../../node/contract.ts';
 import { NodeOperations } from '../../node/node-operations.ts';
 import type { Failure } from '../../runtime/results.ts';
 import type { SimNode } from '../node.ts';
@@ -14,9 +14,9 @@ import type { Act } from './script.ts';
 export const DELAY_MS = 1000;
 
 /** Null: the act has no result. */
-export type Done = (answer: OperationAnswer | null) => void;
+export type Done = (response: OperationResponse | null) => void;
 
-const refusal = (code: 'invalid' | 'not-running', reason: string): Failure => ({
+const rejection = (code: 'invalid' | 'not-running', reason: string): Failure => ({
   outcome: 'failed',
   code,
   reason,
@@ -60,7 +60,7 @@ export class Actor {
       }
       default: {
         const node = findNode(world, act[1]);
-        if (node === undefined) done(refusal('invalid', `There is no member "${act[1]}".`));
+        if (node === undefined) done(rejection('invalid', `There is no member "${act[1]}".`));
         else actOn(world, node, act, done);
         return;
       }
@@ -90,13 +90,13 @@ function actOn(world: World, node: SimNode, act: NodeAct, done: Done): void {
   if (kind === 'restart') node.restart();
   else if (kind === 'wipe') {
     if (world.members().length === 1) {
-      done(refusal('invalid', 'The last node cannot be wiped.'));
+      done(rejection('invalid', 'The last node cannot be wiped.'));
       return;
     }
     world.wipe(node);
   } else if (kind === 'crash') node.crash();
   else if (!node.isUp) {
-    done(refusal('not-running', `${name} has crashed. Restart it first.`));
+    done(rejection('not-running', `${name} has crashed. Restart it first.`));
     return;
   } else {
     if (kind === 'resume') node.process.thaw();
@@ -138,7 +138,7 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       const id =
         findNode(world, name)?.id ?? world.configuration().members.find((one) => nameOf(one.id) === name)?.id;
       if (id === undefined) {
-        done(refusal('invalid', `There is no member "${name}".`));
+        done(rejection('invalid', `There is no member "${name}".`));
         return;
       }
       const operation: Operation =
@@ -151,12 +151,12 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
     case 'campaign':
     case 'time-out':
       if (ownKind(raft) !== 'voter') {
-        done(refusal('invalid', 'Only a voter can be elected.'));
+        done(rejection('invalid', 'Only a voter can be elected.'));
         return;
       }
       if (act[0] === 'campaign') driver.campaign();
       else if (raft.leadership === null)
-        driver.skipTicks(Math.max(1, patienceTicks(raft) - raft.electionElapsedTicks - driver.untoldTicks));
+        driver.skipTicks(Math.max(1, patienceTicks(raft) - raft.electionElapsedTicks - driver.deferredTicks));
       break;
     case 'pause':
     case 'resume':

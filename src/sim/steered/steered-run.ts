@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/ids.ts';
-import { LEVEL } from '../../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../core/cluster-version.ts';
 import type { DriverEvent } from '../../runtime/driver.ts';
 import type { ProxyAct, TraceEvent } from '../../trace/event.ts';
 import type { Violation } from '../invariants.ts';
@@ -40,7 +40,7 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   pieceBytes: null,
   codec: false,
   privateFiles: false,
-  levels: [LEVEL, LEVEL],
+  levels: [CLUSTER_VERSION, CLUSTER_VERSION],
 };
 const BUSY_CLIENTS = 4;
 

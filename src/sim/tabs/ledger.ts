@@ -17,14 +17,14 @@ export class Ledger {
   readonly #state = createState();
 
   follow({ machine }: Replica): void {
-    const [apply, raise] = [machine.apply.bind(machine), machine.raise.bind(machine)];
+    const [apply, upgrade] = [machine.apply.bind(machine), machine.upgrade.bind(machine)];
     machine.apply = (command, index, timeMs) => {
       this.#record(index, () => this.#state.machine.apply(command, index, timeMs));
       return apply(command, index, timeMs);
     };
-    machine.raise = (level, index) => {
-      this.#record(index, () => this.#state.machine.raise(level, index));
-      raise(level, index);
+    machine.upgrade = (clusterVersion, index) => {
+      this.#record(index, () => this.#state.machine.upgrade(clusterVersion, index));
+      upgrade(clusterVersion, index);
     };
   }
 

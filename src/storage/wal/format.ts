@@ -20,8 +20,8 @@ import type { StoreIdentity } from '../storage.ts';
  * them damaged. Version 3 has a snapshot in pieces, or has had one.
  */
 export const LOG_VERSION = 1;
-export const LATER_LEVEL_VERSION = 2;
-export const PIECES_VERSION = 3;
+export const UPGRADED_FORMAT_VERSION = 2;
+export const CHUNKED_FORMAT_VERSION = 3;
 
 export interface Head {
   readonly version: number;
@@ -75,7 +75,7 @@ export function readHead(source: Source): { head: Head; end: number } | 'missing
   const bytes = source.read(0, end);
   if (headChecksum(bytes) !== fields.getUint32(16)) return 'damaged';
   const version = fields.getUint32(8);
-  if (version < LOG_VERSION || version > PIECES_VERSION)
+  if (version < LOG_VERSION || version > CHUNKED_FORMAT_VERSION)
     return { head: { version, generation: 0, identity: { clusterId: '', memberId: '' } }, end };
   try {
     const reader = new Reader(bytes.subarray(HEAD_FRAME_BYTES));

@@ -4,7 +4,7 @@ import { decodeSnapshotMetadata } from '../../core/raft/entry-codec.ts';
 import type { HardState } from '../../core/raft/log-entry.ts';
 import { corrupt } from '../errors.ts';
 import type { LogExtent } from '../extent.ts';
-import { missingPiece, type StoredPiece } from '../chunks.ts';
+import { missingChunk, type StoredChunk } from '../chunks.ts';
 import type { RecordContent } from './record.ts';
 
 /** A range of bytes in a file. */
@@ -27,11 +27,11 @@ export interface LiveSnapshot {
   readonly metadata: FilePlace;
   /** Null: it is in `pieces`. */
   readonly data: FilePlace | null;
-  readonly pieces: readonly StoredPiece[];
+  readonly chunks: readonly StoredChunk[];
 }
 
-export interface LivePiece {
-  readonly piece: StoredPiece;
+export interface LiveChunk {
+  readonly chunk: StoredChunk;
   readonly place: FilePlace;
 }
 
@@ -44,7 +44,7 @@ export class Live {
   readonly runs: LiveRun[] = [];
   readonly registers = new Map<string, FilePlace>();
   /** The pieces of large snapshots, by their id, in the order in which they were written. */
-  readonly pieces = new Map<number, LivePiece>();
+  readonly chunks = new Map<number, LiveChunk>();
   #bytes = 0;
 
   /** The total size of all places. */
@@ -65,22 +65,21 @@ export class Live {
    * Adds the next record. Throws `DecodeError`, or a `StorageError` if the record does not fit the ones before it.
    */
   apply(content: RecordContent, placeOf: (bytes: Uint8Array) => FilePlace): void {
-    const { hardState, replica, truncateFrom, run, snapshot, piece, piecewise, compactTo, registers } =
-      content;
+    const { hardState, replica, truncateFrom, run, snapshot, chunk, chunked, compactTo, registers } = content;
     this.hardState = hardState ?? this.hardState;
     this.replica = replica ?? this.replica;
     if (truncateFrom !== null) this.#truncate(truncateFrom);
     if (run !== null) this.#add({ ...run, written: run.last, place: placeOf(run.bytes) });
-    if (piece !== null) {
-      const { data, ...described } = piece;
+    if (chunk !== null) {
+      const { data, ...described } = chunk;
       const place = placeOf(data);
-      this.pieces.set(piece.id, { piece: { ...described, bytes: data.length }, place });
+      this.chunks.set(chunk.id, { chunk: { ...described, bytes: data.length }, place });
       this.#replace([], [place]);
     }
     if (snapshot !== null) this.#setSnapshot(snapshot.metadata, placeOf(snapshot.data), [], placeOf);
-    if (piecewise !== null) {
-      const pieces = piecewise.ids.map((id) => this.#pieceOf(id));
-      this.#setSnapshot(piecewise.metadata, null, pieces, placeOf);
+    if (chunked !== null) {
+      const chunks = chunked.ids.map((id) => this.#chunkOf(id));
+      this.#setSnapshot(chunked.metadata, null, chunks, placeOf);
     }
     if (compactTo !== null) this.#compact(compactTo);
     for (const bytes of registers) {
@@ -92,30 +91,30 @@ export class Live {
   }
 
   /** No snapshot needs these pieces any longer. */
-  removePieces(ids: Iterable<number>): void {
+  removeChunks(ids: Iterable<number>): void {
     for (const id of ids) {
-      this.#replace([this.pieces.get(id)?.place], []);
-      this.pieces.delete(id);
+      this.#replace([this.chunks.get(id)?.place], []);
+      this.chunks.delete(id);
     }
   }
 
-  #pieceOf(id: number): StoredPiece {
-    const found = this.pieces.get(id);
-    if (found === undefined) throw missingPiece();
-    return found.piece;
+  #chunkOf(id: number): StoredChunk {
+    const found = this.chunks.get(id);
+    if (found === undefined) throw missingChunk();
+    return found.chunk;
   }
 
   #setSnapshot(
     encoded: Uint8Array,
     data: FilePlace | null,
-    pieces: readonly StoredPiece[],
+    chunks: readonly StoredChunk[],
     placeOf: (bytes: Uint8Array) => FilePlace,
   ): void {
     const { index } = decodeSnapshotMetadata(encoded);
     const metadata = placeOf(encoded);
     this.#replace([this.snapshot?.metadata, this.snapshot?.data ?? undefined], [metadata]);
     if (data !== null) this.#replace([], [data]);
-    this.snapshot = { index, metadata, data, pieces };
+    this.snapshot = { index, metadata, data, chunks };
   }
 
   #add({ first, last, written, place }: LiveRun): void {

@@ -1,21 +1,21 @@
 import { concatenate } from '../../core/bytes.ts';
 import type { StoredRegisters } from '../../core/abd/register.ts';
-import { FIRST_LEVEL } from '../../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../../core/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
-import { storedLevel } from '../../core/raft/cluster-versions.ts';
+import { storedVersion } from '../../core/raft/cluster-versions.ts';
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
 import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../errors.ts';
 import { checkBatch } from '../extent.ts';
-import { checkPieces, damagedPiece, missingPiece, Pieces, type StoredPiece } from '../chunks.ts';
+import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../chunks.ts';
 import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../storage.ts';
 import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../stored.ts';
 import { writeAll } from '../private-files.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
 import {
   encodeHead,
-  LATER_LEVEL_VERSION,
+  UPGRADED_FORMAT_VERSION,
   LOG_VERSION,
-  PIECES_VERSION,
+  CHUNKED_FORMAT_VERSION,
   readHead,
   readRecords,
   type Head,
@@ -54,13 +54,13 @@ export class Log {
   #generation: number;
   /** The position of the next record. */
   #end: number;
-  readonly #pieces = new Pieces();
+  readonly #chunks = new StoredChunks();
   /** The log is moving to the other file. */
   #rewriting: Rewriting | null = null;
   /** The log is not rewritten before it ends here, because there was no room the last time. */
   #rewriteFrom = 0;
   /** The pieces at the end of the file, with the positions of their records. */
-  #lastPieces: { readonly id: number; readonly at: number }[] = [];
+  #lastChunks: { readonly id: number; readonly at: number }[] = [];
 
   /** Opens the log, or creates it. */
   static open(files: LogFiles, options: LogOptions): Log {
@@ -107,13 +107,13 @@ export class Log {
     current.flush();
     // It holds an incomplete rewrite, or the log that a rewrite has replaced.
     if (spare.getSize() > 0) empty(spare);
-    const { snapshot, pieces } = this.#live;
-    const named = snapshot?.pieces ?? [];
-    const ids = [...pieces.keys()];
-    this.#pieces.load(snapshot?.index ?? 0, named, ids);
+    const { snapshot, chunks } = this.#live;
+    const named = snapshot?.chunks ?? [];
+    const ids = [...chunks.keys()];
+    this.#chunks.load(snapshot?.index ?? 0, named, ids);
     // The rest belongs to snapshots that were never complete.
     const kept = new Set(named.map(({ id }) => id));
-    this.#live.removePieces(ids.filter((id) => !kept.has(id)));
+    this.#live.removeChunks(ids.filter((id) => !kept.has(id)));
   }
 
   load(): StoredState {
@@ -136,14 +136,14 @@ export class Log {
   /** The batch is durable when this returns. */
   append(batch: WriteBatch): void {
     checkBatch(batch, this.#live.extent);
-    if (storedLevel(batch) > FIRST_LEVEL) this.#raiseTo(LATER_LEVEL_VERSION);
+    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) this.#upgradeTo(UPGRADED_FORMAT_VERSION);
     const { snapshot, inTransfer } = batch;
     const { index, bytes } = snapshot?.metadata ?? { index: 0, bytes: 0 };
-    const pieces = snapshot?.data === null ? this.#pieces.staged(index, bytes) : [];
-    const written = this.#write(contentOf(batch, pieces));
+    const chunks = snapshot?.data === null ? this.#chunks.staged(index, bytes) : [];
+    const written = this.#write(contentOf(batch, chunks));
     if (snapshot !== null) {
-      this.#live.removePieces(this.#pieces.obsolete(index, pieces, inTransfer));
-      this.#pieces.replaced(index, pieces, inTransfer);
+      this.#live.removeChunks(this.#chunks.obsolete(index, chunks, inTransfer));
+      this.#chunks.replaced(index, chunks, inTransfer);
       this.#rewriteFrom = 0; // less may have to be copied now
     }
     this.#tidy(written);
@@ -151,21 +151,21 @@ export class Log {
 
   /** As `StagingStorage.stage`. The piece is durable when this returns. */
   stage(index: number, offset: number, data: Uint8Array, digest: string): number {
-    if (!this.#pieces.mayStage(index, offset)) throw noSpace();
-    this.#raiseTo(PIECES_VERSION);
-    const known = this.#pieces.withDigest(digest);
-    const piece = known ?? { id: this.#pieces.newId(), bytes: data.length, digest, checksum: crc32(data) };
-    const written = known === null ? this.#write({ ...NO_CONTENT, piece: { ...piece, data } }) : 0;
-    this.#pieces.add(index, offset, piece);
+    if (!this.#chunks.mayStage(index, offset)) throw noSpace();
+    this.#upgradeTo(CHUNKED_FORMAT_VERSION);
+    const known = this.#chunks.withDigest(digest);
+    const chunk = known ?? { id: this.#chunks.newId(), bytes: data.length, digest, checksum: crc32(data) };
+    const written = known === null ? this.#write({ ...NO_CONTENT, chunk: { ...chunk, data } }) : 0;
+    this.#chunks.add(index, offset, chunk);
     this.#tidy(written);
-    return piece.checksum;
+    return chunk.checksum;
   }
 
   /** As `SpaceSources.discard`. Pieces at the end of the file free their space now, and others with the next rewrite. */
   discard(isChosen: (index: number) => boolean): void {
-    this.#live.removePieces(this.#pieces.discard(isChosen));
-    const kept = this.#lastPieces.findLastIndex(({ id }) => this.#live.pieces.has(id));
-    const [first] = this.#lastPieces.splice(kept + 1);
+    this.#live.removeChunks(this.#chunks.discard(isChosen));
+    const kept = this.#lastChunks.findLastIndex(({ id }) => this.#live.chunks.has(id));
+    const [first] = this.#lastChunks.splice(kept + 1);
     if (first === undefined) return;
     this.#end = first.at;
     this.current.truncate(first.at);
@@ -174,22 +174,22 @@ export class Log {
 
   /** As `StagingStorage.read`. */
   read(index: number, offset: number, length: number): Uint8Array | null {
-    const ranges = this.#pieces.find(index, offset, length);
+    const ranges = this.#chunks.find(index, offset, length);
     return (
-      ranges && concatenate(ranges.map(({ piece, from, to }) => this.#readPiece(piece).subarray(from, to)))
+      ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#readChunk(chunk).subarray(from, to)))
     );
   }
 
-  #readPiece({ id, checksum }: StoredPiece): Uint8Array {
-    const place = this.#live.pieces.get(id)?.place;
-    if (place === undefined) throw missingPiece();
+  #readChunk({ id, checksum }: StoredChunk): Uint8Array {
+    const place = this.#live.chunks.get(id)?.place;
+    if (place === undefined) throw missingChunk();
     const data = readExactly(this.current, place.at, place.length);
-    if (crc32(data) !== checksum) throw damagedPiece();
+    if (crc32(data) !== checksum) throw corruptChunk();
     return data;
   }
 
   /** Writes to the log. Null: there was no room, and nothing has changed. */
-  inRoom<T>(write: () => T): T | null {
+  withSpace<T>(write: () => T): T | null {
     const end = this.#end;
     try {
       return write();
@@ -204,14 +204,14 @@ export class Log {
   /** Returns how much was written. */
   #write(content: RecordContent): number {
     const length = writeRecord(content, this.current, this.#end, this.#generation, this.#live);
-    if (content.piece === null) this.#lastPieces.length = 0;
-    else this.#lastPieces.push({ id: content.piece.id, at: this.#end });
+    if (content.chunk === null) this.#lastChunks.length = 0;
+    else this.#lastChunks.push({ id: content.chunk.id, at: this.#end });
     this.#end += length;
     this.current.flush();
     return length;
   }
 
-  #raiseTo(version: number): void {
+  #upgradeTo(version: number): void {
     if (this.#version >= version) return;
     this.#finish(this.#begin(), version);
   }
@@ -228,7 +228,7 @@ export class Log {
     const { copiedBytes = COPIED_BYTES } = options;
     try {
       const rewriting = this.#begin();
-      if (rewriting.copyPieces(this.#live, this.current, written + copiedBytes))
+      if (rewriting.copyChunks(this.#live, this.current, written + copiedBytes))
         this.#finish(rewriting, this.#version);
     } catch (error) {
       if (!isFull(error) || this.spare !== spare) throw error;
@@ -255,21 +255,21 @@ export class Log {
     empty(old);
     [this.current, this.spare, this.#generation] = [rewriting.target, old, rewriting.generation];
     [this.#live, this.#end, this.headBytes] = [rewriting.live, rewriting.end, rewriting.headBytes];
-    [this.#version, this.#rewriting, this.#rewriteFrom, this.#lastPieces] = [version, null, 0, []];
+    [this.#version, this.#rewriting, this.#rewriteFrom, this.#lastChunks] = [version, null, 0, []];
   }
 }
 
 /** The data of a large snapshot stays in its pieces. */
-function snapshotOf({ metadata: place, data, pieces }: LiveSnapshot, source: FileReader): HeldSnapshot {
+function snapshotOf({ metadata: place, data, chunks }: LiveSnapshot, source: FileReader): HeldSnapshot {
   const bytes = source.readPlace(place);
   if (data !== null) return decodeSnapshot({ metadata: bytes, data: source.readPlace(data) });
   const metadata = decodeMetadata(bytes);
-  checkPieces(metadata, pieces);
+  checkChunks(metadata, chunks);
   return { metadata, data: null };
 }
 
 function checkHead({ version, identity }: Head, expected: StoreIdentity): void {
-  if (version > PIECES_VERSION) throw newerVersion();
+  if (version > CHUNKED_FORMAT_VERSION) throw newerVersion();
   if (version < LOG_VERSION) throw olderVersion();
   const { clusterId, memberId } = identity;
   if (clusterId !== expected.clusterId || memberId !== expected.memberId) throw anotherMembers();

@@ -8,12 +8,12 @@ import {
   writeMemberId,
 } from '../../core/raft/entry-codec.ts';
 import type { HardState } from '../../core/raft/log-entry.ts';
-import type { StoredPiece } from '../chunks.ts';
+import type { StoredChunk } from '../chunks.ts';
 import type { WriteBatch } from '../storage.ts';
 import type { StoredRun, StoredSnapshot } from '../stored.ts';
 import { FRAME_BYTES } from './format.ts';
 
-export interface PieceContent extends Omit<StoredPiece, 'bytes'> {
+export interface ChunkContent extends Omit<StoredChunk, 'bytes'> {
   readonly data: Uint8Array;
 }
 
@@ -26,9 +26,9 @@ export interface RecordContent {
   readonly run: StoredRun | null;
   readonly snapshot: StoredSnapshot | null;
   /** A piece of a large snapshot. */
-  readonly piece: PieceContent | null;
+  readonly chunk: ChunkContent | null;
   /** A large snapshot, whose pieces are in earlier records. */
-  readonly piecewise: { readonly metadata: Uint8Array; readonly ids: readonly number[] } | null;
+  readonly chunked: { readonly metadata: Uint8Array; readonly ids: readonly number[] } | null;
   readonly compactTo: number | null;
   /** The encoded registers. */
   readonly registers: readonly Uint8Array[];
@@ -40,14 +40,14 @@ export const NO_CONTENT: RecordContent = {
   truncateFrom: null,
   run: null,
   snapshot: null,
-  piece: null,
-  piecewise: null,
+  chunk: null,
+  chunked: null,
   compactTo: null,
   registers: [],
 };
 
 /** `pieces`: those of the batch's snapshot, if it has no data. */
-export function contentOf(batch: WriteBatch, pieces: readonly StoredPiece[]): RecordContent {
+export function contentOf(batch: WriteBatch, chunks: readonly StoredChunk[]): RecordContent {
   const { hardState, snapshot, truncateFrom, compactTo, entries, registers = [], replica = null } = batch;
   const [first] = entries;
   const last = entries.at(-1);
@@ -56,25 +56,25 @@ export function contentOf(batch: WriteBatch, pieces: readonly StoredPiece[]): Re
     replica,
     truncateFrom,
     compactTo,
-    piece: null,
+    chunk: null,
     run:
       first === undefined || last === undefined
         ? null
         : { first: first.index, last: last.index, bytes: encodeEntries(entries) },
-    ...snapshotContent(snapshot, pieces),
+    ...snapshotContent(snapshot, chunks),
     registers: registers.map((register) => encodeRegister(register)),
   };
 }
 
 function snapshotContent(
   snapshot: WriteBatch['snapshot'],
-  pieces: readonly StoredPiece[],
-): Pick<RecordContent, 'snapshot' | 'piecewise'> {
-  if (snapshot === null) return { snapshot: null, piecewise: null };
+  chunks: readonly StoredChunk[],
+): Pick<RecordContent, 'snapshot' | 'chunked'> {
+  if (snapshot === null) return { snapshot: null, chunked: null };
   const { data } = snapshot;
   const metadata = encodeSnapshotMetadata(snapshot.metadata);
-  if (data !== null) return { snapshot: { metadata, data }, piecewise: null };
-  return { snapshot: null, piecewise: { metadata, ids: pieces.map(({ id }) => id) } };
+  if (data !== null) return { snapshot: { metadata, data }, chunked: null };
+  return { snapshot: null, chunked: { metadata, ids: chunks.map(({ id }) => id) } };
 }
 
 /** Enough for everything but a snapshot, in most cases. */
@@ -88,16 +88,16 @@ const PARTS = {
   run: 8,
   snapshot: 16,
   compactTo: 32,
-  piece: 64,
-  piecewise: 128,
+  chunk: 64,
+  chunked: 128,
 } as const;
 type Part = keyof typeof PARTS;
 
 /** Encodes a record: free space for the frame, then the payload. */
 export function encodeRecord(content: RecordContent): Uint8Array<ArrayBuffer> {
-  const { hardState, replica, truncateFrom, run, snapshot, piece, piecewise, compactTo, registers } = content;
+  const { hardState, replica, truncateFrom, run, snapshot, chunk, chunked, compactTo, registers } = content;
   // Reserve room for a large snapshot, so that the writer does not copy it again and again.
-  const writer = new Writer(SMALL_PARTS_BYTES + (snapshot?.data.length ?? piece?.data.length ?? 0));
+  const writer = new Writer(SMALL_PARTS_BYTES + (snapshot?.data.length ?? chunk?.data.length ?? 0));
   for (let free = 0; free < FRAME_BYTES; free += 1) writer.byte(0);
   const parts = Object.keys(PARTS) as Part[];
   writer.byte(parts.reduce((bits, part) => (content[part] === null ? bits : bits | PARTS[part]), 0));
@@ -116,16 +116,16 @@ export function encodeRecord(content: RecordContent): Uint8Array<ArrayBuffer> {
     writer.bytes(snapshot.metadata);
     writer.bytes(snapshot.data);
   }
-  if (piece !== null) {
-    writer.integer(piece.id);
-    writer.text(piece.digest);
-    writer.integer(piece.checksum);
-    writer.bytes(piece.data);
+  if (chunk !== null) {
+    writer.integer(chunk.id);
+    writer.text(chunk.digest);
+    writer.integer(chunk.checksum);
+    writer.bytes(chunk.data);
   }
-  if (piecewise !== null) {
-    writer.bytes(piecewise.metadata);
-    writer.integer(piecewise.ids.length);
-    for (const id of piecewise.ids) writer.integer(id);
+  if (chunked !== null) {
+    writer.bytes(chunked.metadata);
+    writer.integer(chunked.ids.length);
+    for (const id of chunked.ids) writer.integer(id);
   }
   if (compactTo !== null) writer.integer(compactTo);
   writer.integer(registers.length);
@@ -147,13 +147,13 @@ export function decodeRecord(payload: Uint8Array): RecordContent {
     truncateFrom: part('truncateFrom', () => reader.integer()),
     run: part('run', () => ({ first: reader.integer(), last: reader.integer(), bytes: bytes() })),
     snapshot: part('snapshot', () => ({ metadata: bytes(), data: bytes() })),
-    piece: part('piece', () => ({
+    chunk: part('chunk', () => ({
       id: reader.integer(),
       digest: reader.text(MAX_DIGEST_BYTES),
       checksum: reader.integer(),
       data: bytes(),
     })),
-    piecewise: part('piecewise', () => ({
+    chunked: part('chunked', () => ({
       metadata: bytes(),
       ids: Array.from({ length: reader.count(payload.length) }, () => reader.integer()),
     })),

@@ -33,12 +33,12 @@ export class Rewriting {
   }
 
   /** Copies about `bytes` more of the pieces. Returns whether all are copied. */
-  copyPieces(live: Live, file: LogFile, bytes: number): boolean {
+  copyChunks(live: Live, file: LogFile, bytes: number): boolean {
     let copied = 0;
-    for (const [id, { piece, place }] of live.pieces) {
-      if (this.live.pieces.has(id)) continue;
+    for (const [id, { chunk, place }] of live.chunks) {
+      if (this.live.chunks.has(id)) continue;
       if (copied >= bytes) return false;
-      this.#write({ ...NO_CONTENT, piece: { ...piece, data: readExactly(file, place.at, place.length) } });
+      this.#write({ ...NO_CONTENT, chunk: { ...chunk, data: readExactly(file, place.at, place.length) } });
       copied += place.length;
     }
     return true;
@@ -46,8 +46,8 @@ export class Rewriting {
 
   /** Copies the rest. The new log is complete and durable before its head is written. */
   finish(live: Live, file: LogFile, version: number): void {
-    this.copyPieces(live, file, Number.POSITIVE_INFINITY);
-    this.live.removePieces([...this.live.pieces.keys()].filter((id) => !live.pieces.has(id)));
+    this.copyChunks(live, file, Number.POSITIVE_INFINITY);
+    this.live.removeChunks([...this.live.chunks.keys()].filter((id) => !live.chunks.has(id)));
     for (const content of liveContents(live, new FileReader(file))) this.#write(content);
     this.target.flush();
     const { generation, identity } = this;
@@ -104,8 +104,8 @@ function* liveContents(live: Live, source: FileReader): Generator<RecordContent>
   }
   if (snapshot !== null) {
     const metadata = source.readPlace(snapshot.metadata);
-    const ids = snapshot.pieces.map(({ id }) => id);
-    if (snapshot.data === null) yield { ...NO_CONTENT, piecewise: { metadata, ids } };
+    const ids = snapshot.chunks.map(({ id }) => id);
+    if (snapshot.data === null) yield { ...NO_CONTENT, chunked: { metadata, ids } };
     else yield { ...NO_CONTENT, snapshot: { metadata, data: source.readPlace(snapshot.data) } };
   }
   const places = [...registers.values()].sort((a, b) => a.at - b.at);

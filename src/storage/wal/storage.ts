@@ -1,10 +1,10 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import { storageError, takenAway } from '../errors.ts';
-import { stageInRoom, writeInRoom, type SpaceSources } from '../full-disk.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../full-disk.ts';
 import { digestOf, stageInTurn } from '../chunks.ts';
 import {
   StorageError,
-  type MakeRoom,
+  type FreeSpace,
   type StagingStorage,
   type Storage,
   type StoredState,
@@ -17,14 +17,14 @@ import { Log, type LogFiles, type LogOptions } from './log.ts';
 export interface LogHost {
   /** The storage was closed, or has failed. */
   readonly onEnd: () => void;
-  readonly makeRoom: MakeRoom;
+  readonly freeSpace: FreeSpace;
   /** Why the files are no longer the storage's, or null. Asked when a call fails: a file that is gone reads as damaged. */
   readonly findLoss: () => Promise<StorageError | null>;
 }
 
 const NO_HOST: LogHost = {
   onEnd: () => undefined,
-  makeRoom: () => Promise.resolve(),
+  freeSpace: () => Promise.resolve(),
   findLoss: () => Promise.resolve(null),
 };
 
@@ -51,7 +51,7 @@ export class LogStorage implements Storage {
    */
   readonly #tasks = new Tasks();
   readonly #space: SpaceSources = {
-    makeRoom: () => this.host.makeRoom(),
+    freeSpace: () => this.host.freeSpace(),
     discard: (isChosen) => this.log.discard(isChosen),
   };
 
@@ -62,17 +62,19 @@ export class LogStorage implements Storage {
   ) {}
 
   readonly staging: StagingStorage = {
-    stage: async (index, offset, piece, isNeeded = false) => {
-      const digest = await digestOf(piece);
-      const stage = (): number => this.log.stage(index, offset, piece, digest);
-      return this.#inOrder(() => stageInRoom(index, isNeeded, this.#space, () => this.log.inRoom(stage)));
+    stage: async (index, offset, chunk, isNeeded = false) => {
+      const digest = await digestOf(chunk);
+      const stage = (): number => this.log.stage(index, offset, chunk, digest);
+      return this.#inOrder(() =>
+        stageWithSpace(index, isNeeded, this.#space, () => this.log.withSpace(stage)),
+      );
     },
-    stageAll: (index, offset, pieces) =>
+    stageAll: (index, offset, chunks) =>
       this.#inOrder(() =>
-        stageInRoom(index, false, this.#space, () =>
-          stageInTurn(offset, pieces, (...piece) => {
+        stageWithSpace(index, false, this.#space, () =>
+          stageInTurn(offset, chunks, (...chunk) => {
             if (this.#failure !== null) throw this.#failure; // the files were taken away between two pieces
-            return this.log.inRoom(() => this.log.stage(index, ...piece));
+            return this.log.withSpace(() => this.log.stage(index, ...chunk));
           }),
         ),
       ),
@@ -89,7 +91,11 @@ export class LogStorage implements Storage {
 
   async write(batch: WriteBatch): Promise<void> {
     return this.#inOrder(() =>
-      writeInRoom(batch, this.#space, (fitting) => this.log.inRoom(() => this.log.append(fitting)) !== null),
+      writeWithSpace(
+        batch,
+        this.#space,
+        (fitting) => this.log.withSpace(() => this.log.append(fitting)) !== null,
+      ),
     );
   }
 

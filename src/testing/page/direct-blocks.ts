@@ -19,7 +19,7 @@ export class DirectBlocks {
     if (view.version < former.version) return;
     this.#view = view;
     // A mesh that is told dials again, so a change of other faults must not reach it.
-    if (answersOf(view) !== answersOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
+    if (responsesOf(view) !== responsesOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
   }
 
   #add(mesh: PageMesh): PageMesh {
@@ -61,6 +61,6 @@ function joins({ one, other }: DirectBlock, from: string | undefined, to: string
 }
 
 /** Equal for views that block the same pages. */
-function answersOf({ blocks, pages }: FaultView): string {
+function responsesOf({ blocks, pages }: FaultView): string {
   return blocks.length === 0 ? '' : JSON.stringify([blocks, pages]);
 }

@@ -4,7 +4,7 @@ import type { WriteResult } from '../../runtime/results.ts';
 import type { Answer, Call } from '../contract.ts';
 
 /** Reports a call, and returns the functions that report its end. */
-export type BeginCall = (call: Call) => { answer(answer: Answer): void; release(): void };
+export type BeginCall = (call: Call) => { answer(response: Answer): void; release(): void };
 
 /**
  * Records the writes, linearizable reads and locks of an opening. All public calls consist of these, also `update` and
@@ -17,7 +17,7 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
   calls.write = (instructions, ...rest) => {
     const call = begin({ f: 'write', instructions });
     return followed(write(instructions, ...rest), (result) =>
-      call.answer(result === null ? { outcome: 'unknown' } : answerOf(result)),
+      call.answer(result === null ? { outcome: 'unknown' } : responseOf(result)),
     );
   };
 
@@ -51,7 +51,7 @@ function followed<T>(work: Promise<T>, onEnd: (result: T | null) => void): Promi
   return work;
 }
 
-function answerOf(result: WriteResult): Answer {
+function responseOf(result: WriteResult): Answer {
   if (result.outcome === 'ok') return { outcome: 'written', applied: true, revision: result.index };
   if (result.code === 'assertion' && result.index !== undefined)
     return { outcome: 'written', applied: false, revision: result.index };

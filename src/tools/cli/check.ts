@@ -10,7 +10,7 @@ import { renderHtml } from '../../check/visualize.ts';
 import { messageOf } from '../../core/error-text.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
-import { readPieces } from './read-text.ts';
+import { readChunks } from './read-text.ts';
 import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
 
 const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--time-limit 30s] [--html FILE] [--json]\nHISTORY...')}
@@ -110,7 +110,7 @@ async function read(file: string): Promise<ParsedHistory> {
   const progress = new ProgressLine();
   let characters = 0;
   try {
-    for await (const piece of readPieces(file)) {
+    for await (const piece of readChunks(file)) {
       if (!reader.add(piece)) break;
       characters += piece.length;
       progress.show(`${file}: ${(characters / 1e6).toFixed(1)} million characters read`);

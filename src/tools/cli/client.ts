@@ -55,7 +55,7 @@ WebRTC needs a network interface besides loopback (${HOME.doc('testing/consisten
 Exit status: 0 all tests passed; 1 a test failed, the cluster did not form, or Playwright or the browser is
 missing; 2 bad usage; 130 interrupted.`;
 
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 const interrupt = new AbortController();
 // Every waiting client adds a listener.
@@ -152,8 +152,8 @@ function planOf({ tests, algorithms, tabs }: Options): Planned[] {
     const needs = plans[0]?.test.voters ?? 0;
     if (needs > tabs) throw new UsageError(`--tabs: ${name} needs at least ${needs}`);
     if (plans.length > 0) return plans;
-    const refusal = findTest(name, algorithms[0] ?? '');
-    throw new UsageError(typeof refusal === 'string' ? refusal : `--test: ${name} cannot be run`);
+    const rejection = findTest(name, algorithms[0] ?? '');
+    throw new UsageError(typeof rejection === 'string' ? rejection : `--test: ${name} cannot be run`);
   });
 }
 
@@ -200,7 +200,7 @@ async function run(options: Options): Promise<number> {
 
 /** Checks that the server answers, because a browser would report a missing one only after a long time. */
 async function expectServer(url: string): Promise<void> {
-  const problem = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) }).then(
+  const problem = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }).then(
     ({ ok, status, statusText }) => (ok ? null : `it answered ${status} ${statusText}`),
     (error: unknown) => reasonOf(error),
   );

@@ -6,7 +6,7 @@ import { placeIn, TextError } from '../../text/place.ts';
 const CHUNK_BYTES = 1 << 18;
 
 /** Reads a text file, or standard input for "-", piece by piece. */
-export async function* readPieces(file: string): AsyncGenerator<string> {
+export async function* readChunks(file: string): AsyncGenerator<string> {
   const decoder = new TextFileDecoder();
   const stream = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: CHUNK_BYTES });
   for await (const bytes of stream) yield decoder.decode(bytes as Buffer, false);

@@ -33,7 +33,7 @@ const READY_TIMEOUT_MS = 90_000;
 const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
 /** How long to wait for the answer to a simple question. */
-const ANSWER_TIMEOUT_MS = 5000;
+const RESPONSE_TIMEOUT_MS = 5000;
 /**
  * How often to collect traces. A killed tab takes its last events with it. Most of them come back when the tab is
  * opened again.
@@ -119,8 +119,8 @@ export class DrivenCluster implements ClusterPort {
   async call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> {
     const page = this.#tabs.find(({ name }) => name === member)?.page ?? null;
     if (page === null) return unreached(`No tab runs ${member} at the moment.`);
-    const answer = page.evaluate(callInPage, [method, args] as const).catch(() => null); // the tab is gone
-    const result = await withTimeout(answer, timeoutOf(args, OTHERWISE_MS) + GRACE_MS);
+    const response = page.evaluate(callInPage, [method, args] as const).catch(() => null); // the tab is gone
+    const result = await withTimeout(response, timeoutOf(args, OTHERWISE_MS) + GRACE_MS);
     if (result === null) return unanswered(`The tab of ${member} went away, or did not answer.`);
     if ('absent' in result) return unreached(`The tab of ${member} is still loading.`);
     if ('threw' in result) throw new Error(result.threw);
@@ -143,7 +143,7 @@ export class DrivenCluster implements ClusterPort {
     const pages = this.#tabs.flatMap(({ page, isFrozen }) => (page === null || isFrozen ? [] : [page]));
     const asked = pages.map(async (page) => {
       const links = page.evaluate(() => window.tabraft.faults.links()).catch(() => null); // still loading
-      return (await withTimeout(links, ANSWER_TIMEOUT_MS)) ?? [];
+      return (await withTimeout(links, RESPONSE_TIMEOUT_MS)) ?? [];
     });
     return (await Promise.all(asked)).flat();
   }
@@ -221,11 +221,11 @@ export class DrivenCluster implements ClusterPort {
       const after = this.#traced.get(name) ?? 0;
       // A stopped node or a loading page has no answer. The next call asks again.
       const asked = page.evaluate((seq) => window.tabraft.trace.page(seq), after).catch(() => null);
-      const answer = await withTimeout(asked, ANSWER_TIMEOUT_MS);
-      const next = answer?.next ?? null;
-      if (answer === null || next === null) return;
+      const response = await withTimeout(asked, RESPONSE_TIMEOUT_MS);
+      const next = response?.next ?? null;
+      if (response === null || next === null) return;
       this.#traced.set(name, next);
-      this.options.onTrace(name, answer.lines);
+      this.options.onTrace(name, response.lines);
     }
   }
 
@@ -247,8 +247,8 @@ export class DrivenCluster implements ClusterPort {
           return null;
         },
       );
-      const answer = await withTimeout(asked, ANSWER_TIMEOUT_MS);
-      if (answer !== null) return answer.value;
+      const response = await withTimeout(asked, RESPONSE_TIMEOUT_MS);
+      if (response !== null) return response.value;
     }
     throw new Error(problem);
   }

@@ -75,7 +75,7 @@ function renderAppendResult(result: AppendResult): string {
     : `rejected prev ${result.prevIndex}, hint ${result.hintIndex}@t${result.hintTerm}`;
 }
 
-function renderSnapshotPart({
+function renderSnapshotChunk({
   metadata,
   offset,
   part,
@@ -104,7 +104,7 @@ function renderBody(message: RaftMessage): string {
     case 'heartbeatResponse':
       return `round ${message.readRound}`;
     case 'snapshotRequest':
-      return renderSnapshotPart(message);
+      return renderSnapshotChunk(message);
     case 'snapshotResponse':
       return `snapshot ${message.index} received ${message.receivedBytes}`;
     case 'forwardRequest':

@@ -125,9 +125,9 @@ describe('the EDN of Jepsen and Knossos', () => {
   });
 
   it('has a register for each key of independent histories', () => {
-    const one = (process: number, key: string, f: string, asked: string, answer: string): string =>
+    const one = (process: number, key: string, f: string, asked: string, response: string): string =>
       `{:process ${process} :type :invoke :f ${f} :value [${key} ${asked}]}
-       {:process ${process} :type :ok :f ${f} :value [${key} ${answer}]}`;
+       {:process ${process} :type :ok :f ${f} :value [${key} ${response}]}`;
     const text = [one(0, '7', ':write', '1', '1'), one(1, '"7"', ':read', 'nil', 'nil')].join('\n');
     expect(operationsIn(text).map(({ key }) => key)).toEqual(['7', '"7"']);
     expect(verdictOf(text)).toBe('linearizable');

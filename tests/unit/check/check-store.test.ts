@@ -133,9 +133,9 @@ const BOTH = `
 const reads = (...items: string[]): string =>
   `\n c2 invoke entries a/\n c2 ok entries a/ {"value":[${items.join()}]}`;
 const [ONE, TWO] = ['{"key":"a/1","value":"1"}', '{"key":"a/2","value":"1"}'];
-const swap = (condition: string, answer: string): string =>
+const swap = (condition: string, response: string): string =>
   `\n c2 invoke transact - {"value":{"if":[${condition}],"then":[{"put":"a/1","value":"2"}]}}
-   c2 ok transact - ${answer}`;
+   c2 ok transact - ${response}`;
 
 describe('keys that are used together', () => {
   it.each([

@@ -53,9 +53,9 @@ describe('an invitation', () => {
     ['that ends after #c=', 'https://example.org/#c=', 'The link is damaged'],
   ])('is refused as a link %s', (_form, invitation, problem) => {
     // Without an error, the user would be alone in a cluster of their own.
-    const refuse = () => secretOf(invitation);
-    expect(refuse).toThrow(ClusterError);
-    expect(refuse).toThrow(problem);
+    const reject = () => secretOf(invitation);
+    expect(reject).toThrow(ClusterError);
+    expect(reject).toThrow(problem);
   });
 });
 

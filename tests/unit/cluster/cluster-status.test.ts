@@ -1,4 +1,4 @@
-import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../src/cluster/supervisor/phase.ts';
 import { clusterStatus, type ClusterStatus, type StatusSources } from '../../../src/cluster/status.ts';
@@ -22,7 +22,7 @@ function node(status: Partial<NodeStatus>): NodeStatus {
     ...{ commitIndex: 9, appliedIndex: 9, lastIndex: 9, snapshotIndex: 0, members: members('A B C') },
     ...{ links: [], paused: false, removed: false, stoppedReason: null, canRestart: false, counters: {} },
     ...{ removedWhileAway: false, joinRefusal: null, isFull: false, parent: null },
-    level: LEVEL,
+    level: CLUSTER_VERSION,
     ...status,
   };
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError, encoded, encodedTogether, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
+import { DecodeError, encoded, encodePooled, Reader, utf8Bytes, Writer } from '../../../src/core/bytes.ts';
 
 const ANY_LENGTH = 10_000_000;
 
@@ -78,7 +78,7 @@ describe('what is encoded together', () => {
     fc.assert(
       fc.property(fc.array(sizes, { maxLength: 400 }), (all) => {
         const made = all.map((size, at) =>
-          encodedTogether((writer) => writer.bytes(new Uint8Array(size).fill(at))),
+          encodePooled((writer) => writer.bytes(new Uint8Array(size).fill(at))),
         );
         for (const [at, bytes] of made.entries()) {
           const reader = new Reader(bytes);
@@ -93,21 +93,21 @@ describe('what is encoded together', () => {
   it('a result equals what was written, at any place in the shared buffer and with any characters', () => {
     for (let at = 0; at < 3000; at += 1) {
       const text = `${'x'.repeat(at % 199)}ü`;
-      const reader = new Reader(encodedTogether((writer) => writer.text(text)));
+      const reader = new Reader(encodePooled((writer) => writer.text(text)));
       expect(reader.text(ANY_LENGTH)).toBe(text);
       reader.end();
     }
   });
 
   it('a result is complete even if writing the one before it failed', () => {
-    expect(() => encodedTogether((writer) => writer.integer(-1))).toThrow();
+    expect(() => encodePooled((writer) => writer.integer(-1))).toThrow();
     expect(() =>
-      encodedTogether((writer) => {
+      encodePooled((writer) => {
         writer.text('half');
         writer.integer(-1);
       }),
     ).toThrow();
-    expect(new Reader(encodedTogether((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
+    expect(new Reader(encodePooled((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
   });
 });
 

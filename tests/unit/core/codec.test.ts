@@ -452,12 +452,12 @@ describe('what a message may not say', () => {
   ] as const;
 
   it.each(MESSAGE_TYPES)('term 0, before the first election, where it cannot be: %s', (name) => {
-    const isRefused = NEVER_IN_TERM_0.some((other) => other === name);
+    const isRejected = NEVER_IN_TERM_0.some((other) => other === name);
     fc.assert(
       fc.property(MESSAGES[name], (message) => {
         const early = 'term' in message ? { ...message, term: 0 } : message;
         const decoded = decode(encodeMessage(early));
-        expect(decoded).toEqual(isRefused ? 'no server sends this message in term 0' : early);
+        expect(decoded).toEqual(isRejected ? 'no server sends this message in term 0' : early);
       }),
       { numRuns: 10 },
     );

@@ -5,7 +5,7 @@ import { concatenate, DecodeError, encoded, Reader } from '../../../src/core/byt
 import { compress, readCompressed } from '../../../src/core/compression.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { COMPRESSION_LEVEL, FIRST_LEVEL } from '../../../src/core/cluster-version.ts';
+import { COMPRESSION_VERSION, FIRST_CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import {
   compressEnvelope,
   decodeEnvelope,
@@ -135,7 +135,7 @@ describe('a compressed command', () => {
   const value = json(60 * KB);
   const set = encodeTransaction([{ op: 'SET', key: 'a', val: value }]);
   const envelope = encodeEnvelope({ kind: 'plain', command: set });
-  const compressed = compressEnvelope(envelope, COMPRESSION_LEVEL);
+  const compressed = compressEnvelope(envelope, COMPRESSION_VERSION);
 
   it('is a fifth as long, and does the same', () => {
     expect(compressed.length).toBeLessThan(envelope.length / 5);
@@ -143,7 +143,7 @@ describe('a compressed command', () => {
     const machine = new SessionMachine(values);
     // A new leader may get one before it has applied the entry that raises the level.
     expect(machine.growthBy(compressed)).toBe(machine.growthBy(envelope));
-    machine.raise(COMPRESSION_LEVEL, 1);
+    machine.upgrade(COMPRESSION_VERSION, 1);
     expect(decodeReply(machine.apply(compressed, 2, 0))).toMatchObject({ kind: 'done' });
     expect(values.get('a')).toBe(value);
   });
@@ -170,14 +170,14 @@ describe('a compressed command', () => {
   });
 
   it('is made, read and let into the log only from its level on', () => {
-    const before = COMPRESSION_LEVEL - 1;
+    const before = COMPRESSION_VERSION - 1;
     expect(compressEnvelope(envelope, before)).toBe(envelope);
     expect(whyUnreadable(compressed, before)).toMatch(/older version/);
-    expect(whyUnreadable(compressed, COMPRESSION_LEVEL)).toBeNull();
+    expect(whyUnreadable(compressed, COMPRESSION_VERSION)).toBeNull();
     const values = new KeyValueMachine();
     const reply = decodeReply(new SessionMachine(values).apply(compressed, 1, 0));
     expect([reply.kind, values.get('a')]).toEqual(['malformed', null]);
-    expect(() => decodeEnvelope(compressed, FIRST_LEVEL)).toThrow(DecodeError);
+    expect(() => decodeEnvelope(compressed, FIRST_CLUSTER_VERSION)).toThrow(DecodeError);
   });
 
   it('contains no other compressed one', () => {

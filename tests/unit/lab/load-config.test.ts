@@ -86,12 +86,12 @@ describe('a browser that has had a configuration from this server', () => {
     vi.stubGlobal('document', { documentElement: { dataset: { build: 'old' } } });
     const href = 'https://example.org/tabraft/';
     vi.stubGlobal('location', { search: '', hostname: 'example.org', href });
-    answer({ 'config.json': HEARTBEAT });
+    respond({ 'config.json': HEARTBEAT });
     await loadConfig();
     await vi.waitFor(() => expect(stored.has(`${href}config.json`)).toBe(true));
   }
 
-  function answer(files: Readonly<Record<string, string>>): void {
+  function respond(files: Readonly<Record<string, string>>): void {
     vi.stubGlobal('fetch', (path: string) => {
       const body = files[path];
       return body === undefined
@@ -102,19 +102,19 @@ describe('a browser that has had a configuration from this server', () => {
 
   test('starts with it while the server does not answer', async () => {
     await afterOneVisit();
-    answer({});
+    respond({});
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
 
   test('starts with it in an old build that does not know a new option', async () => {
     await afterOneVisit();
-    answer({ 'config.json': '{"new":1}', 'build.json': '{"build":"new"}' });
+    respond({ 'config.json': '{"new":1}', 'build.json': '{"build":"new"}' });
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
 
   test('still learns what is wrong with a new one', async () => {
     await afterOneVisit();
-    answer({ 'config.json': '{"new":1}', 'build.json': '{"build":"old"}' });
+    respond({ 'config.json': '{"new":1}', 'build.json': '{"build":"old"}' });
     await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json is not valid' });
   });
 });

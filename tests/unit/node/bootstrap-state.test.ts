@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../../src/core/ids.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { storedLevel } from '../../../src/core/raft/cluster-versions.ts';
+import { storedVersion } from '../../../src/core/raft/cluster-versions.ts';
 import type { Payload } from '../../../src/core/raft/log-entry.ts';
 import { configurationInForce, createRaft } from '../../../src/core/raft/state.ts';
 import { encodeEpochCommand } from '../../../src/core/abd/epochs.ts';
@@ -80,7 +80,7 @@ describe('a cluster that starts from one tab’s data', () => {
     const command = { kind: 'command' as const, command: put('a', '1'), timeMs: 0 };
     const seed = seedOfLog([{ kind: 'level', level: 2 }, command, command], 3);
     const { storage, values } = await founded(seed);
-    expect(storedLevel(await storage.load())).toBe(2);
+    expect(storedVersion(await storage.load())).toBe(2);
     expect(values.item('a')).toMatchObject({ value: '1', created: 3, modified: 4, version: 2 });
   });
 

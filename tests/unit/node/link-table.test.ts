@@ -23,9 +23,9 @@ function createWorker(name: string): Worker {
   const table = new LinkTable(BROWSER_WORKER, 'cluster-of-tests', id(name), port, () => WITHOUT_STAMPS, {
     onMessage: ({ from, type }) => heard.push(`${type} of ${nameOf(from)}`),
     onLinks: (linked) => heard.push(`linked to ${linked.map(nameOf).join(' ') || 'nobody'}`),
-    onReads: (member, { level }) => heard.push(`${nameOf(member)} reads level ${level}`),
+    onCapabilities: (member, { level }) => heard.push(`${nameOf(member)} reads level ${level}`),
     onProbe: (member) => heard.push(`to ask ${nameOf(member)}`),
-    onRefused: (reason) => heard.push(reason),
+    onRejected: (reason) => heard.push(reason),
   });
   onTestFinished(() => {
     table.close();
@@ -73,10 +73,10 @@ describe('a link between two workers', () => {
   it('tells what the other node reads, whenever its page says so', async () => {
     const a = createWorker('A');
     const b = createWorker('B');
-    const reads = (level: number): LinkCommand => ({
+    const reads = (clusterVersion: number): LinkCommand => ({
       type: 'reads',
       link: 'ab',
-      reads: { level, frames: 2 },
+      reads: { level: clusterVersion, frames: 2 },
     });
     a.tell({ type: 'add-local', link: 'ab', self: 'page-a', page: 'page-b' });
     a.tell({ type: 'use', link: 'ab' });

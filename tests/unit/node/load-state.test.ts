@@ -1,7 +1,11 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parseConfig } from '../../../src/config/schema.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
+import {
+  encodeVersionOnlySnapshot,
+  FIRST_CLUSTER_VERSION,
+  CLUSTER_VERSION,
+} from '../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import { createRandom } from '../../../src/core/random.ts';
@@ -18,7 +22,7 @@ import { batch, snapshotAt } from '../../contracts/storage-suite.ts';
 import { id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const [SNAPSHOT, RAISED, COMMITTED, LAST] = [10, 20, 400, 410];
+const [SNAPSHOT, UPGRADED, COMMITTED, LAST] = [10, 20, 400, 410];
 
 const LOG = Array.from({ length: LAST }, (_, at): Entry => ({
   index: at + 1,
@@ -28,7 +32,7 @@ const LOG = Array.from({ length: LAST }, (_, at): Entry => ({
 
 /** A write without a session counts each time that it is applied. */
 function payloadAt(index: number): Payload {
-  if (index === RAISED) return { kind: 'level', level: LEVEL };
+  if (index === UPGRADED) return { kind: 'level', level: CLUSTER_VERSION };
   const command = encodeTransaction([{ op: 'SET', key: `key ${index % 7}`, val: String(index) }]);
   return { kind: 'command', timeMs: index, command: encodeEnvelope({ kind: 'plain', command }) };
 }
@@ -60,26 +64,29 @@ describe('a node that starts from a snapshot in pieces', () => {
     const [storage, clock, parsed] = [await filledStorage(), new ManualClock(), parseConfig({})];
     if (!parsed.ok) throw new Error('the defaults are valid');
     const loaded = await loadState(storage);
-    expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotLevel: FIRST_LEVEL });
+    expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: FIRST_CLUSTER_VERSION });
     const { raft, machine, driver } = createReplica({
       ...{ ...loaded, storage, clock, random: createRandom(1), maxPausedMessages: 1 },
       ...{ options: raftOptions(id('A'), parsed.config, 1), send: () => undefined },
     });
     clock.advance(0);
     expect(raft.appliedIndex).toBe(COMMITTED);
-    expect(raft.levels).toEqual([{ index: RAISED, level: LEVEL }]);
+    expect(raft.levels).toEqual([{ index: UPGRADED, level: CLUSTER_VERSION }]);
     expect(machine.snapshot()).toEqual(stateAt(COMMITTED));
     await driver.close('The test is over.');
   });
 
   it('has the state of a snapshot of its own level, also where no committed entry follows', async () => {
     const { state, ahead } = await loadState(await filledStorage(COMMITTED));
-    expect(ahead).toEqual({ appliedIndex: COMMITTED, snapshotLevel: LEVEL });
+    expect(ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: CLUSTER_VERSION });
     expect(state.machine.snapshot()).toEqual(stateAt(COMMITTED));
   });
 
   it('does not read a snapshot of a later level', async () => {
-    const storage = await filledStorage(SNAPSHOT, Uint8Array.of(...encodeNotice(LEVEL + 1), 255));
+    const storage = await filledStorage(
+      SNAPSHOT,
+      Uint8Array.of(...encodeVersionOnlySnapshot(CLUSTER_VERSION + 1), 255),
+    );
     await expect(loadState(storage)).rejects.toMatchObject({ kind: 'newer-version' });
   });
 

@@ -5,7 +5,7 @@ import { SessionMachine } from '../../../src/core/session/machine.ts';
 import { inShortTasks } from '../../../src/storage/tasks.ts';
 import { encodeTransaction, type Instruction } from '../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../src/core/kv/transaction.ts';
-import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import { firstConfiguration } from '../../../src/core/raft/configuration.ts';
 import { createRandom } from '../../../src/core/random.ts';
 import { readBackup } from '../../../src/node/backup.ts';
@@ -30,7 +30,7 @@ class Member {
 
   constructor(private readonly form: string) {}
 
-  async start(version: keyof typeof RELEASES, level: number): Promise<Replica> {
+  async start(version: keyof typeof RELEASES, clusterVersion: number): Promise<Replica> {
     const release = RELEASES[version];
     this.#files = fakeFiles(this.#files.map(({ bytes }) => bytes));
     const storage = release.openLogStorage(this.#files, {
@@ -52,7 +52,7 @@ class Member {
     const node = release.createReplica({
       ...(await release.loadState(storage)),
       options: options('A', {
-        level,
+        level: clusterVersion,
         retainedEntries: 0,
         maxPendingRequests: 100,
         ...(this.form === 'a snapshot in chunks' && { pieceBytes: 1000 }),
@@ -65,7 +65,10 @@ class Member {
     });
     const { raft, machine } = node;
     await this.#until(
-      () => raft.role === 'leader' && machine.level === level && raft.appliedIndex === raft.log.lastIndex,
+      () =>
+        raft.role === 'leader' &&
+        machine.clusterVersion === clusterVersion &&
+        raft.appliedIndex === raft.log.lastIndex,
     );
     return node;
   }
@@ -144,27 +147,33 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     expect((await member.start('current', 4)).values.get('large')).toBe(LARGE);
   });
 
-  it.each([4, 5])('of release 0.2.0 on level %i opens with its values and revisions', async (level) => {
-    const member = new Member(form);
-    const old = await member.start('0.2.0', level);
-    await member.transact(old, create, [{ op: 'SET', key: 'seat/1', val: 'Ада' }]);
-    if (level === 5)
-      await member.transact(
-        old,
-        [{ op: 'SET', key: 'gone/1', val: '' }],
-        [{ op: 'DELETE_PREFIX', key: 'gone/' }],
-      );
-    await member.stop(old);
+  it.each([4, 5])(
+    'of release 0.2.0 on level %i opens with its values and revisions',
+    async (clusterVersion) => {
+      const member = new Member(form);
+      const old = await member.start('0.2.0', clusterVersion);
+      await member.transact(old, create, [{ op: 'SET', key: 'seat/1', val: 'Ада' }]);
+      if (clusterVersion === 5)
+        await member.transact(
+          old,
+          [{ op: 'SET', key: 'gone/1', val: '' }],
+          [{ op: 'DELETE_PREFIX', key: 'gone/' }],
+        );
+      await member.stop(old);
 
-    const node = await member.start('current', LEVEL);
-    expect(Object.fromEntries(node.values.entries())).toEqual({
-      large: LARGE,
-      last: 'write',
-      'seat/1': 'Ада',
-    });
-    expect(itemsOf(node)).toEqual(itemsOf(old));
-    expect(await member.transact(node, create, [{ op: 'SET', key: 'new', val: '' }])).toEqual([false, true]);
-  });
+      const node = await member.start('current', CLUSTER_VERSION);
+      expect(Object.fromEntries(node.values.entries())).toEqual({
+        large: LARGE,
+        last: 'write',
+        'seat/1': 'Ада',
+      });
+      expect(itemsOf(node)).toEqual(itemsOf(old));
+      expect(await member.transact(node, create, [{ op: 'SET', key: 'new', val: '' }])).toEqual([
+        false,
+        true,
+      ]);
+    },
+  );
 
   it('of level 5 opens in release 0.2.0', async () => {
     const member = new Member(form);

@@ -30,7 +30,7 @@ function browser(freeBytes: number, isSpent = false) {
     tellOthers: () => {
       site.told += 1;
     },
-    onRoom: (room) => rooms.push(room),
+    onQuota: (quota) => rooms.push(quota),
   });
   const pass = async (ms: number): Promise<void> => {
     clock.advance(ms);
@@ -50,7 +50,7 @@ it('keeps a reserve with room for a snapshot, and says nothing while there is sp
   site.stateBytes = 25 * MEBIBYTE;
   await pass(60_000);
   expect(site.reserve).toBe(29 * MEBIBYTE);
-  expect([space.room, rooms]).toEqual(['ample', []]);
+  expect([space.quota, rooms]).toEqual(['ample', []]);
 });
 
 it('warns from four fifths of the quota on', async () => {

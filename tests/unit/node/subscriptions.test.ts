@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import type { NodeEvent, WatchScope } from '../../../src/node/contract.ts';
 import type { Replica } from '../../../src/node/replica.ts';
 import { Subscriptions } from '../../../src/node/subscriptions.ts';
@@ -9,9 +9,9 @@ import type { OnRead } from '../../../src/runtime/ordered-reads.ts';
 import { NOT_HANDED_OVER } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-function rig({ level = LEVEL, isJoining = false } = {}) {
+function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {
   const [clock, values] = [new ManualClock(), new KeyValueMachine()];
-  values.raise(FIRST_LEVEL, level, 1);
+  values.upgrade(FIRST_CLUSTER_VERSION, level, 1);
   const release = vi.fn<Release>();
   const replica = {
     values,
@@ -29,8 +29,8 @@ function rig({ level = LEVEL, isJoining = false } = {}) {
     subscriptions.handle({ type: 'watch', scope, isResumed, port: port as unknown as MessagePort });
     return () => port.onmessage !== null;
   };
-  const answer = (failure: Parameters<OnRead>[0]) => replica.calls.read.mock.lastCall?.[1](failure);
-  return { clock, replica, release, subscriptions, events, watch, answer };
+  const respond = (failure: Parameters<OnRead>[0]) => replica.calls.read.mock.lastCall?.[1](failure);
+  return { clock, replica, release, subscriptions, events, watch, answer: respond };
 }
 
 it('a lock’s news reach the page while the node runs, and a release is confirmed once', () => {
@@ -69,7 +69,7 @@ it('a new watch takes the node’s copy after a second without a majority', () =
 it.each([
   ['that is resumed', {}, {}, true],
   ['of a joining node', { isJoining: true }, {}, false],
-  ['from a revision that the node cannot know yet', { level: FIRST_LEVEL }, { from: 2 }, false],
+  ['from a revision that the node cannot know yet', { level: FIRST_CLUSTER_VERSION }, { from: 2 }, false],
 ])('a watch %s asks for a majority until it has one', (_, options, scope, isResumed) => {
   const { clock, replica, watch, answer } = rig(options);
   const isFed = watch({ key: 'a', ...scope }, isResumed);

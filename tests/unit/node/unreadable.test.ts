@@ -28,7 +28,7 @@ it.each<[string, Pick<NodeParts, 'rules'>]>([
   expect(node.raft.role).toBe('leader');
   const { lastIndex } = node.raft.log;
 
-  const refusals = (): string[] =>
+  const rejections = (): string[] =>
     sent.flatMap((message) => {
       const result = message.type === 'forwardResponse' ? message.result : null;
       return result === null || result.outcome === 'ok' ? [] : [`${result.outcome}: ${result.reason}`];
@@ -39,10 +39,10 @@ it.each<[string, Pick<NodeParts, 'rules'>]>([
     operation: { kind: 'command', command: bytes(9, 0), repeatable: true },
   });
   await passes();
-  expect(refusals()).toEqual([]);
+  expect(rejections()).toEqual([]);
 
   node.driver.resume();
   await passes();
-  expect(refusals()).toEqual([expect.stringMatching(/^unknown: The command was refused: /)]);
+  expect(rejections()).toEqual([expect.stringMatching(/^unknown: The command was refused: /)]);
   expect(node.raft.log.lastIndex).toBe(lastIndex);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
-import type { WatchAnswer, WatchMessage, WatchScope } from '../../../src/node/contract.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
+import type { WatchResponse, WatchMessage, WatchScope } from '../../../src/node/contract.ts';
 import { Watches, type WatchPort } from '../../../src/node/watches.ts';
 import { captured, restore } from '../../support/captured.ts';
 import { entryAt } from '../../support/entry-context.ts';
@@ -13,8 +13,8 @@ class Rig {
   readonly watches = new Watches(this.values, (callback) => this.planned.push(callback));
   #revision = 1;
 
-  constructor(level = LEVEL) {
-    this.values.raise(FIRST_LEVEL, level, 1);
+  constructor(clusterVersion = CLUSTER_VERSION) {
+    this.values.upgrade(FIRST_CLUSTER_VERSION, clusterVersion, 1);
     this.values.listener = this.watches;
   }
 
@@ -38,7 +38,7 @@ class Rig {
     return {
       port,
       messages,
-      answer: (data: WatchAnswer): unknown => port.onmessage?.call(port as never, { data } as MessageEvent),
+      answer: (data: WatchResponse): unknown => port.onmessage?.call(port as never, { data } as MessageEvent),
       /** The new messages: type, revision, and the keys. */
       take: (): string[] => {
         for (const callback of this.planned.splice(0)) callback();
@@ -122,22 +122,22 @@ describe('the node’s end of a watch', () => {
     expect(take()).toEqual(['state 2 a2']);
     answer('more');
     for (const key of ['a3', 'b', 'a5']) leader.set(key, '1');
-    restore(rig.values, captured(leader.values, LEVEL), LEVEL);
+    restore(rig.values, captured(leader.values, CLUSTER_VERSION), CLUSTER_VERSION);
     expect(take()).toEqual(['changes 5 a3 a5']);
   });
 
   it.each([
-    [LEVEL, 2],
-    [FIRST_LEVEL, 0],
-  ])('on level %i gives keys the revision %i, for a key and for a prefix', (level, revision) => {
-    const rig = new Rig(level);
+    [CLUSTER_VERSION, 2],
+    [FIRST_CLUSTER_VERSION, 0],
+  ])('on level %i gives keys the revision %i, for a key and for a prefix', (clusterVersion, revision) => {
+    const rig = new Rig(clusterVersion);
     rig.set('a', '1');
     for (const scope of [{ key: 'a' }, { prefix: '' }])
       expect(rig.open(scope).messages).toMatchObject([{ type: 'state', items: [{ key: 'a', revision }] }]);
   });
 
   it('starts with the state in a cluster without revisions, whatever revision is wanted', () => {
-    const rig = new Rig(FIRST_LEVEL);
+    const rig = new Rig(FIRST_CLUSTER_VERSION);
     rig.set('a', '1');
     expect(rig.open({ key: 'a', from: 2 }).take()).toEqual(['state 2 a']);
   });

@@ -4,7 +4,12 @@ import type { NodeReport, NodeStatus } from '../../../src/node/contract.ts';
 import type { WorkerPlatform } from '../../../src/node/platform.ts';
 import type { SpaceDeps } from '../../../src/node/space.ts';
 import type { StoreHandlers } from '../../../src/node/stores.ts';
-import { gistOf, WorkerMain, type HostedParts, type HostedReplica } from '../../../src/node/worker-main.ts';
+import {
+  statusKeyOf,
+  WorkerMain,
+  type HostedParts,
+  type HostedReplica,
+} from '../../../src/node/worker-main.ts';
 import { MemoryStorage } from '../../../src/storage/memory.ts';
 import { StorageError } from '../../../src/storage/storage.ts';
 import { id } from '../../support/core-cluster.ts';
@@ -20,13 +25,13 @@ class Rig {
   readonly openErrors: Error[] = [];
   readonly main: WorkerMain<HostedReplica<NodeStatus>, NodeStatus, NodeConfig>;
   status = nodeStatus();
-  standing = 'first';
+  urgentStatusKey = 'first';
   parts?: HostedParts<NodeConfig>;
   onOpen?: () => void;
   store?: StoreHandlers;
-  space?: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onRoom'>;
+  space?: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onQuota'>;
 
-  constructor(isSeen = true) {
+  constructor(isPageVisible = true) {
     const note = (event: string) => (): Promise<void> => Promise.resolve(void this.events.push(event));
     const platform = {
       clock: this.clock,
@@ -47,7 +52,7 @@ class Rig {
         return {
           room: 'low',
           onState: note('check the space'),
-          makeRoom: note('make room'),
+          freeSpace: note('make room'),
           close: note('close the space'),
         };
       },
@@ -56,17 +61,17 @@ class Rig {
       subscriptions: {},
       stateBytes: 77,
       status: () => this.status,
-      setRoom: (room: string) => this.events.push(`room is ${room}`),
+      setQuota: (room: string) => this.events.push(`room is ${room}`),
       fail: ({ kind }: StorageError) => this.events.push(`fail: ${kind}`),
       close: note('close the node'),
     };
-    Object.defineProperty(node, 'standing', { get: () => this.standing });
+    Object.defineProperty(node, 'urgentStatusKey', { get: () => this.urgentStatusKey });
     const start = (parts: HostedParts<NodeConfig>): Promise<HostedReplica<NodeStatus>> => {
       this.parts = parts;
       return Promise.resolve(node as unknown as HostedReplica<NodeStatus>);
     };
-    const kind = { start, gist: gistOf, wipe: note('wipe the rest') };
-    this.main = new WorkerMain(platform as unknown as WorkerPlatform, kind, isSeen);
+    const kind = { start, statusKey: statusKeyOf, wipe: note('wipe the rest') };
+    this.main = new WorkerMain(platform as unknown as WorkerPlatform, kind, isPageVisible);
   }
 
   async start(kind: NodeConfig['storage']['kind'] = 'indexeddb'): Promise<unknown> {
@@ -116,9 +121,9 @@ describe('a worker', () => {
     const rig = new Rig();
     await rig.start();
     rig.parts?.onChange();
-    rig.space?.onRoom('short');
+    rig.space?.onQuota('short');
     await rig.space?.reclaim();
-    await rig.store?.makeRoom();
+    await rig.store?.freeSpace();
     rig.store?.onLost(new StorageError('lost', ''));
     expect(rig.events).toEqual([
       'room is low',
@@ -141,14 +146,14 @@ describe('a worker', () => {
     [['quota'], 'started', 1],
     [['quota', 'quota'], 'stopped', 1],
     [['corrupt'], 'stopped', 0],
-  ] as const)('whose storage fails to open with %j has %s', async (kinds, outcome, attemptsForRoom) => {
+  ] as const)('whose storage fails to open with %j has %s', async (kinds, outcome, attemptsForSpace) => {
     const rig = new Rig();
     rig.openErrors.push(...kinds.map((kind) => new StorageError(kind, kind)));
     const last = rig.openErrors.at(-1) as StorageError;
     const details = outcome === 'stopped' ? { reason: last.message, canRestart: last.isTransient } : {};
     expect(await rig.start()).toMatchObject({ outcome, ...details });
     expect([rig.events.filter((event) => event === 'make room').length, rig.space?.stateBytes()]).toEqual([
-      attemptsForRoom,
+      attemptsForSpace,
       outcome === 'started' ? 77 : 0,
     ]);
   });
@@ -186,7 +191,7 @@ describe('the reports of a worker', () => {
     rig.clock.advance(0);
     expect(rig.reports).toEqual([{ number: 1, status: rig.status, notices: [] }]);
     expect(rig.delayOf({ commitIndex: 2 })).toBe(100);
-    rig.standing = 'second';
+    rig.urgentStatusKey = 'second';
     expect([rig.delayOf({}), rig.delayOf({})]).toEqual([0, 100]);
   });
 
@@ -198,7 +203,7 @@ describe('the reports of a worker', () => {
       rig.parts?.onChange();
     }
     expect(rig.reports).toHaveLength(11);
-    rig.standing = 'second';
+    rig.urgentStatusKey = 'second';
     rig.parts?.onChange();
     expect(rig.clock.pendingTimers).toBe(1);
   });

@@ -36,8 +36,8 @@ it('a write is answered at its deadline at the latest', () => {
 
 it('a node that stops answers each write once', () => {
   const { writes, answered } = rig();
-  writes.answerAll();
-  writes.answerAll();
+  writes.respondToAll();
+  writes.respondToAll();
   expect(answered).toEqual([4, 5, 6]);
 });
 

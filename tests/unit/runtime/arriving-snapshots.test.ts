@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { Effect, Input } from '../../../src/core/raft/interface.ts';
 import type { Snapshot } from '../../../src/core/raft/log-entry.ts';
@@ -40,8 +40,8 @@ class Follower {
 
   part({ metadata, data }: Snapshot, from: number, to: number, leader = 'A', term = 2): Effect[] {
     const envelope = { from: id(leader), to: id('C'), term };
-    const part = data.subarray(from, to);
-    const message = { type: 'snapshotRequest' as const, ...envelope, metadata, offset: from, part };
+    const chunk = data.subarray(from, to);
+    const message = { type: 'snapshotRequest' as const, ...envelope, metadata, offset: from, part: chunk };
     return this.input({ type: 'message', message });
   }
 
@@ -49,14 +49,14 @@ class Follower {
     return this.input({ type: 'partStaged', metadata, bytes: count });
   }
 
-  loaded({ metadata }: Snapshot, level = FIRST_LEVEL): Effect[] {
-    return this.input({ type: 'stateLoaded', metadata, level });
+  loaded({ metadata }: Snapshot, clusterVersion = FIRST_CLUSTER_VERSION): Effect[] {
+    return this.input({ type: 'stateLoaded', metadata, level: clusterVersion });
   }
 }
 
 const kinds = (effects: readonly Effect[]): string[] =>
   effects.flatMap(({ type }) => (type === 'trace' ? [] : [type]));
-const answers = (effects: readonly Effect[]): unknown[] =>
+const responses = (effects: readonly Effect[]): unknown[] =>
   effects.flatMap((effect): unknown[] => {
     if (effect.type !== 'send') return [];
     const { message } = effect;
@@ -71,9 +71,9 @@ describe('a large snapshot that arrives', () => {
     expect(first).toMatchObject([{ type: 'stagePart', offset: 0, part: bytes(1, 2, 3) }]);
     expect(kinds(follower.part(snapshot, 3, 6))).toEqual(['stagePart']);
     // A copy tells the leader how much is durable.
-    expect(answers(follower.part(snapshot, 0, 3))).toEqual([0]);
-    expect(answers(follower.staged(snapshot, 3))).toEqual([3]);
-    expect(answers(follower.staged(snapshot, 6))).toEqual([6]);
+    expect(responses(follower.part(snapshot, 0, 3))).toEqual([0]);
+    expect(responses(follower.staged(snapshot, 3))).toEqual([3]);
+    expect(responses(follower.staged(snapshot, 6))).toEqual([6]);
     expect(follower.raft.incoming?.parts).toEqual([]);
   });
 
@@ -82,22 +82,22 @@ describe('a large snapshot that arrives', () => {
     follower.part(snapshot, 0, 9);
     expect(kinds(follower.staged(snapshot, 9))).toEqual(['loadState', 'send']);
     expect(follower.raft.snapshot).toBeNull();
-    const effects = follower.loaded(snapshot, FIRST_LEVEL);
+    const effects = follower.loaded(snapshot, FIRST_CLUSTER_VERSION);
     expect(kinds(effects)).toEqual(['restore', 'persist', 'send']);
     expect(effects.find(({ type }) => type === 'persist')).toMatchObject({
       snapshot: { metadata: snapshot.metadata, data: null },
       truncateFrom: 1,
     });
     expect(effects.at(-1)).toMatchObject({ awaits: follower.raft.lastSequence });
-    expect(answers(effects)).toEqual([{ kind: 'accepted', matchIndex: 9 }]);
+    expect(responses(effects)).toEqual([{ kind: 'accepted', matchIndex: 9 }]);
     expect(follower.raft).toMatchObject({ incoming: null, commitIndex: 9, appliedIndex: 9 });
   });
 
   it('comes from the next leader where the one before has stopped', () => {
     const [follower, snapshot] = [new Follower(), snapshotAt(9)];
     follower.part(snapshot, 0, 3);
-    expect(answers(follower.part(snapshot, 0, 3, 'B', 3))).toEqual([0]);
-    expect(answers(follower.staged(snapshot, 3))).toEqual([3]);
+    expect(responses(follower.part(snapshot, 0, 3, 'B', 3))).toEqual([0]);
+    expect(responses(follower.staged(snapshot, 3))).toEqual([3]);
     expect(follower.part(snapshot, 3, 9, 'B', 3)).toMatchObject([{ type: 'stagePart', offset: 3 }]);
     expect(kinds(follower.staged(snapshot, 9))).toContain('loadState');
   });
@@ -109,7 +109,7 @@ describe('a large snapshot that arrives', () => {
     follower.part(damaged, 3, 9);
     const effects = follower.staged(snapshot, 9);
     expect(kinds(effects)).toEqual(['send']);
-    expect(answers(effects)).toEqual([0]);
+    expect(responses(effects)).toEqual([0]);
     expect(follower.raft.incoming).toBeNull();
   });
 
@@ -130,14 +130,14 @@ describe('a large snapshot that arrives', () => {
     const [follower, snapshot] = [new Follower(), snapshotAt(9)];
     follower.part(snapshot, 0, 9);
     follower.staged(snapshot, 9);
-    expect(() => follower.loaded(snapshot, LEVEL + 1)).toThrow(/newer version/);
+    expect(() => follower.loaded(snapshot, CLUSTER_VERSION + 1)).toThrow(/newer version/);
     expect(follower.raft.snapshot).toBeNull();
   });
 });
 
 describe('the storage of a snapshot that arrives', () => {
   const machine = new SessionMachine(new KeyValueMachine());
-  machine.raise(LEVEL, 1);
+  machine.upgrade(CLUSTER_VERSION, 1);
   const snapshot = snapshotAt(9, machine.snapshot());
   const { metadata, data } = snapshot;
 
@@ -146,7 +146,7 @@ describe('the storage of a snapshot that arrives', () => {
     const fed: Input[] = [];
     let [isComing, store] = [true, (): void => undefined];
     const receiver = new SnapshotReceiver({
-      ...{ machine, pieceBytes: 20, maxLevel: LEVEL, isComing: () => isComing },
+      ...{ machine, pieceBytes: 20, maxClusterVersion: CLUSTER_VERSION, isComing: () => isComing },
       staging: {
         stage: (_index, offset) => {
           asked.push(offset);
@@ -181,11 +181,11 @@ describe('the storage of a snapshot that arrives', () => {
   });
 
   it('gives the state back in pieces, and a level that is too high at once', async () => {
-    for (const maxLevel of [LEVEL, LEVEL - 1]) {
+    for (const maxClusterVersion of [CLUSTER_VERSION, CLUSTER_VERSION - 1]) {
       const [fed, read]: [Input[], number[]] = [[], []];
       const other = new SessionMachine(new KeyValueMachine());
       const receiver = new SnapshotReceiver({
-        ...{ machine: other, pieceBytes: 20, maxLevel, isComing: () => true },
+        ...{ machine: other, pieceBytes: 20, maxClusterVersion, isComing: () => true },
         staging: {
           stage: () => Promise.resolve(0),
           read: (_index, offset, length) => {
@@ -200,10 +200,10 @@ describe('the storage of a snapshot that arrives', () => {
       });
       receiver.load(metadata);
       await settled();
-      expect(fed).toEqual([{ type: 'stateLoaded', metadata, level: LEVEL }]);
-      expect(read.length).toBe(maxLevel === LEVEL ? Math.ceil(data.length / 20) : 1);
+      expect(fed).toEqual([{ type: 'stateLoaded', metadata, level: CLUSTER_VERSION }]);
+      expect(read.length).toBe(maxClusterVersion === CLUSTER_VERSION ? Math.ceil(data.length / 20) : 1);
       expect(other.snapshot()).not.toEqual(data);
-      if (maxLevel < LEVEL) continue;
+      if (maxClusterVersion < CLUSTER_VERSION) continue;
       receiver.install();
       expect(other.snapshot()).toEqual(data);
     }

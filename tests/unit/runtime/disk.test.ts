@@ -159,7 +159,7 @@ const persist = (sequence: number): WriteBatch => batch({ entries: run(sequence,
 /** A store whose writes end when the test says so. */
 class SlowStorage implements Storage {
   readonly batches: WriteBatch[] = [];
-  readonly #underWay: { readonly done: () => void; readonly fail: (error: Error) => void }[] = [];
+  readonly #inFlight: { readonly done: () => void; readonly fail: (error: Error) => void }[] = [];
   isClosed = false;
 
   load(): Promise<StoredState> {
@@ -172,7 +172,7 @@ class SlowStorage implements Storage {
 
   write(next: WriteBatch): Promise<void> {
     this.batches.push(next);
-    return new Promise((done, fail) => this.#underWay.push({ done, fail }));
+    return new Promise((done, fail) => this.#inFlight.push({ done, fail }));
   }
 
   close(): Promise<void> {
@@ -180,12 +180,12 @@ class SlowStorage implements Storage {
     return Promise.resolve();
   }
 
-  get writesUnderWay(): number {
-    return this.#underWay.length;
+  get writesInFlight(): number {
+    return this.#inFlight.length;
   }
 
   end(error?: Error): void {
-    const write = this.#underWay.shift();
+    const write = this.#inFlight.shift();
     if (write === undefined) throw new Error('no write is under way');
     if (error === undefined) write.done();
     else write.fail(error);
@@ -218,10 +218,10 @@ describe('the disk', () => {
   it('the disk puts all batches that come during a write into the next one', async () => {
     const { storage, log, write } = scene();
     for (const sequence of [1, 2, 3, 4]) write(sequence);
-    expect([writes(storage), storage.writesUnderWay]).toEqual([['1:1'], 1]);
+    expect([writes(storage), storage.writesInFlight]).toEqual([['1:1'], 1]);
     storage.end();
     await vi.waitFor(() => expect(writes(storage)).toEqual(['1:1', '2:1 3:1 4:1']));
-    expect([log, storage.writesUnderWay]).toEqual([['durable 1'], 1]);
+    expect([log, storage.writesInFlight]).toEqual([['durable 1'], 1]);
     write(5);
     storage.end();
     await vi.waitFor(() => expect(writes(storage)).toEqual(['1:1', '2:1 3:1 4:1', '5:1']));

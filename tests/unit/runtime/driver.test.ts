@@ -41,7 +41,7 @@ function rig(
       storage,
       machine: {
         ...{ apply: (bytes) => bytes, bytes: 0, growthBy: (bytes) => bytes.length },
-        ...{ raise: () => undefined, snapshot: () => new Uint8Array(1), restore: () => undefined },
+        ...{ upgrade: () => undefined, snapshot: () => new Uint8Array(1), restore: () => undefined },
         restoring: () => ({ add: () => undefined, finish: () => undefined }),
         capture: () => [new Uint8Array(1)].values() as Generator<Uint8Array<ArrayBuffer>, void>,
       },
@@ -102,7 +102,7 @@ describe('ticks at which nothing is due', () => {
     const { ticks } = driver.raft;
     clock.advance(85);
     expect(turns).toEqual([]);
-    expect(driver.untoldTicks).toBe(8);
+    expect(driver.deferredTicks).toBe(8);
     driver.receive(heartbeat);
     clock.advance(0);
     expect(turns).toEqual([[...Array.from({ length: 8 }, () => 'tick'), 'message']]);

@@ -11,7 +11,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 const [OWN, OTHER] = [4, 5];
 const PLAIN: Wish = { mode: 'exclusive', ifAvailable: false, steal: false };
 const failure = (code: string) => ({ outcome: 'unknown', code, reason: 'the reason' }) as CommandResult;
-const refusedFor = (measure: 'session' | 'room') =>
+const rejectedFor = (measure: 'session' | 'room') =>
   ({ applied: false, key: 'job', measure, actual: 0 }) as const;
 
 interface Sent {
@@ -118,13 +118,13 @@ describe('a lock request at its node', () => {
   });
 
   it('is granted once, when the node applies its entry, also if the answer came first', () => {
-    for (const isAnswerFirst of [true, false]) {
+    for (const isResponseFirst of [true, false]) {
       const rig = new Rig();
       const { log } = rig.request();
-      if (isAnswerFirst) rig.answer(0, 11);
+      if (isResponseFirst) rig.answer(0, 11);
       expect(log).toEqual([]);
       rig.apply(0);
-      if (!isAnswerFirst) rig.answer(0, 11);
+      if (!isResponseFirst) rig.answer(0, 11);
       rig.other();
       expect([log, rig.unlocked]).toEqual([['granted 11'], []]);
     }
@@ -176,8 +176,8 @@ describe('a lock request at its node', () => {
     [failure('session-expired'), 'interrupted session-expired: the reason'],
     [failure('too-large'), 'failed too-large: the reason'],
     [{ applied: false, malformed: 'no such mode' }, 'failed invalid: no such mode'],
-    [refusedFor('session'), 'interrupted session-expired: This tab has lost the lock'],
-    [refusedFor('room'), 'failed overloaded: Too many tabs'],
+    [rejectedFor('session'), 'interrupted session-expired: This tab has lost the lock'],
+    [rejectedFor('room'), 'failed overloaded: Too many tabs'],
   ])('ends with the answer %j', (result, expected) => {
     const rig = new Rig();
     const { log } = rig.request();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import type { Operation, OperationResult } from '../../../src/core/raft/message.ts';
 import {
   decodeEnvelope,
@@ -38,12 +38,12 @@ class Rig {
     (operation, timeoutMs, onResult) => {
       this.requests.push({ at: this.clock.now() - this.start, operation, timeoutMs });
       let isAnswered = false;
-      const answer = (result: OperationResult): void => {
+      const respond = (result: OperationResult): void => {
         if (!isAnswered) onResult(result);
         isAnswered = true;
       };
-      this.answers.push(answer);
-      this.clock.after(timeoutMs, () => answer(timedOut));
+      this.answers.push(respond);
+      this.clock.after(timeoutMs, () => respond(timedOut));
     },
     { isUsed: () => this.isUsed, onEnd: (id) => this.ended.push(id) },
   );
@@ -227,7 +227,7 @@ describe('a lease', () => {
 
 it('a session that owns something is not ended to make room for another', () => {
   const machine = new SessionMachine(new KeyValueMachine());
-  machine.raise(LEVEL, 1);
+  machine.upgrade(CLUSTER_VERSION, 1);
   let index = 1;
   const apply = (envelope: Envelope): Reply => {
     index += 1;

@@ -10,7 +10,7 @@ import { RULES } from '../../../src/core/raft/rules.ts';
 import { createRaft } from '../../../src/core/raft/state.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
 import { whyUnreadable } from '../../../src/core/session/proposal.ts';
-import { Relay } from '../../../src/runtime/observer-proxy.ts';
+import { ObserverProxy } from '../../../src/runtime/observer-proxy.ts';
 import { bytes, id, options } from '../../support/core-cluster.ts';
 
 const OK: OperationResult = { outcome: 'ok', index: 7, term: 2, value: bytes(1) };
@@ -23,7 +23,7 @@ const REMOVAL: LeaderOperation = { kind: 'change', changes: [{ kind: 'remove', i
 
 let asked: { readonly operation: Operation; readonly answer: (result: OperationResult) => void }[];
 let sent: RaftMessage[];
-let relay: Relay;
+let proxy: ObserverProxy;
 
 /** B supplies the observer X. */
 beforeEach(() => {
@@ -32,7 +32,7 @@ beforeEach(() => {
   const raft = createRaft(options('B'), stored, { ...RULES, whyUnreadable });
   const times = { heardAtTick: 0, retryAtTick: 0, suppliedAtTick: 0, proposedAtTick: 0 };
   raft.children.set(id('X'), { index: 0, isWaiting: true, isAsking: false, ...times, transfer: null });
-  relay = new Relay(
+  proxy = new ObserverProxy(
     raft,
     (operation, _, answer) => asked.push({ operation, answer }),
     (message) => sent.push(message),
@@ -41,7 +41,7 @@ beforeEach(() => {
 
 const envelope = { from: id('X'), to: id('B'), term: 2 };
 const forward = (operation: LeaderOperation, attempt = 1, request = 9): boolean =>
-  relay.receive({ type: 'forwardRequest', ...envelope, request, attempt, operation });
+  proxy.receive({ type: 'forwardRequest', ...envelope, request, attempt, operation });
 
 describe('a node that supplies an observer', () => {
   it('asks for it, and tells its answer to the newest attempt', () => {
@@ -64,7 +64,7 @@ describe('a node that supplies an observer', () => {
   });
 
   it('has each question for a read answered by the leader', () => {
-    for (const batch of [3, 4]) relay.receive({ type: 'readIndexRequest', ...envelope, batch });
+    for (const batch of [3, 4]) proxy.receive({ type: 'readIndexRequest', ...envelope, batch });
     expect(asked.map(({ operation }) => operation.kind)).toEqual(['read', 'read']);
     asked[1]?.answer(OK);
     expect(sent).toMatchObject([{ type: 'readIndexResponse', batch: 4, readIndex: 7 }]);
@@ -86,7 +86,7 @@ describe('a node that supplies an observer', () => {
 
   it('leaves the messages of members to its core', () => {
     const question = { type: 'readIndexRequest', from: id('A'), to: id('B'), term: 2, batch: 1 } as const;
-    expect(relay.receive(question)).toBe(false);
+    expect(proxy.receive(question)).toBe(false);
     expect(asked).toEqual([]);
   });
 });

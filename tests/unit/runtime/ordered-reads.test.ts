@@ -9,7 +9,7 @@ const SESSION = 7;
 /** A node whose commands up to `lastSequence` are pending, and of which `state.applied` are applied. */
 function rig(lastSequence: number) {
   const clock = new ManualClock();
-  const session = { id: SESSION, lastSequence, lowestPending: 1, answeredIndex: 0 };
+  const session = { id: SESSION, lastSequence, lowestPending: 1, respondedIndex: 0 };
   const raft = { appliedIndex: 0 };
   const state = { applied: 0 };
   const confirmations: ((result: OperationResult) => void)[] = [];
@@ -56,7 +56,7 @@ it('a read goes on once earlier commands have ended, and the node has applied wh
   session.lowestPending = 2;
   reads.onTurn();
   session.lowestPending = 3;
-  session.answeredIndex = 9;
+  session.respondedIndex = 9;
   raft.appliedIndex = 8;
   reads.onTurn();
   expect(ended).toEqual([]);

@@ -179,14 +179,14 @@ describe('the typical round trip', () => {
     const scene = new Scene();
     const { pinger, clock } = scene;
     pinger.setLinks([id('B')]);
-    const answerAfter = (ms: number): number => {
+    const respondAfter = (ms: number): number => {
       const [ping] = scene.sent();
       clock.advance(ms);
       scene.answer(ping);
       clock.advance(PERIOD_MS - ms);
       return pinger.typicalMs(id('B'));
     };
-    expect([20, 900, 20, 600, 600, 600].map(answerAfter)).toEqual([20, 20, 20, 20, 20, 600]);
+    expect([20, 900, 20, 600, 600, 600].map(respondAfter)).toEqual([20, 20, 20, 20, 20, 600]);
     clock.advance(2 * SILENCE_MS);
     expect(pinger.isReachable(id('B'))).toBe(true);
     clock.advance(SILENCE_MS);

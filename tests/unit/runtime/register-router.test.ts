@@ -217,10 +217,10 @@ describe('a stopped node', () => {
   it('reports operations in progress as unknown, refuses new ones, and does nothing more', async () => {
     const rig = new Rig();
     await rig.begin('ABC');
-    const underWay = rig.write('1');
+    const inFlight = rig.write('1');
     rig.sent.length = 0;
     rig.router.stop('The disk is full.');
-    expect(underWay).toMatchObject([{ outcome: 'unknown', code: 'not-running' }]);
+    expect(inFlight).toMatchObject([{ outcome: 'unknown', code: 'not-running' }]);
     expect(rig.write('2')).toMatchObject([{ outcome: 'failed', code: 'not-running' }]);
     rig.router.receive(query(1));
     rig.router.resume();

@@ -51,13 +51,13 @@ it('a roster forgets a stranger without a link after a minute', () => {
   const { clock, roster } = rig();
   const all = [B, C, id('D')];
   for (const member of all) roster.onPresence(member, 'page', STAYS);
-  const wishesAfter = (ms: number): unknown[] => {
+  const intentsAfter = (ms: number): unknown[] => {
     clock.advance(ms);
     roster.onLinks([B], (member) => member === C);
     return all.map((member) => roster.wishOf(member));
   };
-  expect(wishesAfter(60_000)).toEqual(['stay', 'stay', 'stay']);
-  expect(wishesAfter(1)).toEqual(['stay', 'stay', null]);
+  expect(intentsAfter(60_000)).toEqual(['stay', 'stay', 'stay']);
+  expect(intentsAfter(1)).toEqual(['stay', 'stay', null]);
 });
 
 it('a copy is spare only while a linked tab that stays says so', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
-import { ORDER_LEVEL } from '../../../src/core/cluster-version.ts';
+import { ORDER_VERSION } from '../../../src/core/cluster-version.ts';
 import type { FailureCode, OperationResult } from '../../../src/core/raft/message.ts';
 import { createRandom, drawOne, nextInteger } from '../../../src/core/random.ts';
 import { MAX_REPLIES } from '../../../src/core/session/machine.ts';
@@ -26,18 +26,18 @@ class Rig {
   skewMs = 0;
   readonly #session: NodeSession;
 
-  constructor(level = ORDER_LEVEL, maxPending = 10_000) {
+  constructor(clusterVersion = ORDER_VERSION, maxPending = 10_000) {
     const {
       clock,
       state: { machine, values },
     } = this;
-    machine.raise(level, 1);
+    machine.upgrade(clusterVersion, 1);
     values.listener = { onSet: (key) => this.applied.push(Number(key)), onRestored: () => undefined };
     this.#session = new NodeSession({
       clock,
       request: this.#request,
       maxPending,
-      level: () => machine.level,
+      clusterVersion: () => machine.clusterVersion,
       storedValue: () => null,
     });
     this.#session.prepare(1000);
@@ -47,13 +47,13 @@ class Rig {
   readonly #request: Request = (operation, timeoutMs, onResult) => {
     if (operation.kind !== 'command') throw new Error('expected a command');
     let isAnswered = false;
-    const answer = (result: OperationResult): void => {
+    const respond = (result: OperationResult): void => {
       if (isAnswered) return;
       isAnswered = true;
       onResult(result);
     };
-    this.clock.after(timeoutMs, () => answer({ outcome: 'unknown', code: 'timed-out', reason: '' }));
-    this.wire.push({ bytes: operation.command, answer });
+    this.clock.after(timeoutMs, () => respond({ outcome: 'unknown', code: 'timed-out', reason: '' }));
+    this.wire.push({ bytes: operation.command, answer: respond });
   };
 
   put(count = 1, timeoutMs = 5000, val = ''): void {
@@ -86,7 +86,7 @@ class Rig {
     sent.answer(this.apply(sent));
   }
 
-  refuse(code: FailureCode, sent = this.take()): void {
+  reject(code: FailureCode, sent = this.take()): void {
     sent.answer({ outcome: 'failed', code, reason: '' });
   }
 
@@ -121,7 +121,7 @@ describe('the commands of a node', () => {
   it.each(['too-large', 'overloaded'] as const)('continue after one that failed as %s', (code) => {
     const rig = new Rig();
     rig.put(3);
-    rig.refuse(code, rig.take(1));
+    rig.reject(code, rig.take(1));
     rig.flush();
     expect([rig.applied, rig.outcomes]).toEqual([
       [0, 2],
@@ -131,8 +131,8 @@ describe('the commands of a node', () => {
 
   it.each([1, 3, 4])(
     'wait for a slow command until its deadline, and then exclude it, on level %i',
-    (level) => {
-      const rig = new Rig(level);
+    (clusterVersion) => {
+      const rig = new Rig(clusterVersion);
       rig.put(1, 100, 'x'.repeat(20_000));
       rig.put();
       const slow = rig.take();
@@ -175,7 +175,7 @@ describe('the commands of a node', () => {
     rig.put(2);
     const early = rig.take(1);
     rig.deliver(early);
-    rig.refuse('too-large', rig.take(2));
+    rig.reject('too-large', rig.take(2));
     rig.flush();
     rig.deliver(early);
     expect([rig.applied, rig.outcomes]).toEqual([
@@ -188,7 +188,7 @@ describe('the commands of a node', () => {
     const rig = new Rig();
     rig.put(2);
     rig.deliver(rig.take(1));
-    rig.refuse('overloaded', rig.take(2));
+    rig.reject('overloaded', rig.take(2));
     rig.flush();
     expect(rig.outcomes).toEqual(['ok', '']);
     rig.clock.advance(50);
@@ -243,7 +243,7 @@ describe('the commands of a node', () => {
       const { machine } = rig.state;
       const copies: Sent[] = [];
       for (const step of upTo(300)) {
-        if (step === 150) machine.raise(ORDER_LEVEL, rig.entries);
+        if (step === 150) machine.upgrade(ORDER_VERSION, rig.entries);
         const draw = nextInteger(random, 0, 99);
         const copy = drawOne(random, copies.slice(-20));
         if (draw < 20) rig.put(1, nextInteger(random, 1, 500));
@@ -253,7 +253,7 @@ describe('the commands of a node', () => {
         else if (draw < 48 && copy !== undefined) rig.deliver(copy);
         else if (rig.wire.length > 0) {
           const sent = rig.take(nextInteger(random, 0, Math.min(3, rig.wire.length - 1)));
-          if (draw < 54) rig.refuse(draw % 2 === 0 ? 'too-large' : 'overloaded', sent);
+          if (draw < 54) rig.reject(draw % 2 === 0 ? 'too-large' : 'overloaded', sent);
           else copies.push(sent);
           if (draw >= 66) rig.deliver(sent);
           else if (draw >= 60) rig.apply(sent);

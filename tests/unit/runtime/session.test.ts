@@ -8,7 +8,7 @@ import {
 } from '../../../src/core/session/envelope.ts';
 import { NodeSession, type Request } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 
 interface Asked {
   readonly envelope: Envelope;
@@ -34,7 +34,7 @@ function rig(): {
     clock,
     request,
     maxPending: 100,
-    level: () => LEVEL,
+    clusterVersion: () => CLUSTER_VERSION,
     storedValue: () => null,
   });
   const put = (timeoutMs = 1000): OperationResult[] => {

@@ -1,5 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../src/core/cluster-version.ts';
+import {
+  encodeVersionOnlySnapshot,
+  FIRST_CLUSTER_VERSION,
+  CLUSTER_VERSION,
+} from '../../../src/core/cluster-version.ts';
 import type { Input } from '../../../src/core/raft/interface.ts';
 import type { SnapshotMetadata } from '../../../src/core/raft/log-entry.ts';
 import { readState, SnapshotReceiver } from '../../../src/runtime/snapshot-receiver.ts';
@@ -49,9 +53,9 @@ describe('the taker of a snapshot', () => {
   it('stages four times as much as the log has grown, in turns of at most 16 pieces', async () => {
     const turns: string[] = [];
     const grown = [0, 10, 10, 1000, 1000, 1000];
-    const stageAll: StagingStorage['stageAll'] = (index, offset, pieces) => {
-      turns.push(`${index}: ${offset}+${pieces.length}`);
-      return Promise.resolve(pieces.map(() => 0));
+    const stageAll: StagingStorage['stageAll'] = (index, offset, chunks) => {
+      turns.push(`${index}: ${offset}+${chunks.length}`);
+      return Promise.resolve(chunks.map(() => 0));
     };
     const { fed } = rig(Array<number>(23).fill(10), { stageAll }, { logBytes: () => grown.shift() ?? 0 });
     await settled();
@@ -109,7 +113,7 @@ describe('the receiver of a snapshot', () => {
       machine: { restoring: () => restoring },
       staging: staging as StagingStorage | null,
       pieceBytes: 10,
-      maxLevel: LEVEL,
+      maxClusterVersion: CLUSTER_VERSION,
       isComing: () => core.isComing,
       feed: (input) => fed.push(input),
       fail: (error) => failures.push(error),
@@ -181,17 +185,17 @@ describe('the receiver of a snapshot', () => {
 describe('reading a stored state', () => {
   it('takes the level from the first bytes, and reads ahead by one while it waits for the state', async () => {
     const steps: string[] = [];
-    const readPieces: StagingStorage['readPieces'] = (index, offset, length) => {
+    const readChunks: StagingStorage['readChunks'] = (index, offset, length) => {
       steps.push(`read ${index} ${offset}+${length}`);
-      const piece = new Uint8Array(12);
-      if (offset === 0) piece.set(encodeNotice(3));
-      return Promise.resolve([piece.subarray(0, 4), piece.subarray(4), new Uint8Array(3)]);
+      const chunk = new Uint8Array(12);
+      if (offset === 0) chunk.set(encodeVersionOnlySnapshot(3));
+      return Promise.resolve([chunk.subarray(0, 4), chunk.subarray(4), new Uint8Array(3)]);
     };
     const add = async (): Promise<void> => {
       await settled();
       steps.push('added');
     };
-    expect(await readState({ readPieces } as StagingStorage, METADATA, 10, add, () => true)).toBe(3);
+    expect(await readState({ readChunks } as StagingStorage, METADATA, 10, add, () => true)).toBe(3);
     expect(steps).toEqual(['read 9 0+10', 'read 9 15+10', 'added', 'added']);
   });
 
@@ -202,7 +206,7 @@ describe('reading a stored state', () => {
         if (offset > 0 && second instanceof Error) throw second;
         return Promise.resolve(offset === 0 ? new Uint8Array(10) : (second as Uint8Array | null));
       };
-      const isWanted = (level: number): boolean => level === FIRST_LEVEL;
+      const isWanted = (clusterVersion: number): boolean => clusterVersion === FIRST_CLUSTER_VERSION;
       await expect(readState({ read } as StagingStorage, METADATA, 10, settled, isWanted)).rejects.toThrow(
         /lost a part|broken/,
       );

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { concatenate, DecodeError } from '../../../src/core/bytes.ts';
 import { encodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import { crc32, joinedChecksum } from '../../../src/core/raft/checksum.ts';
 import type { Input } from '../../../src/core/raft/interface.ts';
 import { encodeEnvelope } from '../../../src/core/session/envelope.ts';
@@ -10,7 +10,7 @@ import { SessionMachine } from '../../../src/core/session/machine.ts';
 import { SnapshotTaker } from '../../../src/runtime/snapshot-taker.ts';
 import type { StagingStorage } from '../../../src/storage/storage.ts';
 
-const PIECE_BYTES = 200;
+const CHUNK_BYTES = 200;
 
 /** A state machine, and a storage that stores a piece when the test says so. */
 class Scene {
@@ -19,19 +19,19 @@ class Scene {
   readonly fed: Input[] = [];
   readonly failures: unknown[] = [];
   #revision = 0;
-  #answer: (checksum: number | null) => void = () => undefined;
+  #respond: (checksum: number | null) => void = () => undefined;
 
   readonly taker = new SnapshotTaker({
     machine: this.machine,
-    pieceBytes: PIECE_BYTES,
+    pieceBytes: CHUNK_BYTES,
     logBytes: () => 0,
     settled: () => Promise.resolve(),
     staging: {
-      stage: (_index, offset, piece) => {
+      stage: (_index, offset, chunk) => {
         expect(offset).toBe(this.staged.length);
-        this.pieces.push(piece);
+        this.pieces.push(chunk);
         return new Promise((resolve) => {
-          this.#answer = resolve;
+          this.#respond = resolve;
         });
       },
       read: () => Promise.resolve(null),
@@ -41,7 +41,7 @@ class Scene {
   });
 
   constructor(keys: number) {
-    this.machine.raise(LEVEL, 1);
+    this.machine.upgrade(CLUSTER_VERSION, 1);
     for (let key = 0; key < keys; key += 1) this.put(`key ${key}`, `first value ${key}`);
   }
 
@@ -65,8 +65,8 @@ class Scene {
 
   /** The storage has stored the newest piece, or has no room for it. */
   async settle(hasRoom = true): Promise<void> {
-    const piece = this.pieces.at(-1) ?? new Uint8Array();
-    this.#answer(hasRoom ? crc32(piece) : null);
+    const chunk = this.pieces.at(-1) ?? new Uint8Array();
+    this.#respond(hasRoom ? crc32(chunk) : null);
     await new Promise((resolve) => setTimeout(resolve));
   }
 }
@@ -109,10 +109,10 @@ describe('taking a snapshot', () => {
       const fed = await new Promise<Input>((feed, fail) => {
         const staging: StagingStorage = {
           stage: () => Promise.reject(new Error('all pieces come through stageAll')),
-          stageAll: (_index, offset, pieces) => {
+          stageAll: (_index, offset, chunks) => {
             expect(offset).toBe(concatenate(turns.flat()).length);
-            turns.push(pieces);
-            return Promise.resolve(pieces.map((piece) => crc32(piece)));
+            turns.push(chunks);
+            return Promise.resolve(chunks.map((chunk) => crc32(chunk)));
           },
           read: () => Promise.resolve(null),
         };
@@ -121,7 +121,7 @@ describe('taking a snapshot', () => {
           staging,
           feed,
           fail,
-          pieceBytes: PIECE_BYTES,
+          pieceBytes: CHUNK_BYTES,
           settled: () => Promise.resolve(),
         };
         new SnapshotTaker({ ...deps, logBytes: () => perTurn * turns.length }).take(7);
@@ -140,13 +140,13 @@ describe('taking a snapshot', () => {
       scene.pieces.length = 0;
       scene.taker.take(index);
       while (scene.fed.length === length) await scene.settle();
-      return new Set(scene.pieces.map((piece) => piece.join()));
+      return new Set(scene.pieces.map((chunk) => chunk.join()));
     };
     const first = await take(500);
     scene.put('key 250', 'a value that is much longer than the one before it');
     scene.delete('key 20');
     const second = await take(502);
-    const changed = [...second].filter((piece) => !first.has(piece));
+    const changed = [...second].filter((chunk) => !first.has(chunk));
     expect(second.size).toBeGreaterThan(30);
     // The start, the end, and some around each of the two keys.
     expect(changed.length).toBeLessThan(second.size / 4);

@@ -63,11 +63,11 @@ describe('if some ticks do not matter', () => {
   it('the ones that have passed are delivered before an input', () => {
     const { clock, told, ticker } = new Scene(10);
     clock.advance(3 * TICK_MS + 20);
-    expect(ticker.untold).toBe(3);
+    expect(ticker.deferred).toBe(3);
     ticker.catchUp();
     expect(told).toEqual([3]);
     ticker.catchUp();
-    expect([told, ticker.untold]).toEqual([[3], 0]);
+    expect([told, ticker.deferred]).toEqual([[3], 0]);
   });
 
   it('an input uses them up, also before the turn that follows it has ended', () => {
@@ -153,7 +153,7 @@ describe('a tab that sleeps', () => {
     expect(told).toEqual([]);
     ticker.catchUp();
     expect(told).toEqual([6]);
-    expect(ticker.untold).toBe(0);
+    expect(ticker.deferred).toBe(0);
   });
 
   it('for a moment misses the same ticks if an input wakes it', () => {
@@ -180,7 +180,7 @@ describe('a stopped ticker', () => {
     clock.advance(1000);
     ticker.scheduleWake();
     ticker.catchUp();
-    expect([told, ticker.untold, clock.pendingTimers]).toEqual([[], 0, 0]);
+    expect([told, ticker.deferred, clock.pendingTimers]).toEqual([[], 0, 0]);
   });
 
   it('counts from its new start, once, however often it is started', () => {

@@ -184,9 +184,9 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
       const [north, south] = await startTwo({ relayReceiverBufferBytes: 100_000 });
       const { alice, bob } = await meet([north, south]);
       bob.socket.pause();
-      const answers = await flood(alice, BOB, () => north.signaling.health().refused['peer-busy'] === 1);
-      answers.push(...(await alice.drain()));
-      expect(answers.slice(0, 2)).toMatchObject([closing, { code: 'peer-busy' }]);
+      const responses = await flood(alice, BOB, () => north.signaling.health().refused['peer-busy'] === 1);
+      responses.push(...(await alice.drain()));
+      expect(responses.slice(0, 2)).toMatchObject([closing, { code: 'peer-busy' }]);
     });
 
     test('drop what Redis does not take, and what exceeds the bound of its queue', async () => {
@@ -226,12 +226,12 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     const bob = await join(south, BOB);
     const alice = await join(north, ALICE, [BOB]);
     bob.socket.pause();
-    let answer: Received = { type: 'pong' };
-    while (answer.type === 'pong') {
+    let response: Received = { type: 'pong' };
+    while (response.type === 'pong') {
       alice.send({ ...relay(BOB), payload: 'A'.repeat(MAX_PAYLOAD_CHARS) }, { type: 'ping' });
-      answer = await alice.next();
+      response = await alice.next();
     }
-    expect(answer).toMatchObject({ type: 'refused', code: 'peer-busy' });
+    expect(response).toMatchObject({ type: 'refused', code: 'peer-busy' });
   });
 
   test('move a page from one to the other, and nobody hears that it left', async () => {

@@ -186,13 +186,13 @@ describe('the server of npm start', () => {
   test('tells in /metrics what it holds, has received and has refused', async () => {
     const address = await start();
     const socket = await open(`ws://${address}/signaling`);
-    const answers = new Promise<void>((resolve) => {
+    const responses = new Promise<void>((resolve) => {
       let count = 0;
       socket.on('message', () => (count += 1) === 3 && resolve());
     });
     socket.send(JSON.stringify({ type: 'join', room: 'r'.repeat(16), peer: 'p'.repeat(16) }));
     for (const message of ['{"type":"ping"}', '{']) socket.send(message);
-    await answers;
+    await responses;
     const response = await fetch(`http://${address}/metrics`);
     expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8');
     const text = await response.text();
@@ -266,11 +266,11 @@ describe('over HTTPS', () => {
       body: expect.stringContaining('<title>tabraft</title>') as string,
     });
     const socket = await open(`wss://${address}/signaling`, { ca });
-    const answer = new Promise((resolve) =>
+    const response = new Promise((resolve) =>
       socket.once('message', (data: Buffer) => resolve(data.toString())),
     );
     socket.send(JSON.stringify({ type: 'join', room: 'r'.repeat(16), peer: 'p'.repeat(16) }));
-    expect(await answer).toBe('{"type":"joined","peers":[]}');
+    expect(await response).toBe('{"type":"joined","peers":[]}');
     await expect(open(`wss://${address}/signaling`)).rejects.toThrow(
       'unable to verify the first certificate',
     );

@@ -81,8 +81,8 @@ describe('a file that a build touches between the look at its size and the read'
     ['appends to', () => writeFile(file, 'end', { flag: 'a' }), `${'old '.repeat(1000)}end`],
   ])('is answered anew, if the build %s it', async (_name, act, text) => {
     betweenStatAndRead(act);
-    const answer = await load('/page.js');
-    expect([answer.status, answer.text]).toEqual([200, text]);
+    const response = await load('/page.js');
+    expect([response.status, response.text]).toEqual([200, text]);
   });
 });
 

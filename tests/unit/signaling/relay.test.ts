@@ -78,11 +78,11 @@ test.each([
   ['a page that asks for it', {}, true, { circuits: true }, [frame(BOB, '')]],
   ['no page that does not', {}, false, {}, [{ code: 'malformed' }]],
   ['no page if it is off', { relay: false }, true, {}, [{ code: 'malformed' }]],
-])('the relay serves %s', async (_name, options, circuits, offer, answers) => {
+])('the relay serves %s', async (_name, options, circuits, offer, responses) => {
   const alice = await sendJoin(await startSite(options), ALICE, { circuits });
   expect(await alice.next()).toEqual({ type: 'joined', peers: [], ...offer });
   alice.sendFrame(BOB, 'sealed');
-  expect(await alice.drain()).toMatchObject(answers);
+  expect(await alice.drain()).toMatchObject(responses);
 });
 
 describe('a sender over a rate', () => {
@@ -139,8 +139,8 @@ describe('a receiver that does not read', () => {
     const limits = { ...FAST, relayReceiverBufferBytes: 500_000, sendBufferBytes: 1000 };
     const { site, alice, bob } = await meet({ limits });
     bob.socket.pause();
-    const answers = await flood(alice, BOB, () => site.health().relay.drops.busy === 2);
-    expect(answers).toMatchObject([frame(BOB, ''), { code: 'peer-busy' }, frame(BOB, '')]);
+    const responses = await flood(alice, BOB, () => site.health().relay.drops.busy === 2);
+    expect(responses).toMatchObject([frame(BOB, ''), { code: 'peer-busy' }, frame(BOB, '')]);
     expect(site.health().relay.queuedBytes).toBeLessThanOrEqual(500_000);
 
     const carol = await joinRoom(site, CAROL);

@@ -45,14 +45,14 @@ function chat(): void {
 /** Sends one message to a path and returns the answer. */
 async function ask(path: string, message: string): Promise<string> {
   const socket = new WebSocket(`ws://${address}${path}`);
-  const answer = new Promise<string>((resolve, reject) => {
+  const response = new Promise<string>((resolve, reject) => {
     socket.once('message', (data: Buffer) => resolve(data.toString()));
     socket.once('error', reject);
     socket.once('close', (code) => reject(new Error(`closed with ${code}`)));
   });
   socket.once('open', () => socket.send(message));
   try {
-    return await answer;
+    return await response;
   } finally {
     socket.terminate();
   }

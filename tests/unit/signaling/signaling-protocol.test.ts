@@ -31,8 +31,8 @@ describe('what a client takes from a server', () => {
     ['{"type":"refused","code":"because","reason":""}', /code/],
     [`{"type":"refused","code":"replaced","reason":"${'x'.repeat(501)}"}`, /reason/],
   ])('but not %.60s', (text, reason) => {
-    const refused = { ok: false, isUnknown: false, reason: expect.stringMatching(reason) as string };
-    expect(parseServerMessage(text)).toEqual(refused);
+    const rejected = { ok: false, isUnknown: false, reason: expect.stringMatching(reason) as string };
+    expect(parseServerMessage(text)).toEqual(rejected);
   });
 
   test('a message of a later release is told apart from a damaged one', () => {

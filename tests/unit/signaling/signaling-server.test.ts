@@ -284,13 +284,13 @@ describe('limits', () => {
     const alice = await join(ALICE);
     bob.socket.pause();
     const payload = 'A'.repeat(MAX_PAYLOAD_CHARS);
-    let refused: RefusalCode | undefined;
-    while (refused === undefined) {
+    let rejected: RefusalCode | undefined;
+    while (rejected === undefined) {
       alice.send({ type: 'relay', to: BOB, payload }, { type: 'ping' });
-      const answer = await alice.next();
-      if (answer.type === 'refused') refused = answer.code;
+      const response = await alice.next();
+      if (response.type === 'refused') rejected = response.code;
     }
-    expect(refused).toBe('peer-busy');
+    expect(rejected).toBe('peer-busy');
   });
 });
 
@@ -311,8 +311,8 @@ test('by default, a cluster may have 500 tabs, and a school with one address 100
   };
   try {
     for (let others = 0; others < 500; others += 1) {
-      const answer = await joined(others, ROOM);
-      expect(answer.type === 'joined' && answer.peers.length).toBe(others);
+      const response = await joined(others, ROOM);
+      expect(response.type === 'joined' && response.peers.length).toBe(others);
     }
     expect(await joined(500, ROOM)).toMatchObject({ type: 'refused', code: 'room-full' });
     for (let number = 501; number < 1000; number += 1) await joined(number, `${ROOM}-${number}`);

@@ -42,16 +42,16 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
   });
 
   test('admits only the host names that Vite allows', async () => {
-    const answerOf = async (site: AddressInfo, host: string) =>
+    const responseOf = async (site: AddressInfo, host: string) =>
       (await sendJoin(site, ALICE, { origin: `http://${host}`, headers: { host } })).next();
     const site = await start('/', ['one.example', '.all.example']);
     for (const host of ['localhost', '192.0.2.7', 'one.example', 'all.example', 'sub.all.example'])
-      expect(await answerOf(site, host)).toMatchObject({ type: 'joined' });
+      expect(await responseOf(site, host)).toMatchObject({ type: 'joined' });
     for (const host of ['sub.one.example', 'small.example'])
-      expect(await answerOf(site, `${host}:5173`)).toMatchObject({
+      expect(await responseOf(site, `${host}:5173`)).toMatchObject({
         code: 'unknown-host',
         reason: expect.stringContaining(`add "${host}" to allowedHosts`) as string,
       });
-    expect(await answerOf(await start('/', true), 'any.example')).toMatchObject({ type: 'joined' });
+    expect(await responseOf(await start('/', true), 'any.example')).toMatchObject({ type: 'joined' });
   });
 });

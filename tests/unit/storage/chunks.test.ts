@@ -2,38 +2,38 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { crc32 } from '../../../src/core/raft/checksum.ts';
 import type { SnapshotMetadata } from '../../../src/core/raft/log-entry.ts';
-import { checkPieces, Pieces, stageInTurn, type StoredPiece } from '../../../src/storage/chunks.ts';
+import { checkChunks, StoredChunks, stageInTurn, type StoredChunk } from '../../../src/storage/chunks.ts';
 
-const pieceOf = (id: number, digest: string): StoredPiece => ({ id, bytes: 10, digest, checksum: 1 });
+const chunkOf = (id: number, digest: string): StoredChunk => ({ id, bytes: 10, digest, checksum: 1 });
 
 it('a piece that is written while another snapshot takes over is dropped, and removed later', () => {
-  const pieces = new Pieces();
-  pieces.add(5, 0, pieceOf(pieces.newId(), 'begin'));
-  const late = pieceOf(pieces.newId(), 'late');
-  pieces.replaced(8, []);
-  pieces.add(5, 10, late);
-  expect(pieces.withDigest('late')).toBeNull();
-  expect(pieces.obsolete(9, [])).toEqual([late.id]);
-  expect(() => pieces.add(9, 10, pieceOf(pieces.newId(), 'stray'))).toThrow(
+  const chunks = new StoredChunks();
+  chunks.add(5, 0, chunkOf(chunks.newId(), 'begin'));
+  const late = chunkOf(chunks.newId(), 'late');
+  chunks.replaced(8, []);
+  chunks.add(5, 10, late);
+  expect(chunks.withDigest('late')).toBeNull();
+  expect(chunks.obsolete(9, [])).toEqual([late.id]);
+  expect(() => chunks.add(9, 10, chunkOf(chunks.newId(), 'stray'))).toThrow(
     'no piece of the snapshot at 9 is stored',
   );
 });
 
 /** A store's pieces, whose contents are single letters of ten bytes. */
 class Store {
-  readonly pieces = new Pieces();
+  readonly pieces = new StoredChunks();
 
   /** Returns the ids. */
   stage(index: number, letters: string): number[] {
     return Array.from(letters, (digest, at) => {
-      const piece = this.pieces.withDigest(digest) ?? {
+      const chunk = this.pieces.withDigest(digest) ?? {
         id: this.pieces.newId(),
         bytes: 10,
         digest,
         checksum: 1,
       };
-      this.pieces.add(index, 10 * at, piece);
-      return piece.id;
+      this.pieces.add(index, 10 * at, chunk);
+      return chunk.id;
     });
   }
 
@@ -48,7 +48,7 @@ class Store {
   read(index: number, offset = 0, length = 100): string | undefined {
     return this.pieces
       .find(index, offset, length)
-      ?.map(({ piece, from, to }) => `${piece.digest}${from}-${to}`)
+      ?.map(({ chunk, from, to }) => `${chunk.digest}${from}-${to}`)
       .join(' ');
   }
 }
@@ -92,7 +92,7 @@ it('a snapshot starts anew at offset 0, and has no gaps', () => {
   store.stage(5, 'ab');
   store.stage(5, 'c');
   expect(store.read(5)).toBe('c0-10');
-  expect(() => store.pieces.add(5, 20, pieceOf(9, 'x'))).toThrow('a piece at 20 follows 10 bytes');
+  expect(() => store.pieces.add(5, 20, chunkOf(9, 'x'))).toThrow('a piece at 20 follows 10 bytes');
   expect(() => store.pieces.staged(5, 20)).toThrow(/10 of 20 bytes are stored. This is a bug/);
 });
 
@@ -101,7 +101,7 @@ it.each([
   [[2, 7, 9], 10],
 ])('a store that has the pieces %j never uses their ids again, and drops the leftovers', (ids, next) => {
   const store = new Store();
-  store.pieces.load(5, [pieceOf(7, 'a')], ids);
+  store.pieces.load(5, [chunkOf(7, 'a')], ids);
   expect([store.read(5), store.pieces.staged(5, 10).length, store.stage(8, 'ab')]).toEqual([
     'a0-10',
     1,
@@ -145,14 +145,14 @@ it('a discarded snapshot has no space for more, until it starts anew or is outda
 });
 
 it('pieces fit their snapshot only with its size and its checksum', () => {
-  const pieces = [Uint8Array.of(1, 2), Uint8Array.of(3)].map((data, id) => ({
+  const chunks = [Uint8Array.of(1, 2), Uint8Array.of(3)].map((data, id) => ({
     id,
     bytes: data.length,
     digest: '',
     checksum: crc32(data),
   }));
   const check = (bytes: number, checksum: number) => () =>
-    checkPieces({ bytes, checksum } as SnapshotMetadata, pieces);
+    checkChunks({ bytes, checksum } as SnapshotMetadata, chunks);
   const whole = crc32(Uint8Array.of(1, 2, 3));
   expect(check(3, whole)).not.toThrow();
   for (const wrong of [check(4, whole), check(3, 1)]) expect(wrong).toThrow('do not fit');
@@ -160,10 +160,10 @@ it('pieces fit their snapshot only with its size and its checksum', () => {
 
 it('pieces are staged at their offsets with their SHA-256, until one has no space', async () => {
   const staged: string[] = [];
-  const stage = (offset: number, piece: Uint8Array, digest: string): number | null => {
-    expect(digest).toBe(createHash('sha256').update(piece).digest('hex'));
+  const stage = (offset: number, chunk: Uint8Array, digest: string): number | null => {
+    expect(digest).toBe(createHash('sha256').update(chunk).digest('hex'));
     staged.push(`${offset}`);
-    return piece.length < 3 ? piece.length : null;
+    return chunk.length < 3 ? chunk.length : null;
   };
   const of = (...sizes: number[]) => sizes.map((size) => new Uint8Array(size));
   expect([await stageInTurn(5, of(2, 1), stage), await stageInTurn(0, of(1, 3, 1), stage)]).toEqual([

@@ -4,7 +4,7 @@ import type { TraceDetail } from '../../../src/trace/event.ts';
 import { OperationTrace } from '../../../src/trace/operations.ts';
 
 const OK = { outcome: 'ok' };
-const asIs = (answer: { outcome: string; reason?: string }): typeof answer => answer;
+const asIs = (response: { outcome: string; reason?: string }): typeof response => response;
 const nothing = (): void => undefined;
 
 class Scene {
@@ -69,9 +69,9 @@ describe('the trace of clients’ operations', () => {
 
   it('hands the answer on', () => {
     const scene = new Scene();
-    const answers: unknown[] = [];
-    scene.operations.follow('read', null, asIs, (answer) => answers.push(answer))(OK);
-    expect(answers).toEqual([OK]);
+    const responses: unknown[] = [];
+    scene.operations.follow('read', null, asIs, (response) => responses.push(response))(OK);
+    expect(responses).toEqual([OK]);
   });
 
   it('keeps apart what differs: the operation, the outcome, the reason', () => {

@@ -104,9 +104,9 @@ describe('a line', () => {
   it('of garbage never throws', () => {
     const damaged = fc
       .tuple(fc.constantFrom(...DETAILS), fc.nat(200), fc.string())
-      .map(([detail, at, piece]) => {
+      .map(([detail, at, chunk]) => {
         const line = formatEvent(eventOf(detail));
-        return line.slice(0, at % line.length) + piece + line.slice((at % line.length) + 1);
+        return line.slice(0, at % line.length) + chunk + line.slice((at % line.length) + 1);
       });
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json(), damaged), (line) => {

@@ -11,7 +11,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 const MAX_BYTES = 10_000_000;
 
-const asIs = (answer: { outcome: string }): typeof answer => answer;
+const asIs = (response: { outcome: string }): typeof response => response;
 
 class Scene {
   readonly clock = new ManualClock();

@@ -97,7 +97,7 @@ class Scene {
       {
         onOpen: (member) => log.push(`open to ${nameOf(member)}`),
         onMessage: (message) => log.push(textOf(message)),
-        onRefused: (reason) => log.push(`refused: ${reason}`),
+        onRejected: (reason) => log.push(`refused: ${reason}`),
         onClose: () => log.push('closed'),
       },
     );

@@ -30,12 +30,12 @@ export class Bank {
   }
 
   async read(caller: Caller, member: string): Promise<readonly Entry<string>[] | null> {
-    const answer = await caller.recorded(
+    const response = await caller.recorded(
       { f: 'entries', key: this.prefix, value: null },
       () => caller.call(member, 'entries', this.prefix),
       (entries) => ({ value: entries.map(({ key, value, revision }) => ({ key, value, revision })) }),
     );
-    return answer.outcome === 'ok' ? answer.value : null;
+    return response.outcome === 'ok' ? response.value : null;
   }
 
   /** Reads at one tab, and writes at another. The first transaction opens the accounts. */
@@ -65,13 +65,13 @@ export class Bank {
       key,
       value: `${balance} by ${caller.uniqueName()}`,
     }));
-    const answer = await caller.transact(caller.run.pick(caller.run.members), {
+    const response = await caller.transact(caller.run.pick(caller.run.members), {
       if: accounts.map(({ key, revision }) => ({ key, revision })),
       then: changes.map(({ key, value }) => ({ put: key, value })),
       else: [],
     });
-    if (answer.outcome === 'ok' && answer.value.applied)
-      this.applied.set(answer.value.revision, describeChanges(changes));
-    else if (answer.outcome !== 'unknown') for (const { value } of changes) this.rejected.add(value);
+    if (response.outcome === 'ok' && response.value.applied)
+      this.applied.set(response.value.revision, describeChanges(changes));
+    else if (response.outcome !== 'unknown') for (const { value } of changes) this.rejected.add(value);
   }
 }

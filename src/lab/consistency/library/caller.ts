@@ -52,11 +52,11 @@ export class Caller {
     describe: (value: V) => Parameters<Recorder['record']>[2],
   ): Promise<Answer<V>> {
     this.recorder.record('invoke', asked);
-    const answer = await call();
+    const response = await call();
     const isRead = asked.f === 'get' || asked.f === 'entries';
-    if (answer.outcome === 'ok') this.recorder.record('ok', asked, describe(answer.value));
-    else this.recorder.record(isRead ? 'fail' : EVENT_TYPES[answer.outcome], asked);
-    return answer;
+    if (response.outcome === 'ok') this.recorder.record('ok', asked, describe(response.value));
+    else this.recorder.record(isRead ? 'fail' : EVENT_TYPES[response.outcome], asked);
+    return response;
   }
 
   transact(member: string, transaction: Transaction): Promise<Answer<TransactionResult>> {

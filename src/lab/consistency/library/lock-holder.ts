@@ -23,8 +23,8 @@ export async function holdLock(caller: Caller, holding: Holding): Promise<boolea
   const request = { f: 'acquire', key: name, value: { mode, ifAvailable: false, steal: false } } as const;
   let heldAt = performance.now();
   recorder.record('invoke', request);
-  const answer = await caller.call(member, 'acquire', id, name, mode);
-  const token = answer.outcome === 'ok' ? answer.value : null;
+  const response = await caller.call(member, 'acquire', id, name, mode);
+  const token = response.outcome === 'ok' ? response.value : null;
   // A grant that nobody has seen only makes others wait.
   recorder.record(token === null ? 'fail' : 'ok', request, { value: token });
   if (token === null) return false;

@@ -24,11 +24,11 @@ export class Mirror {
     const { run } = caller;
     const watch = this.#watch;
     if (watch !== null && run.members.includes(watch.member)) {
-      const answer = await caller.call(watch.member, 'take', watch.id, watch.received);
-      if (answer.outcome !== 'ok') return;
-      if (answer.value === null) this.#watch = null;
-      for (const batch of answer.value ?? []) this.#add(batch);
-      watch.received += answer.value?.length ?? 0;
+      const response = await caller.call(watch.member, 'take', watch.id, watch.received);
+      if (response.outcome !== 'ok') return;
+      if (response.value === null) this.#watch = null;
+      for (const batch of response.value ?? []) this.#add(batch);
+      watch.received += response.value?.length ?? 0;
       return;
     }
     const member = run.members.includes(preferred) ? preferred : run.pick(run.members);

@@ -191,13 +191,13 @@ export class HistoryPicture extends LitElement {
   readonly #ask = (): void => {
     const operation = this.chosen?.operation;
     if (operation === undefined) return;
-    const answer = (story: Story | null): void => {
+    const respond = (story: Story | null): void => {
       if (this.chosen?.operation !== operation) return;
       this.isAsking = false;
       this.story = story;
     };
     this.isAsking = true;
-    this.dispatchEvent(new WhyEvent({ operation, answer }));
+    this.dispatchEvent(new WhyEvent({ operation, answer: respond }));
   };
 
   #renderStory({ sentences, event }: Story): unknown {

@@ -14,7 +14,7 @@ export interface LessonsDeps {
   ruleIds(): readonly string[];
   onChange(): void;
   /** A lesson has begun or ended. The other tabs should hear of it at once. */
-  onUnderWay(): void;
+  onRunning(): void;
 }
 
 /** Plays lessons in this page, one at a time. */
@@ -29,7 +29,7 @@ export class Lessons {
   /** Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped. */
   readonly onPageHide = (): void => void this.#run?.stage.heal();
 
-  get underWay(): string | null {
+  get running(): string | null {
     return this.#run?.name ?? null;
   }
 
@@ -65,7 +65,7 @@ export class Lessons {
     } finally {
       this.#isBusy = false;
       this.#run = null;
-      this.deps.onUnderWay();
+      this.deps.onRunning();
     }
   }
 
@@ -82,7 +82,7 @@ export class Lessons {
     }
     const run = new LessonRun(name, this.deps.stage, (view) => this.#show(view));
     this.#run = run;
-    this.deps.onUnderWay();
+    this.deps.onRunning();
     await run.play(script);
   }
 

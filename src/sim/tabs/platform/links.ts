@@ -1,7 +1,7 @@
 import { assert } from '../../../core/assert.ts';
 import type { LocalLinks } from '../../../node/platform.ts';
 import type { SimMesh } from './mesh.ts';
-import { Paths, refusesDirect, type SimPath } from './paths.ts';
+import { Paths, rejectsDirect, type SimPath } from './paths.ts';
 import { Pipe, SimCarrier } from './pipe.ts';
 import type { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
@@ -87,7 +87,7 @@ export class SimLinks {
   #applyBlocks(mesh: SimMesh): void {
     for (const link of this.#links) {
       if (!link.ends.includes(mesh)) continue;
-      if (refusesDirect(...link.ends) && link.path === 'direct') this.#close(link);
+      if (rejectsDirect(...link.ends) && link.path === 'direct') this.#close(link);
       link.retryAt = this.time.now;
     }
   }

@@ -1,6 +1,6 @@
 import {
-  OWN_READS,
-  type Acquaintance,
+  OWN_CAPABILITIES,
+  type KnownPeer,
   type LinkHost,
   type MeshHandlers,
   type MeshOptions,
@@ -94,7 +94,7 @@ export class SimMesh implements PageMesh {
     }
     this.#connections.set(link, connection);
     this.host.addLocal(link, this.self, other.self);
-    this.host.setReads(link, OWN_READS);
+    this.host.setCapabilities(link, OWN_CAPABILITIES);
     this.handlers.onConnected(other.self);
     this.handlers.onGreeted?.(other.self, other.options.memberId);
     this.handlers.onChange();
@@ -117,7 +117,7 @@ export class SimMesh implements PageMesh {
     }));
   }
 
-  acquaintances(): readonly Acquaintance[] {
+  knownPeers(): readonly KnownPeer[] {
     return this.peers();
   }
 

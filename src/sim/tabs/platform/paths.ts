@@ -49,7 +49,7 @@ export class Paths {
     if (!isOnline(one) || !isOnline(other) || isCut(one.browser, other.browser)) return false;
     return path === 'server'
       ? this.keepsCircuit(one, other)
-      : !this.#isBlocked(one.browser, other.browser) && !refusesDirect(one, other);
+      : !this.#isBlocked(one.browser, other.browser) && !rejectsDirect(one, other);
   }
 
   /** The server ends a circuit as soon as one of its two sockets closes. */
@@ -74,7 +74,7 @@ export class Paths {
 }
 
 /** A test has told one of the pages to do without WebRTC. */
-export function refusesDirect(one: End, other: End): boolean {
+export function rejectsDirect(one: End, other: End): boolean {
   return one.isBlocked(other.self) || other.isBlocked(one.self);
 }
 

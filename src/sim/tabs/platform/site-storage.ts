@@ -4,7 +4,7 @@ import type { WatchedSpace, WorkerPlatform } from '../../../node/platform.ts';
 import { Space } from '../../../node/space.ts';
 import type { Identity, StoreHandlers } from '../../../node/stores.ts';
 import { deleted, takenAway } from '../../../storage/errors.ts';
-import { stageInRoom, writeInRoom, type SpaceSources } from '../../../storage/full-disk.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../storage/full-disk.ts';
 import type { Storage, StorageError, WriteBatch } from '../../../storage/storage.ts';
 import { SimDisk } from '../../disk.ts';
 import type { Thread } from './thread.ts';
@@ -85,7 +85,7 @@ export class SiteStorage {
     const onBreach = (error: unknown): void => time.fail(error);
     return new SimDisk(time.scheduler, time.random, {
       latencyMs: diskMs,
-      pieceMs: [diskMs[0], 3 * diskMs[1]],
+      chunkMs: [diskMs[0], 3 * diskMs[1]],
       log: null,
       seed: time.draw([0, 2 ** 31]),
       onBreach,
@@ -106,7 +106,7 @@ export class SiteStorage {
     const check = (): void => {
       if (failure !== null) throw failure;
     };
-    const space: SpaceSources = { makeRoom: handlers.makeRoom, discard: (chosen) => disk.discard(chosen) };
+    const space: SpaceSources = { freeSpace: handlers.freeSpace, discard: (chosen) => disk.discard(chosen) };
     const tryToWrite = async (batch: WriteBatch): Promise<boolean> => {
       check();
       if (!this.#fits(1 + totalBytes(batch.entries) + (batch.snapshot?.data?.length ?? 0))) return false;
@@ -125,13 +125,13 @@ export class SiteStorage {
     };
     return {
       ...storage,
-      write: (batch) => inOrder(() => writeInRoom(batch, space, tryToWrite)),
+      write: (batch) => inOrder(() => writeWithSpace(batch, space, tryToWrite)),
       staging: {
         ...staging,
-        stage: (index, offset, piece, isNeeded = false) =>
+        stage: (index, offset, chunk, isNeeded = false) =>
           inOrder(() =>
-            stageInRoom(index, isNeeded, space, () =>
-              this.#fits(piece.length) ? staging.stage(index, offset, piece) : null,
+            stageWithSpace(index, isNeeded, space, () =>
+              this.#fits(chunk.length) ? staging.stage(index, offset, chunk) : null,
             ),
           ),
       },
@@ -168,11 +168,11 @@ export class SiteStorage {
     this.#spaces.set(space, clock);
     clock.onEnd(() => this.#spaces.delete(space));
     return {
-      get room() {
-        return space.room;
+      get quota() {
+        return space.quota;
       },
       onState: () => space.onState(),
-      makeRoom: () => space.onFull(),
+      freeSpace: () => space.onFull(),
       close: () => space.close(),
     };
   }

@@ -71,9 +71,9 @@ describe('a worker', () => {
   });
 
   it('of another origin is imported by one script of the page', () => {
-    const refusal = new DOMException('', 'SecurityError');
+    const rejection = new DOMException('', 'SecurityError');
     const urls = [1, 2].flatMap(() => {
-      const started = stubWorkers(refusal);
+      const started = stubWorkers(rejection);
       workerStarter(null)();
       return started;
     });

@@ -57,7 +57,7 @@ it('a range has the keys that startsWith and the comparison of strings select', 
 
 it('a watch reports the keys that startsWith selects, in its initial state and as changes', () => {
   const values = new KeyValueMachine();
-  values.raise(1, 2, 1);
+  values.upgrade(1, 2, 1);
   setAll(values, 2);
   fc.assert(
     fc.property(bound, fc.constantFrom({}, { from: 2 }), (prefix, start) => {

@@ -13,7 +13,7 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 class Port {
   onmessage: ((event: { data: WatchMessage }) => void) | null = null;
   readonly said: string[] = [];
-  postMessage = (answer: string) => this.said.push(answer);
+  postMessage = (response: string) => this.said.push(response);
   close = () => this.said.push('closed');
 }
 

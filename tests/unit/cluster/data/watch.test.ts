@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Watch } from '../../../../src/cluster/data/watch.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { LEVEL } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import type { WatchScope } from '../../../../src/node/contract.ts';
 import { Watches, MAX_BACKLOG } from '../../../../src/node/watches.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
@@ -26,7 +26,7 @@ class WatchedNode {
     state: State = {},
     private revision = 1,
   ) {
-    this.values.raise(1, LEVEL, revision);
+    this.values.upgrade(1, CLUSTER_VERSION, revision);
     this.values.listener = this.watches;
     for (const [key, value] of Object.entries(state)) this.set(key, value);
   }
@@ -39,7 +39,7 @@ class WatchedNode {
   /** As the leader's snapshot does it. */
   replaceState(state: State): void {
     const { values } = new WatchedNode(state, this.revision + 1000);
-    restore(this.values, captured(values, LEVEL), LEVEL);
+    restore(this.values, captured(values, CLUSTER_VERSION), CLUSTER_VERSION);
     this.revision = values.revision;
   }
 }
@@ -179,7 +179,7 @@ describe('a watch from a revision', () => {
     node.set('b', '3');
     node.set('a', null);
     const other = new WatchedNode();
-    restore(other.values, captured(node.values, LEVEL), LEVEL);
+    restore(other.values, captured(node.values, CLUSTER_VERSION), CLUSTER_VERSION);
     for (const source of [node, other]) {
       const watch = watchOf(source, { prefix: 'a', from: revision + 1 });
       expect([await watch.next(), await watch.next()]).toEqual([
@@ -195,7 +195,7 @@ describe('a watch from a revision', () => {
     await take(watch, 1);
     const next = new WatchedNode();
     for (const value of ['2', '1', '2', '3']) former.set('a', value);
-    restore(next.values, captured(former.values, LEVEL), LEVEL);
+    restore(next.values, captured(former.values, CLUSTER_VERSION), CLUSTER_VERSION);
     follow(watch, next);
     expect(await take(watch, 4)).toEqual([
       ['a', '2'],

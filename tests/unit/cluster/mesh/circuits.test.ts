@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { IceServers } from '../../../../src/cluster/mesh/ice-servers.ts';
-import { OWN_READS } from '../../../../src/cluster/mesh/messages.ts';
+import { OWN_CAPABILITIES } from '../../../../src/cluster/mesh/messages.ts';
 import { Neighbourhood } from '../../../../src/cluster/mesh/neighbourhood.ts';
 import { missingPermission } from '../../../../src/cluster/mesh/network-permission.ts';
 import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
@@ -52,7 +52,10 @@ describe('WebRTC comes first', () => {
     expect([b.peers, web.payloads]).toEqual([{ a: 'connecting' }, []]);
     await web.pass(300);
     expect(b.mesh.peers()[0]?.link).toEqual({ id: b.linkTo(a), channel: 'relay', path: 'server' });
-    expect([a.greetings, a.links.get(a.linkTo(b))]).toEqual([['b connects', 'b runs member-b'], OWN_READS]);
+    expect([a.greetings, a.links.get(a.linkTo(b))]).toEqual([
+      ['b connects', 'b runs member-b'],
+      OWN_CAPABILITIES,
+    ]);
     const [large, frame] = [
       { type: 'note', text: '€'.repeat(100_000) },
       new Uint8Array(randomBytes(64 * KIB)),
@@ -369,8 +372,8 @@ describe('the server', () => {
     const sent = web.payloads.length;
     web.room.get(pageOf('a'))?.pass(pageOf('b'), opening?.payload ?? new Uint8Array());
     await web.pass(100);
-    const answers = web.payloads.slice(sent).map(({ payload }) => payload.length);
-    expect([a.peers, b.peers, answers]).toEqual([{ b: 'direct' }, { a: 'direct' }, [0]]);
+    const responses = web.payloads.slice(sent).map(({ payload }) => payload.length);
+    expect([a.peers, b.peers, responses]).toEqual([{ b: 'direct' }, { a: 'direct' }, [0]]);
   });
 
   it('passes nothing on in one direction: both ends close within 15 seconds', async () => {

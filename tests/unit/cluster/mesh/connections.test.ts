@@ -1,5 +1,9 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { FIRST_READS, OWN_READS, type LocalMessage } from '../../../../src/cluster/mesh/messages.ts';
+import {
+  FIRST_CAPABILITIES,
+  OWN_CAPABILITIES,
+  type LocalMessage,
+} from '../../../../src/cluster/mesh/messages.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
 // The decisions of the mesh, on a fake WebRTC and fake timers. tests/contracts/mesh.browser.test.ts uses the real one.
@@ -32,7 +36,7 @@ describe('two pages that the server lists', () => {
       ['a', false],
     ]);
     expect(a.greetings).toEqual(['b connects', 'b runs member-b']);
-    expect([...a.links]).toEqual([[b.linkTo(a), OWN_READS]]);
+    expect([...a.links]).toEqual([[b.linkTo(a), OWN_CAPABILITIES]]);
     expect(a.mesh.peers()).toEqual([
       {
         page: pageOf('b'),
@@ -84,7 +88,7 @@ describe('two pages that the server lists', () => {
     a.mesh.send(pageOf('b'), { type: 'news', isLater: true });
     await web.pass(20);
     expect([[...b.links.values()], b.mesh.reads(pageOf('a'), 'part'), a.refused]).toEqual([
-      [FIRST_READS],
+      [FIRST_CAPABILITIES],
       false,
       [],
     ]);
@@ -130,7 +134,7 @@ describe('a page is forgotten, with its link,', () => {
     const [a, b] = await connected();
     end(a, b);
     await web.pass(20_000);
-    expect([a.peers, a.links.size, a.mesh.listedMembers(), a.mesh.acquaintances()]).toEqual([{}, 0, [], []]);
+    expect([a.peers, a.links.size, a.mesh.listedMembers(), a.mesh.knownPeers()]).toEqual([{}, 0, [], []]);
     expect(a.connections.map(({ isClosed }) => isClosed)).toEqual([true]);
   });
 
@@ -375,10 +379,10 @@ describe('two pages of one browser', () => {
     await web.pass(40_000);
     expect([a.peers, b.peers, web.connections]).toEqual([{ b: 'local' }, { a: 'local' }, []]);
     expect([[...a.links], b.messages]).toEqual([
-      [[b.linkTo(a), OWN_READS]],
+      [[b.linkTo(a), OWN_CAPABILITIES]],
       [{ from: 'a', message: NOTE, link: b.linkTo(a) }],
     ]);
-    expect(a.mesh.acquaintances()).toEqual([{ page: pageOf('b'), memberId: memberOf('b'), isLocal: true }]);
+    expect(a.mesh.knownPeers()).toEqual([{ page: pageOf('b'), memberId: memberOf('b'), isLocal: true }]);
     expect([a.greetings, onGone.mock.calls.length]).toEqual([['b connects', 'b runs member-b'], 0]);
     b.mesh.close();
     await web.pass(10);
@@ -512,7 +516,7 @@ describe('in a large cluster', () => {
     const [a, b, c] = await large();
     expect([a.mesh.connectedPages().length, b.mesh.connectedPages()]).toEqual([10, [pageOf('a')]]);
     expect(b.mesh.peers().map(({ page }) => page)).toEqual([pageOf('a')]);
-    expect(b.mesh.acquaintances().toSorted((one, other) => one.page.localeCompare(other.page))).toEqual(
+    expect(b.mesh.knownPeers().toSorted((one, other) => one.page.localeCompare(other.page))).toEqual(
       Array.from(NAMES.replace('b', ''), (name) => ({
         page: pageOf(name),
         memberId: memberOf(name),
@@ -547,7 +551,7 @@ describe('in a large cluster', () => {
     await web.pass(1100);
     expect([heard(), b.mesh.send(pageOf('c'), NOTE)]).toEqual([[false, false, false, false], false]);
     setUnheard('a');
-    expect([b.mesh.send(pageOf('e'), NOTE), b.mesh.acquaintances().length]).toEqual([false, 1]);
+    expect([b.mesh.send(pageOf('e'), NOTE), b.mesh.knownPeers().length]).toEqual([false, 1]);
   });
 });
 
@@ -557,13 +561,13 @@ describe('the socket to the server', () => {
     detail,
     refusal,
   });
-  const NO_ANSWER = 'ws://signaling.test does not answer';
+  const NO_RESPONSE = 'ws://signaling.test does not answer';
 
   it('is dialled after pauses that double, and at once when the device is online again', async () => {
     web.server = 'down';
     const a = web.open('a');
     await web.pass(13_000);
-    expect([pausesOf(web.dials), a.signaling.at(-1)]).toEqual([[3, 5, 10, 20, 40, 40], lost(NO_ANSWER)]);
+    expect([pausesOf(web.dials), a.signaling.at(-1)]).toEqual([[3, 5, 10, 20, 40, 40], lost(NO_RESPONSE)]);
     web.server = 'up';
     web.window.dispatchEvent(new Event('online'));
     await web.pass(20);
@@ -581,7 +585,7 @@ describe('the socket to the server', () => {
     await web.pass(9900);
     expect(a.signaling).toEqual([]);
     await web.pass(200);
-    expect(a.signaling).toEqual([lost(NO_ANSWER)]);
+    expect(a.signaling).toEqual([lost(NO_RESPONSE)]);
   });
 
   it('pings every ten seconds, and is given up five seconds after a ping without an answer', async () => {
@@ -607,16 +611,16 @@ describe('the socket to the server', () => {
     ['room-full', 'full'],
     ['too-many-rooms', 'other'],
     ['shutting-down', null],
-  ] as const)('reports the refusal %s of its join, and joins later', async (code, refusal) => {
+  ] as const)('reports the refusal %s of its join, and joins later', async (code, rejection) => {
     web.joinRefusal = { type: 'refused', code, reason: 'why' };
     const a = web.open('a');
     await web.pass(100);
-    expect([a.signaling, a.refused]).toEqual([[lost('why', refusal)], ['signaling: why']]);
+    expect([a.signaling, a.refused]).toEqual([[lost('why', rejection)], ['signaling: why']]);
     web.joinRefusal = null;
     await web.pass(300);
     web.stopServer();
     await web.pass(20);
-    expect(a.signaling.slice(1)).toEqual([{ state: 'connected' }, lost(NO_ANSWER)]);
+    expect(a.signaling.slice(1)).toEqual([{ state: 'connected' }, lost(NO_RESPONSE)]);
   });
 
   it('stays open after other refusals and unknown messages, and reports only the serious ones', async () => {

@@ -75,7 +75,7 @@ async function answerTo({ text }: ShownCode, { pairing }: ReturnType<typeof devi
   return entered.kind === 'answer' ? entered.code : expect.fail(JSON.stringify(entered));
 }
 
-const refused = (problem: string): object => ({ kind: 'refused', problem });
+const rejected = (problem: string): object => ({ kind: 'refused', problem });
 
 describe('two devices', () => {
   async function exchanged() {
@@ -108,14 +108,14 @@ describe('two devices', () => {
       0,
     ]);
     expect((await offerOf(one)).text).not.toBe(offer.text);
-    expect(await one.pairing.enter(answer.text)).toEqual(refused('stale'));
+    expect(await one.pairing.enter(answer.text)).toEqual(rejected('stale'));
   });
 
   it('that do not reach each other give up after 15 seconds', async () => {
     const { one, offer, entering } = await exchanged();
     vi.advanceTimersByTime(15_000);
     expect([await entering, await offer.connected, one.events]).toEqual([
-      refused('unreachable'),
+      rejected('unreachable'),
       false,
       ['give up'],
     ]);
@@ -139,7 +139,7 @@ it('a device refuses a code that is damaged, foreign, its own, or for another de
   const answer = await answerTo(await offerOf(device()), device());
   const codes = ['nonsense', `#c=${keys.secret}`, foreign.text, offer.text, answer.text];
   expect(await Promise.all(codes.map((code) => one.pairing.enter(code)))).toEqual(
-    ['damaged', 'damaged', 'foreign', 'own', 'stale'].map(refused),
+    ['damaged', 'damaged', 'foreign', 'own', 'stale'].map(rejected),
   );
 });
 
@@ -148,7 +148,7 @@ it('an offer lasts for two minutes beyond its end, because clocks differ', async
   vi.setSystemTime(offer.endsAtMs + 110_000);
   await answerTo(offer, device());
   vi.setSystemTime(offer.endsAtMs + 130_000);
-  expect(await device().pairing.enter(offer.text)).toEqual(refused('ended'));
+  expect(await device().pairing.enter(offer.text)).toEqual(rejected('ended'));
 });
 
 it('a link with an offer is answered, or leads to its own cluster', async () => {
@@ -158,7 +158,7 @@ it('a link with an offer is answered, or leads to its own cluster', async () => 
   expect(await device().pairing.enter(link)).toMatchObject({ kind: 'answer' });
   const stranger = device('online', await deriveKeys(createSecret()));
   expect(await stranger.pairing.enter(link)).toEqual({ kind: 'elsewhere', fragment });
-  expect(await stranger.pairing.enter(`#c=${keys.secret}`)).toEqual(refused('damaged'));
+  expect(await stranger.pairing.enter(`#c=${keys.secret}`)).toEqual(rejected('damaged'));
 });
 
 it('a device without a network shows no code', async () => {
@@ -170,12 +170,12 @@ it('a device without a network shows no code', async () => {
   expect([await offering, await unusable.pairing.offer(), await unusable.pairing.enter(text)]).toEqual([
     null,
     null,
-    refused('offline'),
+    rejected('offline'),
   ]);
   expect([silent.events, unusable.events]).toEqual([['give up'], ['give up', 'give up']]);
   vi.stubGlobal('RTCPeerConnection', undefined);
   expect([await device().pairing.offer(), await device().pairing.enter(text)]).toEqual([
     null,
-    refused('offline'),
+    rejected('offline'),
   ]);
 });

@@ -18,14 +18,14 @@ let http: Server;
 let signaling: SignalingServer;
 let client: SignalingClient;
 const states: SignalingState['state'][] = [];
-const refused: string[] = [];
+const rejected: string[] = [];
 
 beforeEach(async () => {
   vi.stubGlobal('WebSocket', BrowserSocket);
   vi.stubGlobal('addEventListener', () => undefined);
   vi.stubGlobal('removeEventListener', () => undefined);
   states.length = 0;
-  refused.length = 0;
+  rejected.length = 0;
   await start(0);
   const { port } = http.address() as AddressInfo;
   client = new SignalingClient(
@@ -41,7 +41,7 @@ beforeEach(async () => {
       onRelayed: () => undefined,
       onCircuit: () => undefined,
       onIceServers: () => undefined,
-      onRefused: (code) => void refused.push(code),
+      onRejected: (code) => void rejected.push(code),
     },
   );
   await expect.poll(() => states).toEqual(['connected']);
@@ -69,7 +69,7 @@ test('a page reports no loss while the next server takes over', async () => {
   await start(port);
   await expect.poll(() => states.at(-1)).toBe('connected');
   expect(new Set(states.slice(1, -1))).toEqual(new Set(['connecting']));
-  expect(refused).toEqual([]);
+  expect(rejected).toEqual([]);
 });
 
 test('a page reports the loss if no server takes over in time', async () => {

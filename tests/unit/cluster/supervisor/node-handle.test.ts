@@ -64,7 +64,7 @@ class Rig {
         const isHeardByOthers = (member: string): boolean => this.heardByOthers.has(member);
         return {
           setMembers: this.setMembers,
-          acquaintances: () => [],
+          knownPeers: () => [],
           isHeardByOthers,
           close: note('close the mesh'),
         };
@@ -332,7 +332,7 @@ describe('the connections of a run', () => {
     const { host, mesh, commands } = await started();
     const reads = { level: 1, frames: 2 };
     host.addLocal('link', 'self', 'page');
-    host.setReads('link', reads);
+    host.setCapabilities('link', reads);
     host.probeLink('link');
     host.removeLink('link');
     expect(commands).toEqual(
@@ -350,7 +350,7 @@ describe('the connections of a run', () => {
   it('count each refusal, and warn of the first of each kind', async () => {
     const { handle, mesh, notices, onChange } = await started();
     for (const [at, what] of ['signal', 'signal', 'relay-room-rate'].entries())
-      mesh.onRefused(what, `reason ${at}`);
+      mesh.onRejected(what, `reason ${at}`);
     expect(Object.fromEntries(handle.counters)).toEqual({
       'refused-signal': 2,
       'refused-relay-room-rate': 1,

@@ -49,8 +49,8 @@ describe('the port for operations', () => {
       transact: (done, { command }) =>
         done({ ...WRITTEN, index: Number(decodeTransaction(command)[0]?.key) }),
     });
-    const answers = await Promise.all([1, 2, 3].map((key) => port.call(transact(String(key)), 1000)));
-    expect(answers).toEqual([1, 2, 3].map((index) => ({ ...WRITTEN, index })));
+    const responses = await Promise.all([1, 2, 3].map((key) => port.call(transact(String(key)), 1000)));
+    expect(responses).toEqual([1, 2, 3].map((index) => ({ ...WRITTEN, index })));
     expect(messages.count).toBe(1);
     await port.call(transact('4'), 1000);
     expect(messages.count).toBe(2);
@@ -59,10 +59,10 @@ describe('the port for operations', () => {
   it('hands over every call as it was made, and every answer as it was given', async () => {
     const taken: { call: OperationCall; timeoutMs: number }[] = [];
     const take =
-      <R>(answer: R) =>
+      <R>(response: R) =>
       (done: (result: R) => void, call: OperationCall, timeoutMs: number): void => {
         taken.push({ call, timeoutMs });
-        done(answer);
+        done(response);
       };
     const items = [
       { key: '__proto__', value: 'own' },
@@ -85,23 +85,23 @@ describe('the port for operations', () => {
       { method: 'writeRegister', key: 'register', value: 'y'.repeat(300) },
       { method: 'writeRegister', key: 'register', value: null },
     ];
-    const answers = await Promise.all(asked.map((call) => port.call(call, 0.25)));
+    const responses = await Promise.all(asked.map((call) => port.call(call, 0.25)));
     expect(taken.map(({ call }) => call)).toEqual(asked);
     // In whole milliseconds, and none of them is given up before its time.
     expect(new Set(taken.map(({ timeoutMs }) => timeoutMs))).toEqual(new Set([1]));
     const read = { outcome: 'ok', items, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 };
     const value = { outcome: 'ok', value: null };
-    expect(answers).toEqual([read, read, failed, failed, value, unknown, unknown]);
+    expect(responses).toEqual([read, read, failed, failed, value, unknown, unknown]);
   });
 
   it('refuses what cannot be written, and only that', async () => {
     const { calls: port } = connected({ transact: (done) => done(WRITTEN) });
     const odd = { method: 'items', of: new Set(['a']), consistency: 'local' } as unknown as CallOf<'items'>;
-    const [before, refused, after] = await Promise.allSettled(
+    const [before, rejected, after] = await Promise.allSettled(
       [transact('before'), odd, transact('after')].map((call) => port.call(call, 1000)),
     );
     expect([before, after]).toEqual(Array(2).fill({ status: 'fulfilled', value: WRITTEN }));
-    expect(refused).toMatchObject({ status: 'rejected' });
+    expect(rejected).toMatchObject({ status: 'rejected' });
     // Also where it is the first of its message.
     const [alone, next] = await Promise.allSettled(
       [odd, transact('next')].map((call) => port.call(call, 1000)),

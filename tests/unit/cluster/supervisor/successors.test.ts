@@ -92,11 +92,11 @@ describe('a successor that lacks writes of this browser', () => {
       expect(await joiner.cluster.get('ledger')).toMatchObject({ value: 'friday' });
       await tabs.until(() => [founder, joiner].every(({ cluster }) => cluster.status.isForked));
       // The second call makes its own attempt after the first has failed.
-      const [refused] = await Promise.all([
+      const [rejected] = await Promise.all([
         founder.cluster.startAnew().catch((error: unknown) => error),
         founder.cluster.startAnew({ successor: 'force' }),
       ]);
-      expect([refused, await valueAt(founder, 'ledger')]).toMatchObject([{ code: 'newer-copy' }, 'friday']);
+      expect([rejected, await valueAt(founder, 'ledger')]).toMatchObject([{ code: 'newer-copy' }, 'friday']);
       await tabs.sleep(5000);
       expect([founder, joiner].map(({ cluster }) => cluster.status.isForked)).toEqual([false, false]);
     }),
@@ -473,9 +473,9 @@ describe('startAnew()', () => {
     inTabs(async (tabs) => {
       const { founder, joiner } = await olderSuccessor(tabs, () => undefined);
       founder.tab.closeWithGoodbye();
-      const refused = expect(joiner.cluster.startAnew()).rejects.toMatchObject({ code: 'closed' });
+      const rejected = expect(joiner.cluster.startAnew()).rejects.toMatchObject({ code: 'closed' });
       await tabs.sleep(afterMs);
-      await Promise.all([joiner.cluster.close(), refused]);
+      await Promise.all([joiner.cluster.close(), rejected]);
       expect(joiner.tab.browser.locks.query().held).toEqual([]);
     })(),
   );

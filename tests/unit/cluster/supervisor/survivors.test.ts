@@ -114,10 +114,10 @@ describe('startAnew()', () => {
       const [host, guest] = await tabs.gather('ab');
       host.tab.closeWithGoodbye();
       await tabs.until(() => !guest.cluster.status.hasQuorum);
-      const refused = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'invalid' });
+      const rejected = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'invalid' });
       await tabs.sleep(2000);
       await tabs.open(host.tab);
-      await refused;
+      await rejected;
     }),
   );
 
@@ -127,9 +127,9 @@ describe('startAnew()', () => {
       const [host, guest] = await tabs.gather('ab');
       await host.cluster.close();
       await tabs.until(() => !guest.cluster.status.hasQuorum);
-      const refused = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'closed' });
+      const rejected = expect(guest.cluster.startAnew()).rejects.toMatchObject({ code: 'closed' });
       await guest.cluster.close();
-      await refused;
+      await rejected;
     }),
   );
 });

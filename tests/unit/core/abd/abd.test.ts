@@ -157,8 +157,8 @@ describe('reads and writes', () => {
     cluster.cut('BC');
     const read = cluster.read('A');
     cluster.deliver();
-    const answers = [...cluster.network];
-    cluster.network.push(...answers, ...answers);
+    const responses = [...cluster.network];
+    cluster.network.push(...responses, ...responses);
     cluster.deliver();
     expect(cluster.outcome(read)).toBe('under way');
   });

@@ -2,30 +2,30 @@ import { describe, expect, it } from 'vitest';
 import { concatenate, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { ArrivingItems } from '../../../../src/core/kv/chunks.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import { PiecewiseRestoring } from '../../../../src/core/session/restoring.ts';
+import { ChunkedRestoring } from '../../../../src/core/session/restoring.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
 /** `raisedAt`: so many keys are written before the cluster has revisions. */
 function machineOf(count: number, valueBytes: (at: number) => number, raisedAt = 0): KeyValueMachine {
   const machine = new KeyValueMachine();
   for (let at = 0; at < count; at += 1) {
-    if (at === raisedAt) machine.raise(FIRST_LEVEL, LEVEL, 2 * at + 1);
+    if (at === raisedAt) machine.upgrade(FIRST_CLUSTER_VERSION, CLUSTER_VERSION, 2 * at + 1);
     const val = `${at}`.padEnd(valueBytes(at), '.');
     machine.transact([{ op: 'SET', key: `key ${at}`, val }], entryAt(2 * at + 2));
   }
   return machine;
 }
 
-const piecesOf = (machine: KeyValueMachine, pieceBytes: number, level = LEVEL) => [
-  ...machine.capture(new Writer(), level, pieceBytes),
+const chunksOf = (machine: KeyValueMachine, pieceBytes: number, clusterVersion = CLUSTER_VERSION) => [
+  ...machine.capture(new Writer(), clusterVersion, pieceBytes),
 ];
 
-function restored(pieces: readonly Uint8Array[], level: number): KeyValueMachine {
+function restored(chunks: readonly Uint8Array[], clusterVersion: number): KeyValueMachine {
   const machine = new KeyValueMachine();
-  const restoring = new PiecewiseRestoring(() => machine.restoring(level));
-  for (const piece of pieces) restoring.add(piece);
+  const restoring = new ChunkedRestoring(() => machine.restoring(clusterVersion));
+  for (const chunk of chunks) restoring.add(chunk);
   restoring.finish();
   return machine;
 }
@@ -39,7 +39,7 @@ describe('the pieces of a snapshot', () => {
     'with %s have about the wanted size, and a deleted key changes few of them',
     (_, count, valueBytes, pieceBytes) => {
       const machine = machineOf(count, () => valueBytes);
-      const items = piecesOf(machine, pieceBytes).slice(1, -1);
+      const items = chunksOf(machine, pieceBytes).slice(1, -1);
       const sizes = items.slice(0, -1).map(({ length }) => length);
       const mean = sizes.reduce((sum, size) => sum + size) / sizes.length;
       expect(mean / pieceBytes).toBeGreaterThan(0.6);
@@ -49,8 +49,8 @@ describe('the pieces of a snapshot', () => {
       else expect(Math.min(...sizes)).toBeLessThan(pieceBytes / 2);
 
       machine.transact([{ op: 'SET', key: 'key 3', val: null }], entryAt(1e6));
-      const known = new Set(items.map((piece) => crc32(piece)));
-      const changed = piecesOf(machine, pieceBytes).filter((piece) => !known.has(crc32(piece)));
+      const known = new Set(items.map((chunk) => crc32(chunk)));
+      const changed = chunksOf(machine, pieceBytes).filter((chunk) => !known.has(crc32(chunk)));
       expect(changed.length).toBeLessThanOrEqual(5);
     },
   );
@@ -58,7 +58,7 @@ describe('the pieces of a snapshot', () => {
   it('end at the same keys as in earlier releases, so stored pieces stay in use', () => {
     const machine = machineOf(400, (at) => (at % 9 === 0 ? 1100 + 7 * at : at % 50));
     expect(
-      piecesOf(machine, 8192)
+      chunksOf(machine, 8192)
         .map(({ length }) => length)
         .join(),
     ).toMatchInlineSnapshot(
@@ -67,19 +67,19 @@ describe('the pieces of a snapshot', () => {
   });
 
   it.each([
-    ['without revisions', Infinity, FIRST_LEVEL],
-    ['with keys from before the revisions', 300, LEVEL],
-    ['with revisions', 0, LEVEL],
-  ])('%s give the same keys, whatever their size', (_, raisedAt, level) => {
+    ['without revisions', Infinity, FIRST_CLUSTER_VERSION],
+    ['with keys from before the revisions', 300, CLUSTER_VERSION],
+    ['with revisions', 0, CLUSTER_VERSION],
+  ])('%s give the same keys, whatever their size', (_, raisedAt, clusterVersion) => {
     const machine = machineOf(700, (at) => (at % 100 === 0 ? 3000 : 5), raisedAt);
-    const whole = concatenate(piecesOf(machine, 1e9, level));
+    const whole = concatenate(chunksOf(machine, 1e9, clusterVersion));
     for (const pieceBytes of [100, 5000, 1e9]) {
-      const pieces = piecesOf(machine, pieceBytes, level);
-      expect(pieces.every(({ length }) => length > 0)).toBe(true);
-      expect(crc32(concatenate(pieces))).toBe(crc32(whole));
-      const copy = restored(pieces, level);
+      const chunks = chunksOf(machine, pieceBytes, clusterVersion);
+      expect(chunks.every(({ length }) => length > 0)).toBe(true);
+      expect(crc32(concatenate(chunks))).toBe(crc32(whole));
+      const copy = restored(chunks, clusterVersion);
       expect([copy.size, [...copy.owners()]]).toEqual([700, []]);
-      const before = level === FIRST_LEVEL ? { created: 0, modified: 0, version: 0 } : {};
+      const before = clusterVersion === FIRST_CLUSTER_VERSION ? { created: 0, modified: 0, version: 0 } : {};
       for (const key of ['key 0', 'key 299', 'key 699'])
         expect(copy.item(key)).toEqual({ ...machine.item(key), ...before });
     }
@@ -95,12 +95,12 @@ describe('arriving items', () => {
   });
 
   it('keep the piece of a record that fills much of it, and copy a smaller record', () => {
-    const pieces = piecesOf(
+    const chunks = chunksOf(
       machineOf(2, (at) => (at === 0 ? 9000 : 2000)),
       1e9,
     );
-    const machine = restored(pieces, LEVEL);
-    for (const piece of pieces) piece.set(piece.map((byte) => (byte === 46 ? 33 : byte)));
+    const machine = restored(chunks, CLUSTER_VERSION);
+    for (const chunk of chunks) chunk.set(chunk.map((byte) => (byte === 46 ? 33 : byte)));
     expect([machine.get('key 0')?.at(-1), machine.get('key 1')?.at(-1)]).toEqual(['!', '.']);
   });
 });
@@ -109,7 +109,7 @@ describe('restoring from pieces', () => {
   it('tries a long start only each time that the bytes have doubled, and reads items as they come', () => {
     const attempts: number[] = [];
     const reads: number[] = [];
-    const restoring = new PiecewiseRestoring((reader) => {
+    const restoring = new ChunkedRestoring((reader) => {
       attempts.push(reader.rest.length);
       for (let left = 100; left > 0; left -= 1) reader.byte();
       const read = (rest: Reader): void => {
@@ -127,6 +127,6 @@ describe('restoring from pieces', () => {
   });
 
   it('rejects a snapshot without its start', () => {
-    expect(() => restored([], LEVEL)).toThrow('lacks its start');
+    expect(() => restored([], CLUSTER_VERSION)).toThrow('lacks its start');
   });
 });

@@ -8,7 +8,7 @@ import {
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { boundsOfPrefix } from '../../../../src/core/kv/range.ts';
 import { decodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import { encodeInSession } from '../../../../src/core/session/client.ts';
 import { decodeReply, encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
@@ -22,12 +22,12 @@ class Store {
   sessions = [1, 2, 3];
 
   constructor() {
-    this.machine.raise(1, LEVEL, this.revision);
+    this.machine.upgrade(1, CLUSTER_VERSION, this.revision);
   }
 
   apply(...instructions: Instruction[]): TransactionResult {
     this.revision += 1;
-    const at = entryAt(this.revision, LEVEL, this.sessions);
+    const at = entryAt(this.revision, CLUSTER_VERSION, this.sessions);
     return decodeResult(this.machine.apply(encodeTransaction(instructions), at));
   }
 
@@ -43,13 +43,13 @@ class Store {
   }
 
   bytes(): Uint8Array {
-    return captured(this.machine, LEVEL);
+    return captured(this.machine, CLUSTER_VERSION);
   }
 }
 
 const copyOf = (store: Store): Store => {
   const copy = new Store();
-  restore(copy.machine, store.bytes(), LEVEL);
+  restore(copy.machine, store.bytes(), CLUSTER_VERSION);
   copy.revision = store.revision;
   return copy;
 };
@@ -80,11 +80,11 @@ describe('revisions', () => {
     expect(
       store.apply({ op: 'ASSERT_REVISION', key: 'a', revision }, { op: 'SET', key: 'b', val: '1' }),
     ).toEqual({ applied: true });
-    const refused = store.apply(
+    const rejected = store.apply(
       { op: 'ASSERT_REVISION', key: 'a', revision: 3 },
       { op: 'SET', key: 'c', val: '1' },
     );
-    expect(refused).toEqual({ applied: false, key: 'a', measure: 'revision', actual: revision });
+    expect(rejected).toEqual({ applied: false, key: 'a', measure: 'revision', actual: revision });
     expect(store.machine.get('c')).toBeNull();
     expect(store.apply({ op: 'ASSERT_REVISION', key: 'c', revision: 0 })).toMatchObject({ applied: true });
     expect(store.apply({ op: 'ASSERT_VERSION', key: 'a', version: 1 })).toMatchObject({ applied: true });
@@ -101,9 +101,9 @@ describe('revisions', () => {
 
   it('are those of the first attempt in the answer to a repeated command, also after a restart', () => {
     const set = encodeTransaction([{ op: 'SET', key: 'a', val: '1' }]);
-    const answersOf = (level: number): unknown[] => {
+    const responsesOf = (clusterVersion: number): unknown[] => {
       const machine = new SessionMachine(new KeyValueMachine());
-      if (level > FIRST_LEVEL) machine.raise(level, 1);
+      if (clusterVersion > FIRST_CLUSTER_VERSION) machine.upgrade(clusterVersion, 1);
       machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1000 }), 2, 0);
       const command = encodeInSession({ id: 2, sequence: 1, lowestPending: 1 }, set);
       const restarted = new SessionMachine(new KeyValueMachine());
@@ -114,12 +114,12 @@ describe('revisions', () => {
         return [kind, index];
       });
     };
-    expect(answersOf(LEVEL)).toEqual([
+    expect(responsesOf(CLUSTER_VERSION)).toEqual([
       ['done', undefined],
       ['done', 3],
       ['done', 3],
     ]);
-    expect(answersOf(FIRST_LEVEL)).toEqual([
+    expect(responsesOf(FIRST_CLUSTER_VERSION)).toEqual([
       ['done', undefined],
       ['done', undefined],
       ['done', undefined],
@@ -131,8 +131,8 @@ describe('revisions', () => {
     old.transact([{ op: 'SET', key: 'a', val: '1' }], entryAt(3, 1));
     old.transact([{ op: 'SET', key: 'a', val: '2' }], entryAt(4, 1));
     restore(restored, captured(old, 1), 1);
-    for (const machine of [old, restored]) machine.raise(1, LEVEL, 5);
-    const [one, other] = [old, restored].map((machine) => captured(machine, LEVEL));
+    for (const machine of [old, restored]) machine.upgrade(1, CLUSTER_VERSION, 5);
+    const [one, other] = [old, restored].map((machine) => captured(machine, CLUSTER_VERSION));
     expect(one).toEqual(other);
     expect(restored.item('a')).toMatchObject({ value: '2', created: 5, modified: 5, version: 1 });
   });
@@ -157,8 +157,8 @@ describe('a transaction with an alternative', () => {
 
   it('changes nothing if a condition of the alternative fails as well', () => {
     const store = new Store();
-    const refused = store.apply(...swap('1'), { op: 'ASSERT', key: 'c', val: '1' });
-    expect(refused).toMatchObject({ applied: false, key: 'a' });
+    const rejected = store.apply(...swap('1'), { op: 'ASSERT', key: 'c', val: '1' });
+    expect(rejected).toMatchObject({ applied: false, key: 'a' });
     expect([...store.machine.entries()]).toEqual([]);
   });
 });

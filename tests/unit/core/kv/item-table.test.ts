@@ -3,15 +3,15 @@ import { describe, expect, it } from 'vitest';
 import { concatenate, DecodeError, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
 import { ItemTable, type TableView } from '../../../../src/core/kv/item-table.ts';
 import { entryBytes, type Item } from '../../../../src/core/kv/item.ts';
-import { ArrivingItems, itemPieces } from '../../../../src/core/kv/chunks.ts';
+import { ArrivingItems, itemChunks } from '../../../../src/core/kv/chunks.ts';
 import { RecordBlock } from '../../../../src/core/kv/record-block.ts';
 
 const ALL = { from: '', to: null, limit: Number.POSITIVE_INFINITY, isReversed: false };
 
 const itemOf = (value: string, modified = 1): Item => ({ value, created: 1, modified, version: 2, owner: 0 });
 
-function piecesOf(view: TableView, hasRevisions = true): Uint8Array[] {
-  return [...itemPieces(new Writer(), view, hasRevisions, 16_384)];
+function chunksOf(view: TableView, hasRevisions = true): Uint8Array[] {
+  return [...itemChunks(new Writer(), view, hasRevisions, 16_384)];
 }
 
 /** The items as every release has them in a snapshot. */
@@ -62,7 +62,7 @@ describe('the table of items', () => {
           }
           if (isViewed) views.push([table.view(), bytesOf(model)]);
         }
-        for (const [view, bytes] of views) expect(hex(concatenate(piecesOf(view)))).toBe(hex(bytes));
+        for (const [view, bytes] of views) expect(hex(concatenate(chunksOf(view)))).toBe(hex(bytes));
         const keys = Array.from({ length: 1000 }, (_, at) => `key ${at}`);
         expect(keys.map((key) => table.get(key))).toEqual(keys.map((key) => model.get(key)));
         expect(table.range(ALL).map(([key]) => key)).toEqual([...model.keys()].sort());
@@ -71,7 +71,7 @@ describe('the table of items', () => {
           [...model].reduce((sum, [key, { value }]) => sum + entryBytes(key, value), 0),
         );
         // A restored table has other blocks, but the same pieces.
-        expect(piecesOf(tableOf(bytesOf(model)).view()).map(hex)).toEqual(piecesOf(table.view()).map(hex));
+        expect(chunksOf(tableOf(bytesOf(model)).view()).map(hex)).toEqual(chunksOf(table.view()).map(hex));
       }),
       { numRuns: 60 },
     );
@@ -109,7 +109,7 @@ describe('the table of items', () => {
     const model = new Map([['a', itemOf('1', 3)]]).set('b', itemOf('2'.repeat(900), 4));
     const written = new ItemTable();
     for (const [key, item] of model) written.set(key, item);
-    const first = concatenate(piecesOf(written.view(), false));
+    const first = concatenate(chunksOf(written.view(), false));
     expect(first).toEqual(bytesOf(model, false));
     for (const [key, item] of model) model.set(key, { ...item, created: 9, modified: 9, version: 1 });
     model.set('c', itemOf('3', 10));
@@ -117,7 +117,7 @@ describe('the table of items', () => {
       table.startRevisionsAt(9);
       table.set('c', itemOf('3', 10));
       expect(table.range(ALL)).toEqual([...model]);
-      expect(concatenate(piecesOf(table.view()))).toEqual(bytesOf(model));
+      expect(concatenate(chunksOf(table.view()))).toEqual(bytesOf(model));
     }
   });
 
@@ -142,10 +142,10 @@ describe.each([100, 3000, 5000, 7500, 20_000])('pieces of 16 KB with values of %
       const table = new ItemTable();
       for (let at = 0; at < 2e6 / length; at += 1)
         table.set(`page/${10_000 + at}${end}`, itemOf('x'.repeat(length)));
-      const before = new Set(piecesOf(table.view()).map(hex));
+      const before = new Set(chunksOf(table.view()).map(hex));
       table.delete(`page/10000${end}`);
       expect(before.size).toBeGreaterThan(80);
-      expect(piecesOf(table.view()).filter((piece) => !before.has(hex(piece))).length).toBeLessThan(10);
+      expect(chunksOf(table.view()).filter((chunk) => !before.has(hex(chunk))).length).toBeLessThan(10);
     },
   );
 });

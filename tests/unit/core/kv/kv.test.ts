@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '../../../../src/core/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import {
   checkTransaction,
   decodeTransaction,
@@ -14,7 +14,7 @@ import { decodeResult, encodeResult, type TransactionResult } from '../../../../
 import { bytes } from '../../../support/core-cluster.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
-const AT = entryAt(1, FIRST_LEVEL);
+const AT = entryAt(1, FIRST_CLUSTER_VERSION);
 
 /** `SET x=1`, `ASSERT x=1`; without a value: null. */
 function instructions(text: string): Instruction[] {
@@ -51,9 +51,9 @@ describe('a transaction', () => {
 
   it('whose ASSERT fails changes nothing, and reports the actual value', () => {
     const machine = machineWith('SET a=1');
-    const refused = { applied: false, key: 'a', expected: '2', actual: '1' };
-    expect(apply(machine, 'ASSERT a=2, SET b=1')).toEqual(refused);
-    expect(apply(machine, 'SET b=1, SET a, SET a=1, ASSERT a=2')).toEqual(refused);
+    const rejected = { applied: false, key: 'a', expected: '2', actual: '1' };
+    expect(apply(machine, 'ASSERT a=2, SET b=1')).toEqual(rejected);
+    expect(apply(machine, 'SET b=1, SET a, SET a=1, ASSERT a=2')).toEqual(rejected);
     expect(contents(machine)).toEqual({ a: '1' });
   });
 
@@ -108,8 +108,8 @@ describe('a command that cannot be decoded', () => {
     fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (place, byte) => {
         const command = whole.with(place, byte);
-        const reason = reasonOf(() => decodeTransaction(command, LEVEL));
-        const found = reasonOf(() => checkTransaction(command, LEVEL));
+        const reason = reasonOf(() => decodeTransaction(command, CLUSTER_VERSION));
+        const found = reasonOf(() => checkTransaction(command, CLUSTER_VERSION));
         if (reason !== 'a text is not UTF-8') expect(found).toBe(reason);
       }),
       { numRuns: 2000 },

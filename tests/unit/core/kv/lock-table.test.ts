@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encoded, Reader } from '../../../../src/core/bytes.ts';
 import { entryBytes } from '../../../../src/core/kv/item.ts';
-import { LockTable, type LockRequest, type LockWish } from '../../../../src/core/kv/locks.ts';
+import { LockTable, type LockRequest, type LockParameters } from '../../../../src/core/kv/locks.ts';
 import { OwnerIndex } from '../../../../src/core/kv/owner-index.ts';
 
 const NAMES = ['b', 'a'];
@@ -19,7 +19,7 @@ class Model {
     return this.requests.filter((request) => request.name === name);
   }
 
-  request(name: string, { owner, mode, ifAvailable, steal }: LockWish, id: number): void {
+  request(name: string, { owner, mode, ifAvailable, steal }: LockParameters, id: number): void {
     const request = { name, id, owner, mode, token: null };
     if (steal)
       this.requests = [request, ...this.requests.filter((each) => each.name !== name || each.token === null)];

@@ -2,11 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { Writer } from '../../../../src/core/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
-import { encodeNotice, FIRST_LEVEL, LEVEL, NewerVersionError } from '../../../../src/core/cluster-version.ts';
+import {
+  encodeVersionOnlySnapshot,
+  FIRST_CLUSTER_VERSION,
+  CLUSTER_VERSION,
+  NewerVersionError,
+} from '../../../../src/core/cluster-version.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/core/message-codec.ts';
 import { encodeEntries } from '../../../../src/core/raft/entry-codec.ts';
 import { raftImage, raftOf } from '../../../../src/core/raft/image.ts';
-import { levelInForce, storedLevel } from '../../../../src/core/raft/cluster-versions.ts';
+import { versionInForce, storedVersion } from '../../../../src/core/raft/cluster-versions.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { uneventfulTicks } from '../../../../src/core/raft/idle.ts';
 import type { AppendRequest, RaftMessage } from '../../../../src/core/raft/message.ts';
@@ -32,20 +37,21 @@ function clusterOf(names: string, overrides = {}): CoreCluster {
   const cluster = new CoreCluster();
   const entries = logOf(configuration(names));
   const hardState = { term: 1, votedFor: null, commitIndex: 0 };
-  for (const name of names) cluster.add(name, { hardState, entries }, { level: levelOf(name), ...overrides });
+  for (const name of names)
+    cluster.add(name, { hardState, entries }, { level: versionOf(name), ...overrides });
   cluster.elect('A');
   return cluster;
 }
 
-const levelOf = (name: string): number => (name === name.toUpperCase() ? 2 : 1);
+const versionOf = (name: string): number => (name === name.toUpperCase() ? 2 : 1);
 
 /** A hears what the others read. */
 function greet(cluster: CoreCluster, names: string): void {
-  for (const name of names) cluster.input('A', { type: 'level', member: id(name), level: levelOf(name) });
+  for (const name of names) cluster.input('A', { type: 'level', member: id(name), level: versionOf(name) });
 }
 
-const levels = (cluster: CoreCluster): string =>
-  [...cluster.nodes].map(([name, { raft }]) => `${name}${levelInForce(raft)}`).join(' ');
+const clusterVersions = (cluster: CoreCluster): string =>
+  [...cluster.nodes].map(([name, { raft }]) => `${name}${versionInForce(raft)}`).join(' ');
 
 /** The messages to one server from now on. They do not arrive. */
 function intercept(cluster: CoreCluster, name: string): RaftMessage[] {
@@ -63,17 +69,17 @@ describe('the leader raises the level', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'B');
     cluster.tick(5);
-    expect(levels(cluster)).toBe('A1 B1 C1');
+    expect(clusterVersions(cluster)).toBe('A1 B1 C1');
     greet(cluster, 'C');
     cluster.tick(5);
-    expect(levels(cluster)).toBe('A2 B2 C2');
+    expect(clusterVersions(cluster)).toBe('A2 B2 C2');
   });
 
   it('not while a member reads less', () => {
     const cluster = clusterOf('ABc');
     greet(cluster, 'Bc');
     cluster.tick(100);
-    expect(levels(cluster)).toBe('A1 B1 c1');
+    expect(clusterVersions(cluster)).toBe('A1 B1 c1');
   });
 
   it('without a member that is gone, once that would have lost its place', () => {
@@ -81,15 +87,15 @@ describe('the leader raises the level', () => {
     greet(cluster, 'Bc');
     cluster.isolate('c');
     cluster.tick(25);
-    expect(levels(cluster)).toBe('A1 B1 c1');
+    expect(clusterVersions(cluster)).toBe('A1 B1 c1');
     cluster.tick(10);
-    expect(levels(cluster)).toBe('A2 B2 c1');
+    expect(clusterVersions(cluster)).toBe('A2 B2 c1');
   });
 
   it('at once where it is alone', () => {
     const cluster = clusterOf('A');
     cluster.tick(2);
-    expect(levels(cluster)).toBe('A2');
+    expect(clusterVersions(cluster)).toBe('A2');
   });
 
   it('by an entry that can still be replaced', () => {
@@ -97,11 +103,11 @@ describe('the leader raises the level', () => {
     cluster.isolate('A');
     greet(cluster, 'BC');
     cluster.tick(2, 'A');
-    expect(levels(cluster)).toBe('A2 B1 C1');
+    expect(clusterVersions(cluster)).toBe('A2 B1 C1');
     cluster.elect('B');
     cluster.heal();
     cluster.tick(10);
-    expect(levels(cluster)).toBe('A1 B1 C1');
+    expect(clusterVersions(cluster)).toBe('A1 B1 C1');
   });
 });
 
@@ -110,7 +116,8 @@ it('the driver may sleep over no tick at which the level rises', () => {
   const entries = logOf(configuration('AB', 'c'));
   const hardState = { term: 1, votedFor: null, commitIndex: 0 };
   const overrides = { replaceVoterTicks: 45, targetVoters: 2, electionTimeoutTicks: [20, 40] as const };
-  for (const name of 'ABc') cluster.add(name, { hardState, entries }, { level: levelOf(name), ...overrides });
+  for (const name of 'ABc')
+    cluster.add(name, { hardState, entries }, { level: versionOf(name), ...overrides });
   cluster.elect('A');
   greet(cluster, 'Bc');
   cluster.isolate('c');
@@ -121,7 +128,7 @@ it('the driver may sleep over no tick at which the level rises', () => {
     expect(step(sleeping, ticks)).toEqual([]);
     cluster.tick(1);
   }
-  expect(levels(cluster)).toBe('A2 B2 c1');
+  expect(clusterVersions(cluster)).toBe('A2 B2 c1');
 });
 
 describe('a server that reads less than the cluster’s level', () => {
@@ -164,7 +171,7 @@ describe('a server that reads less than the cluster’s level', () => {
     cluster.settle();
     const told = messages.filter(({ type }) => type !== 'heartbeat');
     expect(told).not.toHaveLength(0);
-    for (const message of told) expect(message).toMatchObject({ part: encodeNotice(2) });
+    for (const message of told) expect(message).toMatchObject({ part: encodeVersionOnlySnapshot(2) });
     cluster.heal();
     for (const message of told)
       expect(() => cluster.input('c', { type: 'message', message })).toThrow(NewerVersionError);
@@ -180,7 +187,7 @@ describe('a server that reads less than the cluster’s level', () => {
     cluster.heal();
     cluster.input('A', { type: 'level', member: id('c'), level: 2 });
     cluster.tick(10);
-    expect(levels(cluster)).toBe('A2 B2 c2');
+    expect(clusterVersions(cluster)).toBe('A2 B2 c2');
     expect(cluster.raft('c').appliedIndex).toBe(cluster.raft('A').appliedIndex);
   });
 
@@ -203,7 +210,7 @@ describe('a server that reads less than the cluster’s level', () => {
     expect(cluster.raft('A').configurations).toHaveLength(1);
     greet(cluster, 'X');
     cluster.tick(10);
-    expect(levels(cluster)).toBe('A2 X2');
+    expect(clusterVersions(cluster)).toBe('A2 X2');
   });
 });
 
@@ -245,10 +252,10 @@ it('an entry of unknown kind stops a server before it stores anything', () => {
   const append: AppendRequest = {
     ...{ type: 'appendRequest', from: id('A'), to: id('B'), term, commitIndex: 0 },
     ...{ prevIndex: log.lastIndex, prevTerm: log.lastTerm },
-    entries: [2, 3].map((level, at) => ({
+    entries: [2, 3].map((clusterVersion, at) => ({
       index: log.lastIndex + 1 + at,
       term,
-      payload: { kind: 'level', level },
+      payload: { kind: 'level', level: clusterVersion },
     })),
   };
   // The kind of the first of the two entries becomes one that this release does not know.
@@ -275,25 +282,25 @@ describe('the state machine', () => {
 
   it.each(UNKNOWN)('stops at an unknown %s on a later level', (_, unknown) => {
     const machine = new SessionMachine(new KeyValueMachine());
-    machine.raise(2, 1);
+    machine.upgrade(2, 1);
     expect(() => machine.apply(unknown, 1, 0)).toThrow(NewerVersionError);
   });
 
   it.each(UNKNOWN)('gets no unknown %s from a leader', (_, unknown) => {
-    expect(whyUnreadable(unknown, FIRST_LEVEL)).toMatch(/kind/);
-    expect(whyUnreadable(set, FIRST_LEVEL)).toBeNull();
+    expect(whyUnreadable(unknown, FIRST_CLUSTER_VERSION)).toMatch(/kind/);
+    expect(whyUnreadable(set, FIRST_CLUSTER_VERSION)).toBeNull();
   });
 
   it('keeps the level in its snapshot', () => {
     const machine = new SessionMachine(new KeyValueMachine());
     machine.apply(set, 1, 0);
     const first = machine.snapshot();
-    machine.raise(2, 1);
+    machine.upgrade(2, 1);
     const second = machine.snapshot();
     const { metadata } = { metadata: { index: 1 } } as never;
-    expect([first, second].map((data) => storedLevel({ snapshot: { metadata, data }, entries: [] }))).toEqual(
-      [1, 2],
-    );
+    expect(
+      [first, second].map((data) => storedVersion({ snapshot: { metadata, data }, entries: [] })),
+    ).toEqual([1, 2]);
     const values = new KeyValueMachine();
     const restored = new SessionMachine(values);
     restored.restore(second);
@@ -304,18 +311,18 @@ describe('the state machine', () => {
   it('has no time in a snapshot that could pass for a level', () => {
     const writer = new Writer();
     writer.integer(Number.MAX_SAFE_INTEGER);
-    expect(writer.finish()).not.toEqual(encodeNotice(2).subarray(0, 8));
+    expect(writer.finish()).not.toEqual(encodeVersionOnlySnapshot(2).subarray(0, 8));
   });
 });
 
 describe('a page that is older than what is stored', () => {
   const newer = { kind: 'newer-version', message: expect.stringMatching(/newer version.*Reload/) as string };
-  const raise = { index: 1, term: 1, payload: { kind: 'level', level: LEVEL + 1 } } as const;
+  const upgrade = { index: 1, term: 1, payload: { kind: 'level', level: CLUSTER_VERSION + 1 } } as const;
 
   it('starts no node, and says so', async () => {
     const storage = new MemoryStorage();
     const nothing = { hardState: null, snapshot: null, compactTo: null, truncateFrom: null };
-    await storage.write({ ...nothing, entries: [raise] });
+    await storage.write({ ...nothing, entries: [upgrade] });
     const { port1: links } = new MessageChannel();
     const identity = { clusterId: 'cluster-of-tests', memberId: id('A') };
     const started = NetworkedReplica.start({
@@ -331,7 +338,7 @@ describe('a page that is older than what is stored', () => {
   });
 
   it('does not call an entry of unknown kind damaged', () => {
-    const bytes = encodeEntries([raise]);
+    const bytes = encodeEntries([upgrade]);
     bytes[bytes.length - 2] = 99;
     expect(() => decodeRun({ first: 1, last: 1, bytes })).toThrow(expect.objectContaining(newer));
   });

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { LEVEL } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 
@@ -70,7 +70,7 @@ it('learners among many get few heartbeats, and keep their leader', () => {
     sent.splice(0).flatMap(({ type, to }) => (type === 'heartbeat' ? [nameOf(to)] : []));
   cluster.tick(60);
   const before = called();
-  for (const name of 'DEFGH') cluster.input('A', { type: 'level', member: id(name), level: LEVEL });
+  for (const name of 'DEFGH') cluster.input('A', { type: 'level', member: id(name), level: CLUSTER_VERSION });
   cluster.tick(60);
   const after = called();
   const count = (names: string[], name: string): number => names.filter((one) => one === name).length;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LEVEL } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
@@ -23,7 +23,7 @@ function write(cluster: CoreCluster, count: number): void {
   cluster.tick(1, 'A');
 }
 
-const partsRead = (effects: readonly Effect[]): number =>
+const chunksRead = (effects: readonly Effect[]): number =>
   effects.filter(({ type }) => type === 'sendPart').length;
 
 describe('a snapshot of more than one piece', () => {
@@ -35,7 +35,7 @@ describe('a snapshot of more than one piece', () => {
     const { raft, disk, effects } = cluster.node('A');
     expect(raft.snapshot).toEqual({ metadata: disk.snapshot?.metadata, data: null });
     expect(disk.snapshot?.data.length).toBeGreaterThan(4);
-    expect(partsRead(effects)).toBe(0);
+    expect(chunksRead(effects)).toBe(0);
     cluster.heal();
     const seen = record(cluster);
     cluster.tick(8, 'A');
@@ -45,8 +45,8 @@ describe('a snapshot of more than one piece', () => {
       // It was large there, too.
       expect(cluster.raft(name).snapshot?.data).toBeNull();
     }
-    expect(partsRead(effects)).toBe(ofType(seen, 'snapshotRequest').length);
-    expect(partsRead(effects)).toBeGreaterThan(6);
+    expect(chunksRead(effects)).toBe(ofType(seen, 'snapshotRequest').length);
+    expect(chunksRead(effects)).toBeGreaterThan(6);
   });
 
   it('the storage keeps a snapshot that a member is getting, until that has it', () => {
@@ -109,10 +109,10 @@ describe('a snapshot of more than one piece', () => {
     const { disk } = cluster.node('A');
     if (disk.snapshot === null) throw new Error('A has taken a snapshot');
     const { metadata } = disk.snapshot;
-    const stored = { ...disk, snapshot: { metadata, data: null }, snapshotLevel: LEVEL };
+    const stored = { ...disk, snapshot: { metadata, data: null }, snapshotVersion: CLUSTER_VERSION };
     const raft = createRaft(options('A', OPTIONS), stored);
     expect(raft.snapshot?.data).toBeNull();
-    expect(raft.levels).toEqual([{ index: metadata.index, level: LEVEL }]);
+    expect(raft.levels).toEqual([{ index: metadata.index, level: CLUSTER_VERSION }]);
     expect(step(raft, []).map(({ type }) => type)).not.toContain('restore');
   });
 });

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
-import { joinRefusal } from '../../../../src/core/raft/membership.ts';
+import { joinRejection } from '../../../../src/core/raft/membership.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
@@ -118,8 +118,8 @@ describe('a server for which the configuration has no room', () => {
 
   it('takes the place of a learner that goes away', () => {
     cluster = new CoreCluster();
-    const level = { index: 2, term: 1, payload: { kind: 'level', level: 2 } } as const;
-    const entries = [...logOf(configuration('AB', 'C')), level];
+    const clusterVersion = { index: 2, term: 1, payload: { kind: 'level', level: 2 } } as const;
+    const entries = [...logOf(configuration('AB', 'C')), clusterVersion];
     for (const name of 'ABC') cluster.add(name, { entries }, { ...LIMITS, targetVoters: 2, level: 2 });
     cluster.elect('A');
     link('B', 'A');
@@ -142,7 +142,7 @@ describe('a server for which the configuration has no room', () => {
     expect(seen.some((message) => message.type === 'joinRequest' && message.from === id('X'))).toBe(true);
     for (const message of seen) expect(message).not.toHaveProperty('after');
     expect(parentOf('X')).toBeNull();
-    expect(joinRefusal(cluster.raft('X'))).toContain('3 members, which is the most');
+    expect(joinRejection(cluster.raft('X'))).toContain('3 members, which is the most');
   });
 
   it('does not ask again and again for the same entries if answers come twice', () => {

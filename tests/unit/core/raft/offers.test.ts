@@ -1,19 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { OFFER_LEVEL } from '../../../../src/core/cluster-version.ts';
+import { OFFER_VERSION } from '../../../../src/core/cluster-version.ts';
 import type { Input } from '../../../../src/core/raft/interface.ts';
 import type { Configuration, Entry } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 
 /** A leads, and has committed its first entry. From then on, the test makes each write durable. */
-function led(members: Configuration = configuration('ABC'), level = OFFER_LEVEL): CoreCluster {
+function led(members: Configuration = configuration('ABC'), clusterVersion = OFFER_VERSION): CoreCluster {
   const cluster = new CoreCluster();
-  const entries: Entry[] = [...logOf(members), { index: 2, term: 1, payload: { kind: 'level', level } }];
+  const entries: Entry[] = [
+    ...logOf(members),
+    { index: 2, term: 1, payload: { kind: 'level', level: clusterVersion } },
+  ];
   const hardState = { term: 1, votedFor: null, commitIndex: 2 };
   const targetVoters = members.members.filter(({ kind }) => kind === 'voter').length;
   for (const { name } of members.members)
-    cluster.add(name, { hardState, entries }, { level, targetVoters, offersCommit: true });
-  for (const member of members.members) cluster.input('A', { type: 'level', member: member.id, level });
+    cluster.add(name, { hardState, entries }, { level: clusterVersion, targetVoters, offersCommit: true });
+  for (const member of members.members)
+    cluster.input('A', { type: 'level', member: member.id, level: clusterVersion });
   cluster.elect('A');
   cluster.autoPersist = false;
   return cluster;
@@ -111,7 +115,7 @@ describe('a leader makes no offer', () => {
   it.each([
     ['to one of five voters', led(configuration('ABCDE')), 'B'],
     ['to a learner', led(configuration('ABC', 'D')), 'D'],
-    ['in a cluster with an earlier release', led(configuration('ABC'), OFFER_LEVEL - 1), 'B'],
+    ['in a cluster with an earlier release', led(configuration('ABC'), OFFER_VERSION - 1), 'B'],
   ])('%s', (_, cluster, writer) => {
     write(cluster, writer);
     persist(cluster, 'A');

@@ -511,9 +511,9 @@ describe('cases that random schedules have found', () => {
     cluster.isLost = ({ type }) => type === 'forwardResponse' || type === 'appendRequest';
     const request = cluster.request('A', command(1));
     cluster.settle();
-    const refusal = { outcome: 'failed' as const, code: 'no-leader' as const, reason: 'not the leader' };
+    const rejection = { outcome: 'failed' as const, code: 'no-leader' as const, reason: 'not the leader' };
     const late = { type: 'forwardResponse' as const, from: id('B'), to: id('A'), term: 2, request };
-    cluster.input('A', { type: 'message', message: { ...late, attempt: 0, result: refusal } });
+    cluster.input('A', { type: 'message', message: { ...late, attempt: 0, result: rejection } });
     cluster.tick(3, 'A');
     cluster.input('A', { type: 'expire', request });
     expect(cluster.node('A').replies.get(request)).toMatchObject({ outcome: 'unknown' });
@@ -525,9 +525,9 @@ describe('cases that random schedules have found', () => {
     cluster.isLost = ({ type }) => type === 'forwardResponse' || type === 'appendRequest';
     const request = cluster.request('A', command(1));
     cluster.settle();
-    const refusal = { outcome: 'failed' as const, code: 'no-leader' as const, reason: 'not the leader' };
-    const answer = { type: 'forwardResponse' as const, from: id('B'), to: id('A'), term: 2, request };
-    cluster.input('A', { type: 'message', message: { ...answer, attempt: 1, result: refusal } });
+    const rejection = { outcome: 'failed' as const, code: 'no-leader' as const, reason: 'not the leader' };
+    const response = { type: 'forwardResponse' as const, from: id('B'), to: id('A'), term: 2, request };
+    cluster.input('A', { type: 'message', message: { ...response, attempt: 1, result: rejection } });
     cluster.input('A', { type: 'expire', request });
     expect(cluster.node('A').replies.get(request)).toMatchObject({ outcome: 'unknown' });
   });

@@ -357,9 +357,9 @@ describe('a leader', () => {
     expect(step(raft, [message({ type: 'appendResponse', from: C, to: A, term: 2, result })])).toEqual([
       { type: 'apply', entries, wanted: [3, 4] },
     ]);
-    const answers = [3, 4].map((index) => ({ index, value: bytes(index) }));
+    const responses = [3, 4].map((index) => ({ index, value: bytes(index) }));
     expect(
-      step(raft, [{ type: 'applied', index: 4, answers: answers.map((one) => ({ ...one, term: 2 })) }]),
+      step(raft, [{ type: 'applied', index: 4, answers: responses.map((one) => ({ ...one, term: 2 })) }]),
     ).toEqual([
       { type: 'reply', request: 10, result: { outcome: 'ok', index: 3, term: 2, value: bytes(3) } },
       { type: 'reply', request: 11, result: { outcome: 'ok', index: 4, term: 2, value: bytes(4) } },

@@ -108,18 +108,18 @@ describe('quorums', () => {
     fc.assert(
       fc.property(simple, fc.array(change, { maxLength: 4 }), (before, changes) => {
         const model = new Map(before.members.map((member) => [member.id, member.kind]));
-        let isRefused = changes.length === 0;
+        let isRejected = changes.length === 0;
         for (const { kind, id: member } of changes) {
           const present = model.get(member);
-          isRefused ||= kind === 'add-learner' ? present !== undefined : present === undefined;
-          isRefused ||=
+          isRejected ||= kind === 'add-learner' ? present !== undefined : present === undefined;
+          isRejected ||=
             (kind === 'promote' && present === 'voter') || (kind === 'demote' && present === 'learner');
           if (kind === 'remove') model.delete(member);
           else model.set(member, kind === 'promote' ? 'voter' : 'learner');
         }
-        isRefused ||= ![...model.values()].includes('voter');
+        isRejected ||= ![...model.values()].includes('voter');
         const changed = applyChanges(before, changes, []);
-        expect(changed.ok).toBe(!isRefused);
+        expect(changed.ok).toBe(!isRejected);
         if (!changed.ok) return;
         expect(new Map(changed.configuration.members.map((member) => [member.id, member.kind]))).toEqual(
           model,

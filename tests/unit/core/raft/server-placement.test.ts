@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
-import { joinRefusal } from '../../../../src/core/raft/membership.ts';
+import { joinRejection } from '../../../../src/core/raft/membership.ts';
 import type { ConfigurationChange } from '../../../../src/core/raft/message.ts';
 import { uneventfulTicks } from '../../../../src/core/raft/idle.ts';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
@@ -268,12 +268,12 @@ describe('a configuration with as many members as there can be', () => {
     cluster.add('Y');
     cluster.input('Y', { type: 'links', linked: [id('A')] });
     cluster.settle();
-    expect(joinRefusal(cluster.raft('Y'))).toBe(
+    expect(joinRejection(cluster.raft('Y'))).toBe(
       'The cluster has 100 members, which is the most that it can have, and none is away.',
     );
     cluster.tick(60);
     expect(cluster.raft('Y').leader).toBe(id('A'));
-    expect(joinRefusal(cluster.raft('Y'))).toBeNull();
+    expect(joinRejection(cluster.raft('Y'))).toBeNull();
   });
 });
 

@@ -8,7 +8,7 @@ import {
   type Instruction,
   type ValueInstruction,
 } from '../../../../src/core/kv/instruction.ts';
-import { FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { decodeSnapshotMetadata, encodeSnapshotMetadata } from '../../../../src/core/raft/entry-codec.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../../../src/core/raft/log-entry.ts';
@@ -132,7 +132,7 @@ describe('the registers of a member', () => {
     maxTransferBytes: 999,
     maxStateBytes: 300,
   };
-  const refusalOf = (registers: Registers, key: string, value: string | null): string | undefined => {
+  const rejectionOf = (registers: Registers, key: string, value: string | null): string | undefined => {
     const operation = { kind: 'write', key, value } as const;
     const [effect] = registers.step([{ type: 'request', request: 1, operation }]);
     return effect?.type === 'reply' && effect.result.outcome === 'failed' ? effect.result.reason : undefined;
@@ -140,22 +140,22 @@ describe('the registers of a member', () => {
 
   it('take no write that makes them larger than their limit', () => {
     const registers = new Registers(options, stored);
-    expect(refusalOf(registers, 'b', 'x'.repeat(71))).toContain('reached their limit of 300 bytes');
+    expect(rejectionOf(registers, 'b', 'x'.repeat(71))).toContain('reached their limit of 300 bytes');
     for (const [key, value] of [
       ['b', 'x'.repeat(70)],
       ['a', 'y'.repeat(100)],
       ['a', null],
     ] as const)
-      expect(refusalOf(new Registers(options, stored), key, value)).toBeUndefined();
+      expect(rejectionOf(new Registers(options, stored), key, value)).toBeUndefined();
   });
 
   it('take no write that needs more of a disk with hardly any room', () => {
     const registers = new Registers(options, stored);
     registers.step([{ type: 'disk', isShort: true }]);
-    expect(refusalOf(registers, 'b', 'x')).toContain('hardly any space left');
-    expect(refusalOf(registers, 'a', null)).toBeUndefined();
+    expect(rejectionOf(registers, 'b', 'x')).toContain('hardly any space left');
+    expect(rejectionOf(registers, 'a', null)).toBeUndefined();
     registers.step([{ type: 'disk', isShort: false }]);
-    expect(refusalOf(registers, 'b', 'x')).toBeUndefined();
+    expect(rejectionOf(registers, 'b', 'x')).toBeUndefined();
   });
 });
 
@@ -188,11 +188,11 @@ describe('the size of the key-value state', () => {
           const [before, growth] = [machine.bytes, machine.growthBy(envelope)];
           const keys = [...values.entries()].join();
           machine.apply(envelope, at + 1, 0);
-          const isRefused = [...values.entries()].join() === keys && machine.bytes === before;
-          if (!isRefused) expect(machine.bytes).toBe(before + growth);
+          const isRejected = [...values.entries()].join() === keys && machine.bytes === before;
+          if (!isRejected) expect(machine.bytes).toBe(before + growth);
         }
-        const [snapshot, copy] = [captured(values, FIRST_LEVEL), new KeyValueMachine()];
-        restore(copy, snapshot, FIRST_LEVEL);
+        const [snapshot, copy] = [captured(values, FIRST_CLUSTER_VERSION), new KeyValueMachine()];
+        restore(copy, snapshot, FIRST_CLUSTER_VERSION);
         expect(copy.bytes).toBe(values.bytes);
         expect(snapshot.length).toBeLessThanOrEqual(values.bytes + 8);
       }),
@@ -216,7 +216,7 @@ describe('the size of the key-value state', () => {
     fc.assert(
       fc.property(fc.array(fc.array(any, { minLength: 1, maxLength: 4 })), (transactions) => {
         const machine = new SessionMachine(new KeyValueMachine());
-        machine.raise(LEVEL, 0);
+        machine.upgrade(CLUSTER_VERSION, 0);
         machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1000 }), owner, 0);
         for (const [at, instructions] of transactions.entries()) {
           const envelope = encodeEnvelope({ kind: 'plain', command: encodeTransaction(instructions) });

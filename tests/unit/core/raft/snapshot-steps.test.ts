@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { encodeNotice, FIRST_LEVEL, LEVEL } from '../../../../src/core/cluster-version.ts';
+import {
+  encodeVersionOnlySnapshot,
+  FIRST_CLUSTER_VERSION,
+  CLUSTER_VERSION,
+} from '../../../../src/core/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { MAX_SNAPSHOT_BYTES, type SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
@@ -30,7 +34,7 @@ function metadataOf(index: number, data: Uint8Array = DATA): SnapshotMetadata {
 
 /** C, with ten entries of term 1. It has applied those up to `applied`. */
 function raftOf(applied: number, overrides: Partial<RaftOptions> = {}): Raft {
-  const raft = createRaft(options('C', { level: LEVEL, ...overrides }), {
+  const raft = createRaft(options('C', { level: CLUSTER_VERSION, ...overrides }), {
     hardState: { term: 2, votedFor: null, commitIndex: applied },
     snapshot: null,
     entries: logOf(configuration('ABC'), ...Array<number>(9).fill(1)),
@@ -178,7 +182,7 @@ describe('the sender of a snapshot', () => {
     });
     const progress = createProgress(1, 0);
     sender.offerSnapshot(raft, id('B'), progress);
-    const answer = (receivedBytes: number, index = 9): string[] => {
+    const respond = (receivedBytes: number, index = 9): string[] => {
       const envelope = { from: id('B'), to: raft.id, term: 2 };
       sender.advanceSnapshot(raft, progress, { type: 'snapshotResponse', ...envelope, index, receivedBytes });
       return effectsOf(raft);
@@ -187,7 +191,7 @@ describe('the sender of a snapshot', () => {
       sender.resumeSnapshot(raft, id('B'), progress);
       return effectsOf(raft);
     };
-    return { raft, progress, first: effectsOf(raft), answer, heartbeat };
+    return { raft, progress, first: effectsOf(raft), answer: respond, heartbeat };
   }
 
   it('keeps four parts in flight, and follows the receiver’s count in both directions', () => {
@@ -211,19 +215,19 @@ describe('the sender of a snapshot', () => {
     const large = { metadata: { ...metadataOf(9), bytes: 7 * 131_072 }, data: null };
     const raft = Object.assign(raftOf(9, { maxAppendBytes: MEBI }), { snapshot: large });
     const progress = createProgress(1, 0);
-    const answer = (parts: number, ticks: number): void => {
-      const message = { from: id('B'), to: raft.id, term: 2, index: 9, receivedBytes: parts * 131_072 };
+    const respond = (chunks: number, ticks: number): void => {
+      const message = { from: id('B'), to: raft.id, term: 2, index: 9, receivedBytes: chunks * 131_072 };
       sender.advanceSnapshot(Object.assign(raft, { ticks }), progress, {
         type: 'snapshotResponse',
         ...message,
       });
     };
     sender.offerSnapshot(raft, id('B'), progress);
-    answer(3, 50);
+    respond(3, 50);
     expect(progress.retryAtTick).toBe(retryTick(raft, 4 * 131_072));
-    answer(5, 100);
+    respond(5, 100);
     const expected = retryTick(raft, 2 * 131_072);
-    answer(5, 150);
+    respond(5, 150);
     expect(progress.retryAtTick).toBe(expected);
   });
 
@@ -259,47 +263,47 @@ describe('the sender of a snapshot', () => {
 
   it('tells an observer its route', () => {
     const [raft, route] = [raftOf(9), { leader: id('A'), depth: 1 }];
-    sender.sendPart(raft, id('F'), { metadata: metadataOf(9), data: DATA }, 0, 3, route as never);
+    sender.sendChunk(raft, id('F'), { metadata: metadataOf(9), data: DATA }, 0, 3, route as never);
     expect(raft.outbox).toMatchObject([{ message: { from: raft.id, to: id('F'), term: 2, route } }]);
   });
 });
 
 describe('the receiver of a snapshot', () => {
   const ENVELOPE = { type: 'snapshotRequest', from: id('A'), to: id('C'), term: 2 } as const;
-  function part(
+  function chunk(
     raft: Raft,
     from: number,
     to: number,
     metadata = metadataOf(15),
     data: Uint8Array = DATA,
   ): string[] {
-    receiver.receivePart(raft, { ...ENVELOPE, metadata, offset: from, part: data.subarray(from, to) });
+    receiver.receiveChunk(raft, { ...ENVELOPE, metadata, offset: from, part: data.subarray(from, to) });
     return effectsOf(raft);
   }
   const INSTALLED = ['restore', 'trace configuration', 'trace snapshot', 'accepted 15'];
 
   it('collects a small one in order, and starts over for another one', () => {
     const raft = raftOf(3, { pieceBytes: 20 });
-    const answers = [
-      part(raft, 0, 5),
-      part(raft, 0, 5),
-      part(raft, 9, 12),
-      part(raft, 5, 5),
-      part(raft, 5, 19),
+    const responses = [
+      chunk(raft, 0, 5),
+      chunk(raft, 0, 5),
+      chunk(raft, 9, 12),
+      chunk(raft, 5, 5),
+      chunk(raft, 5, 19),
     ];
-    expect(answers.flat()).toEqual([5, 5, 5, 5, 19].map((bytes) => `received ${bytes} of 15`));
-    expect(part(raft, 19, 20, metadataOf(16))).toEqual(['received 0 of 16']);
-    expect([part(raft, 0, 20), raft.incoming]).toEqual([INSTALLED, null]);
+    expect(responses.flat()).toEqual([5, 5, 5, 5, 19].map((bytes) => `received ${bytes} of 15`));
+    expect(chunk(raft, 19, 20, metadataOf(16))).toEqual(['received 0 of 16']);
+    expect([chunk(raft, 0, 20), raft.incoming]).toEqual([INSTALLED, null]);
   });
 
   it('replaces everything that the log stood for', () => {
-    const data = Uint8Array.of(...encodeNotice(3), 1);
+    const data = Uint8Array.of(...encodeVersionOnlySnapshot(3), 1);
     const metadata = { ...metadataOf(15, data), configurationIndex: 12 };
     const raft = Object.assign(raftOf(3), {
       ...{ removed: true, compactTo: 2, deliveredBytes: 9, logTimeMs: 5, snapshotUnderWay: metadataOf(3) },
       writes: [{ sequence: 1, lastIndex: 10 }],
     });
-    receiver.receivePart(raft, { ...ENVELOPE, metadata, offset: 0, part: data });
+    receiver.receiveChunk(raft, { ...ENVELOPE, metadata, offset: 0, part: data });
     expect(raft).toMatchObject({
       ...{
         commitIndex: 15,
@@ -335,7 +339,7 @@ describe('the receiver of a snapshot', () => {
       logTimeMs: 900,
       levels: [{ index: 2, level: 2 }],
     });
-    part(raft, 0, 20, { ...metadataOf(15), configuration: configuration('ABD') });
+    chunk(raft, 0, 20, { ...metadataOf(15), configuration: configuration('ABD') });
     expect(raft).toMatchObject({ removed: true, logTimeMs: 900, levels: [] });
   });
 
@@ -345,20 +349,26 @@ describe('the receiver of a snapshot', () => {
     ['an entry of its log', { index: 7, term: 1 }, 7],
   ])('needs none that ends at %s', (_, end, commitIndex) => {
     const raft = raftOf(3);
-    part(raft, 0, 5);
-    expect(part(raft, 0, 5, { ...metadataOf(1), ...end })).toEqual([`accepted ${commitIndex}`]);
+    chunk(raft, 0, 5);
+    expect(chunk(raft, 0, 5, { ...metadataOf(1), ...end })).toEqual([`accepted ${commitIndex}`]);
     expect(raft).toMatchObject({ commitIndex, incoming: null, snapshot: null });
   });
 
   it('rejects one that is too large, corrupt, too new, or only a notice of a level that it reads', () => {
     const raft = raftOf(3, { level: 3 });
     const sized = (bytes: number) => ({ ...metadataOf(15), bytes });
-    expect(part(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES))).toEqual(['received 5 of 15']);
-    expect(part(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES + 1))).toEqual([expect.stringContaining('too large')]);
+    expect(chunk(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES))).toEqual(['received 5 of 15']);
+    expect(chunk(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES + 1))).toEqual([expect.stringContaining('too large')]);
     for (const metadata of [sized(19), { ...metadataOf(15), checksum: 1 }])
-      expect(part(raft, 0, 20, metadata)).toEqual([expect.stringContaining('checksum'), 'received 0 of 15']);
-    const notice = (level: number) =>
-      part(raft, 0, 20, metadataOf(15, encodeNotice(level)), encodeNotice(level));
+      expect(chunk(raft, 0, 20, metadata)).toEqual([expect.stringContaining('checksum'), 'received 0 of 15']);
+    const notice = (clusterVersion: number) =>
+      chunk(
+        raft,
+        0,
+        20,
+        metadataOf(15, encodeVersionOnlySnapshot(clusterVersion)),
+        encodeVersionOnlySnapshot(clusterVersion),
+      );
     expect(notice(3)).toEqual([expect.stringContaining('reads the level')]);
     expect(() => notice(4)).toThrow('newer version');
     expect(raft.snapshot).toBeNull();
@@ -367,10 +377,10 @@ describe('the receiver of a snapshot', () => {
   it('acknowledges staged bytes once, and only those of the snapshot that it expects', () => {
     const raft = raftOf(3, { pieceBytes: 19 });
     const staged = (bytes: number, index = 15): string[] => {
-      receiver.handlePartStaged(raft, metadataOf(index), bytes);
+      receiver.handleChunkStaged(raft, metadataOf(index), bytes);
       return effectsOf(raft);
     };
-    expect([staged(5), part(raft, 0, 9), part(raft, 9, 9)]).toEqual([
+    expect([staged(5), chunk(raft, 0, 9), chunk(raft, 9, 9)]).toEqual([
       [],
       ['stagePart'],
       ['received 0 of 15'],
@@ -382,15 +392,15 @@ describe('the receiver of a snapshot', () => {
       [],
       [],
     ]);
-    part(raft, 9, 20);
+    chunk(raft, 9, 20);
     raft.leader = null;
     expect(staged(20)).toEqual(['loadState']);
   });
 
   it('gives up a corrupt staged one silently if it knows no leader', () => {
     const [raft, metadata] = [raftOf(3, { pieceBytes: 4 }), { ...metadataOf(15), checksum: 1 }];
-    part(raft, 0, 20, metadata);
-    receiver.handlePartStaged(Object.assign(raft, { leader: null }), metadata, 20);
+    chunk(raft, 0, 20, metadata);
+    receiver.handleChunkStaged(Object.assign(raft, { leader: null }), metadata, 20);
     expect([raft.incoming, effectsOf(raft)]).toEqual([null, []]);
   });
 
@@ -402,14 +412,14 @@ describe('the receiver of a snapshot', () => {
     ['ignores it if it is of another snapshot', 16, {}, []],
   ])('with a loaded state %s', (_, index, state, expected) => {
     const raft = raftOf(3, { pieceBytes: 4 });
-    part(raft, 0, 20);
-    receiver.handleStateLoaded(Object.assign(raft, state), metadataOf(index), FIRST_LEVEL);
+    chunk(raft, 0, 20);
+    receiver.handleStateLoaded(Object.assign(raft, state), metadataOf(index), FIRST_CLUSTER_VERSION);
     expect([effectsOf(raft), raft.incoming === null]).toEqual([expected, index === 15]);
   });
 
   it('forgets a transfer exactly when its entries are committed', () => {
     const raft = raftOf(3);
-    part(raft, 0, 5);
+    chunk(raft, 0, 5);
     const isKept = [14, 15].map((commitIndex) => {
       receiver.forgetCovered(Object.assign(raft, { commitIndex }));
       return raft.incoming !== null;

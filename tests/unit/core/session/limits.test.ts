@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../../src/core/kv/transaction.ts';
-import { LEVEL } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
 import {
   decodeReply,
   encodeEnvelope,
@@ -11,9 +11,9 @@ import {
 import { MAX_REPLIES } from '../../../../src/core/session/machine.ts';
 import { createState } from '../../../../src/node/replica.ts';
 
-function rig(level = LEVEL) {
+function rig(clusterVersion = CLUSTER_VERSION) {
   const { machine, values } = createState();
-  machine.raise(level, 1);
+  machine.upgrade(clusterVersion, 1);
   let index = 1;
   const apply = (envelope: Envelope, timeMs = 0): Reply => {
     index += 1;
@@ -90,8 +90,8 @@ describe('a session', () => {
   it('keeps a long reply until the cluster reaches level 4, as earlier releases do', () => {
     const { machine, open, run } = rig(2);
     const session = open();
-    const lengthAt = (level: number): unknown => {
-      if (level > machine.level) machine.raise(level, 10 * level);
+    const lengthAt = (clusterVersion: number): unknown => {
+      if (clusterVersion > machine.clusterVersion) machine.upgrade(clusterVersion, 10 * clusterVersion);
       const reply = run(session, 1, 1, { op: 'ASSERT', key: 'k', val: 'e'.repeat(1000) });
       const result = reply.kind === 'done' ? decodeResult(reply.value) : {};
       return 'expected' in result && String(result.expected).length;

@@ -5,16 +5,16 @@ import { decodeResult } from '../../../../src/core/kv/transaction.ts';
 import { encodeInSession } from '../../../../src/core/session/client.ts';
 import { decodeReply, encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
-import { PiecewiseRestoring } from '../../../../src/core/session/restoring.ts';
+import { ChunkedRestoring } from '../../../../src/core/session/restoring.ts';
 import { createState } from '../../../../src/node/replica.ts';
 
 describe('the stored reply to a failed condition', () => {
   it.each([
     [3, 20_000],
     [4, 61],
-  ])('on level %i has %i characters of each value', (level, length) => {
+  ])('on level %i has %i characters of each value', (clusterVersion, length) => {
     const { machine } = createState();
-    machine.raise(level, 1);
+    machine.upgrade(clusterVersion, 1);
     machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1000 }), 2, 0);
     const command = encodeInSession(
       { id: 2, sequence: 1, lowestPending: 1 },
@@ -41,7 +41,7 @@ it.each(['start', 'end'])(
   (part) => {
     const data = encoded((writer) => writer.bytes(new Uint8Array(100_000)));
     let [offered, restored] = [0, 0];
-    const restoring = new PiecewiseRestoring((start) => {
+    const restoring = new ChunkedRestoring((start) => {
       offered += start.rest.length;
       if (part === 'start') restored = start.skipBytes(data.length);
       return {

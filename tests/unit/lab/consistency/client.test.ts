@@ -28,7 +28,7 @@ class FakeCluster implements ClusterPort {
   readonly store = new Map<string, string>();
   readonly calls: string[] = [];
   readonly rules = new Set<string>();
-  readonly #answers = new Map<string, unknown>();
+  readonly #responses = new Map<string, unknown>();
   #sessions = 0;
 
   constructor(
@@ -56,8 +56,8 @@ class FakeCluster implements ClusterPort {
     if (method === 'abd.put')
       return this.#apply([{ op: 'SET', key: String(first), val: second as string | null }]);
     const place = JSON.stringify((second as { session?: unknown }).session);
-    if (!this.#answers.has(place)) this.#answers.set(place, this.#apply(first as Instruction[]));
-    return this.#answers.get(place);
+    if (!this.#responses.has(place)) this.#responses.set(place, this.#apply(first as Instruction[]));
+    return this.#responses.get(place);
   }
 
   #apply(instructions: readonly Instruction[]): unknown {
@@ -112,24 +112,24 @@ function clientOf(
 }
 
 /** Answers so to the first calls of the method, although a good node has done what was asked. */
-function lateBug(method: string, ...answers: (Failure | null)[]): { bug: Bug; cluster: () => FakeCluster } {
-  const left = [...answers];
+function lateBug(method: string, ...responses: (Failure | null)[]): { bug: Bug; cluster: () => FakeCluster } {
+  const left = [...responses];
   const inner = new FakeCluster();
   const bug: Bug = (member, called, args) => {
     if (called !== method) return inner.call(member, called, args);
-    const answer = left.shift() ?? null;
+    const response = left.shift() ?? null;
     const done = inner.call(member, called, args);
-    return answer === null ? done : done.then(() => answer);
+    return response === null ? done : done.then(() => response);
   };
   return { bug, cluster: () => inner };
 }
 
 describe('a client', () => {
   it('asks elsewhere what did not happen, and says what became of it in the end', async () => {
-    let refusals = 3;
+    let rejections = 3;
     const fake = new FakeCluster((_, method) => {
-      if (method !== 'abd.put' || refusals === 0) return undefined;
-      refusals -= 1;
+      if (method !== 'abd.put' || rejections === 0) return undefined;
+      rejections -= 1;
       return failed;
     });
     const history: HistoryEvent[] = [];
@@ -248,8 +248,8 @@ function lostWrites(): Bug {
 }
 
 describe('a member that is to be removed', () => {
-  async function removed(...answers: unknown[]): Promise<unknown> {
-    const bug: Bug = (_, method) => (method === 'raft.removeMember' ? answers.shift() : undefined);
+  async function removed(...responses: unknown[]): Promise<unknown> {
+    const bug: Bug = (_, method) => (method === 'raft.removeMember' ? responses.shift() : undefined);
     const run = new TestRun(
       { algorithm: 'raft', seed: 1, durationMs: 1000, faults: [] },
       {
@@ -260,11 +260,11 @@ describe('a member that is to be removed', () => {
     await run.settle(3);
     return run.removeMember('C');
   }
-  const refused = { outcome: 'failed', code: 'change-refused', reason: 'another change is under way' };
+  const rejected = { outcome: 'failed', code: 'change-refused', reason: 'another change is under way' };
   const done = { outcome: 'ok', index: 1, term: 1 };
 
   it('waits for changes that are under way', async () => {
-    expect(await removed(refused, refused, done)).toEqual(done);
+    expect(await removed(rejected, rejected, done)).toEqual(done);
   });
 
   it('waits for nothing else, since what is uncertain may have been done', async () => {

@@ -10,23 +10,23 @@ type Ask = Parameters<typeof readAllStates>[0];
 /** A node with these states, which change after each piece. */
 function nodeWith(states: Map<string, string>) {
   const captured = new CapturedStates(new ManualClock());
-  const pieces: number[] = [];
+  const chunks: number[] = [];
   const node = {
     captureStates: () => {
       const machine = machineWith(states);
       const capture = captured.add(machine.entries());
       const first = captured.page(capture, 0);
       for (const key of states.keys()) setIn(machine, key, null);
-      pieces.push(first.texts.length / 2);
+      chunks.push(first.texts.length / 2);
       return Promise.resolve({ capture, first, commitIndex: 7, lastIndex: 8 });
     },
     capturedStates: (capture: number, from: number) => {
       const page = captured.page(capture, from);
-      pieces.push(page.texts.length / 2);
+      chunks.push(page.texts.length / 2);
       return Promise.resolve(page);
     },
   } as unknown as Parameters<Parameters<Ask>[0]>[0] & LabNodeApi;
-  return { pieces, ask: ((call) => call(node)) as Ask };
+  return { pieces: chunks, ask: ((call) => call(node)) as Ask };
 }
 
 it('reads many keys in pieces, all of one moment', async () => {

@@ -16,7 +16,7 @@ async function runUntil(controller: SimulatedController, holds: () => boolean): 
   }
 }
 
-async function answerOf<T>(controller: SimulatedController, call: Promise<T>): Promise<T> {
+async function responseOf<T>(controller: SimulatedController, call: Promise<T>): Promise<T> {
   let isDone = false;
   void call.finally(() => (isDone = true));
   await runUntil(controller, () => isDone);
@@ -121,11 +121,11 @@ describe('free play', () => {
     const controller = await elected(nodes);
     for (const algorithm of ['raft', 'abd'] as const) {
       await controller.perform({ do: 'seat', name: 'A' });
-      expect(await answerOf(controller, controller.api[algorithm].put('x', algorithm))).toMatchObject({
+      expect(await responseOf(controller, controller.api[algorithm].put('x', algorithm))).toMatchObject({
         outcome: 'ok',
       });
       await controller.perform({ do: 'seat', name: 'C' });
-      expect(await answerOf(controller, controller.api[algorithm].get('x'))).toEqual({
+      expect(await responseOf(controller, controller.api[algorithm].get('x'))).toEqual({
         outcome: 'ok',
         value: algorithm,
       });

@@ -24,7 +24,7 @@ it.each([
       others: () => [],
       send: () => true,
       onChange: () => undefined,
-      onRefused: (reason) => {
+      onRejected: (reason) => {
         throw new Error(reason);
       },
     });
@@ -53,7 +53,7 @@ it.each([
       others: () => others,
       send: (page) => (asked.at(-1)?.push(page) ?? 0) > 0,
       onChange: () => undefined,
-      onRefused: () => undefined,
+      onRejected: () => undefined,
     });
     live.setWatching(true);
     while (asked.length < expected.length) {

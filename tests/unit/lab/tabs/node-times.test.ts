@@ -40,17 +40,17 @@ function watch(nodes: readonly SleepyNode[], lengthMs: number, watching: Watchin
   for (let now = 0; now < lengthMs; now += PERIOD_MS) {
     if (isAsleep(sleeps, now)) continue;
     for (const node of nodes) {
-      const answersAt = now + nextFraction(random) * 3;
-      const heardAt = answersAt + nextFraction(random) * 3;
-      if (isAsleep(node.sleeps, answersAt)) continue;
+      const respondsAt = now + nextFraction(random) * 3;
+      const heardAt = respondsAt + nextFraction(random) * 3;
+      if (isAsleep(node.sleeps, respondsAt)) continue;
       const all = left.get(node.name) ?? [];
-      const own = all.splice(0, all.findLastIndex((event) => trulyOf(event) <= answersAt) + 1);
-      const answer = {
+      const own = all.splice(0, all.findLastIndex((event) => trulyOf(event) <= respondsAt) + 1);
+      const response = {
         askedAt: isOld ? null : pageTime(now),
         heardAt: pageTime(heardAt),
-        now: isOld ? null : ownTime(node, answersAt),
+        now: isOld ? null : ownTime(node, respondsAt),
       };
-      for (const [at, event] of times.take(id(node.name), own, answer).entries()) {
+      for (const [at, event] of times.take(id(node.name), own, response).entries()) {
         const truly = trulyOf(own[at] ?? event);
         shown.push({ event, truly, errorMs: event.time - START_MS - truly - aheadAt(truly) });
       }

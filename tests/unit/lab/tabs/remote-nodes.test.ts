@@ -166,8 +166,8 @@ describe('nodes of other tabs', () => {
   it('an action is done when its tab says so, or says why not', async () => {
     const { nodes } = rig();
     const [pausing, campaigning] = [outcome(nodes.act(B, 'pause')), outcome(nodes.act(B, 'campaign'))];
-    nodes.onAnswer({ type: 'answer', token: 1, answer: null, problem: null });
-    nodes.onAnswer({ type: 'answer', token: 2, answer: null, problem: 'Only a voter can be elected.' });
+    nodes.onResponse({ type: 'answer', token: 1, answer: null, problem: null });
+    nodes.onResponse({ type: 'answer', token: 2, answer: null, problem: 'Only a voter can be elected.' });
     expect([await pausing, await campaigning]).toEqual(['done', 'Only a voter can be elected.']);
   });
 
@@ -199,8 +199,8 @@ describe('nodes of other tabs', () => {
     await nodes.onCall('page-B', { type: 'call', token: 8, method: 'node.campaign', args: [] });
     // What has changed then is told to all.
     expect(called).toEqual(['node.pause', 'refresh', 'node.campaign', 'refresh']);
-    const answers = sent.map(([, message]) => message).filter(({ type }) => type === 'answer');
-    expect(answers).toEqual([
+    const responses = sent.map(([, message]) => message).filter(({ type }) => type === 'answer');
+    expect(responses).toEqual([
       { type: 'answer', token: 7, answer: null, problem: null },
       { type: 'answer', token: 8, answer: null, problem: 'Only a voter can be elected.' },
     ]);
@@ -209,7 +209,7 @@ describe('nodes of other tabs', () => {
   it('an operation that was never sent did not happen; one whose connection ended may have', async () => {
     const { nodes, connected } = rig();
     const there = nodes.call(B, 'raft.get', ['k', {}], 1000);
-    nodes.onAnswer({ type: 'answer', token: 1, answer: { outcome: 'ok', value: 'v' }, problem: null });
+    nodes.onResponse({ type: 'answer', token: 1, answer: { outcome: 'ok', value: 'v' }, problem: null });
     expect(await there).toEqual({ kind: 'answered', answer: { outcome: 'ok', value: 'v' } });
     const ended = nodes.call(B, 'abd.put', ['k', 'v', {}], 1000);
     connected.clear();

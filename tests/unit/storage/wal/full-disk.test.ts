@@ -38,7 +38,7 @@ describe('a log on a full disk', () => {
     const files = filesOn(disk);
     const calls: string[] = [];
     const storage = openLogStorage(files, options, {
-      makeRoom: () => {
+      freeSpace: () => {
         calls.push('room');
         disk.freeBytes += 10_000;
         return Promise.resolve();
@@ -56,7 +56,7 @@ describe('a log on a full disk', () => {
     const disk = { freeBytes: 400 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options, {
-      makeRoom: async () => {
+      freeSpace: async () => {
         // Long enough for the second write, if it did not wait.
         for (let tasks = 0; tasks < 10; tasks += 1) await new Promise((resolve) => setTimeout(resolve));
         disk.freeBytes += 10_000;

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { concatenate } from '../../../../src/core/bytes.ts';
 import type { MemberId } from '../../../../src/core/ids.ts';
 import type { StoredRegisters } from '../../../../src/core/abd/register.ts';
-import { encodeHead, LOG_VERSION, PIECES_VERSION } from '../../../../src/storage/wal/format.ts';
+import { encodeHead, LOG_VERSION, CHUNKED_FORMAT_VERSION } from '../../../../src/storage/wal/format.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { Log, type LogOptions } from '../../../../src/storage/wal/log.ts';
 import type { StoredState, WriteBatch } from '../../../../src/storage/storage.ts';
@@ -164,7 +164,7 @@ describe('a log that belongs to another member or version', () => {
     encodeHead({ version: LOG_VERSION, generation: 1, identity, ...changes });
 
   it.each([
-    ['a newer version', { version: PIECES_VERSION + 1 }, 'newer-version'],
+    ['a newer version', { version: CHUNKED_FORMAT_VERSION + 1 }, 'newer-version'],
     ['an older version', { version: LOG_VERSION - 1 }, 'older-version'],
     ['another member', { identity: { ...identity, memberId: 'member-B00000000' } }, 'corrupt'],
     ['another cluster', { identity: { ...identity, clusterId: 'another' } }, 'corrupt'],
@@ -281,23 +281,23 @@ describe('a log in a process that dies', () => {
 });
 
 describe('a log with snapshots in pieces', () => {
-  const piece = (letter: string): Uint8Array => new Uint8Array(300).fill(letter.charCodeAt(0));
+  const chunk = (letter: string): Uint8Array => new Uint8Array(300).fill(letter.charCodeAt(0));
 
   /** Stages a piece for each letter. */
   const staged =
     (index: number, letters: string) =>
     (log: Log): void => {
-      Array.from(letters).forEach((letter, at) => log.stage(index, at * 300, piece(letter), letter));
+      Array.from(letters).forEach((letter, at) => log.stage(index, at * 300, chunk(letter), letter));
     };
   const named =
     (index: number, letters: string, changes: Partial<WriteBatch> = {}) =>
     (log: Log): void => {
-      const data = concatenate(Array.from(letters, piece));
+      const data = concatenate(Array.from(letters, chunk));
       const metadata = { ...snapshotAt(index).metadata, bytes: data.length, checksum: crc32(data) };
       log.append(batch({ snapshot: { metadata, data: null }, ...changes }));
     };
   const one = (letter: string, index: number, at: number) => (log: Log) => {
-    log.stage(index, at * 300, piece(letter), letter);
+    log.stage(index, at * 300, chunk(letter), letter);
   };
 
   /** The index of the snapshot, and its letters. */
