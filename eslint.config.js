@@ -5,15 +5,13 @@ import { textsApart } from './scripts/texts-apart.mjs';
 export default tseslint.config(
   {
     ignores: [
-      ...[
-        'dist/',
-        'lib/',
-        '**/node_modules/',
-        'examples/*/dist/',
-        'types/',
-        'test-results/',
-        'playwright-report/',
-      ],
+      'dist/',
+      'lib/',
+      '**/node_modules/',
+      'examples/*/dist/',
+      'types/',
+      'test-results/',
+      'playwright-report/',
       'tests/fixtures/*/node.js',
     ],
   },

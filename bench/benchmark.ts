@@ -74,7 +74,10 @@ export function rowOf(benchmark: string, { figure, unit, values, baseline, targe
   const below = baseline === undefined ? undefined : { what: baseline.what, ...spreadOf(baseline.values) };
   const ratio = below === undefined ? undefined : spread.value / below.value;
   return {
-    ...{ benchmark, figure, unit, ...spread },
+    benchmark,
+    figure,
+    unit,
+    ...spread,
     ...(below === undefined ? {} : { baseline: below }),
     ...(ratio === undefined ? {} : { ratio }),
     ...(target === undefined ? {} : judge(target, unit, target.of === 'value' ? spread.value : ratio)),

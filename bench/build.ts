@@ -16,7 +16,9 @@ export type BenchPage = 'baseline' | 'app';
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
   await build({
-    ...{ root: join(HERE, page), configFile: false, logLevel: 'error' },
+    root: join(HERE, page),
+    configFile: false,
+    logLevel: 'error',
     resolve: { alias: { '../../src/cluster/index.ts': join(root, LIBRARY_ENTRY) } },
     // An earlier library may lack calls that only other benchmarks use.
     build: {
@@ -32,9 +34,12 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 /** Builds the script that a page runs during a measurement, and returns its text. */
 export async function buildLoad(): Promise<string> {
   const built = await build({
-    ...{ root: join(HERE, 'load'), configFile: false, logLevel: 'error' },
+    root: join(HERE, 'load'),
+    configFile: false,
+    logLevel: 'error',
     build: {
-      ...{ write: false, target: 'es2022' },
+      write: false,
+      target: 'es2022',
       lib: { entry: 'page.ts', formats: ['iife'], name: 'benchScript' },
     },
   });

@@ -20,7 +20,9 @@ export const catchUp: Benchmark = {
       context.tell(`${bytes / 1e6} MB of state`);
       await cluster.run(await cluster.leader(), {
         ...load(context, 'put', IN_FLIGHT, VALUE_BYTES),
-        ...{ durationMs: null, count: keys, keys },
+        durationMs: null,
+        count: keys,
+        keys,
       });
       const { baselines, values } = await interleave(
         { ...context, runs: Math.min(context.runs, RUNS) },
@@ -29,7 +31,9 @@ export const catchUp: Benchmark = {
       );
       return [
         rowOf('catch-up', {
-          ...{ figure: 'until it votes', unit: 'ms', values },
+          figure: 'until it votes',
+          unit: 'ms',
+          values,
           baseline: { what: 'the same bytes through a channel', values: baselines.map(({ p50 }) => p50) },
           target: { bound: 'at most', limit: 2 },
         }),

@@ -49,7 +49,8 @@ async function meetings(
   const { length: lost } = results.filter(({ longestOutageMs }) => longestOutageMs > LOST_MS);
   return [
     rowOf('churn', {
-      ...{ figure: `${name}: time in which those present cannot write`, unit: '%' },
+      figure: `${name}: time in which those present cannot write`,
+      unit: '%',
       values: [(100 * outageMs) / (count * durationMs)],
       target: { bound: 'at most', limit: 0.1, of: 'value' },
     }),
@@ -81,7 +82,9 @@ async function pauseAfterLeader({ testbed, isQuick, checkInterrupt }: BenchConte
     closed.push(await measure((leader) => leader.close()));
   }
   return rowOf('churn', {
-    ...{ figure: 'the pause after the leader’s tab closes', unit: 'ms', values: closed },
+    figure: 'the pause after the leader’s tab closes',
+    unit: 'ms',
+    values: closed,
     baseline: { what: 'after it is killed', values: killed },
     target: { bound: 'at most', limit: 0.2 },
   });

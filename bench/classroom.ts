@@ -153,22 +153,28 @@ function rowsOf(
   const row = (figure: string, measured: Omit<Measured, 'figure'>): Row =>
     rowOf('classroom', { figure: `${tabs} tabs: ${figure}`, ...measured });
   const written = (values: readonly number[], before: readonly number[]): Omit<Measured, 'figure'> => ({
-    ...{ unit: 'ms', values, baseline: { what: `with ${smallest.tabs} tabs`, values: before } },
+    unit: 'ms',
+    values,
+    baseline: { what: `with ${smallest.tabs} tabs`, values: before },
     target: { bound: 'at most', limit: 1.5 },
   });
   return [
     row('until a new one is ready', {
-      ...{ unit: 'ms', values: newest.map(({ readyMs }) => readyMs) },
+      unit: 'ms',
+      values: newest.map(({ readyMs }) => readyMs),
       baseline: { what: 'the fourth', values: fourth.map(({ readyMs }) => readyMs) },
     }),
     row('CPU time of the others for it', {
-      ...{ unit: 'ms', values: newest.map(({ othersMs }) => othersMs) },
+      unit: 'ms',
+      values: newest.map(({ othersMs }) => othersMs),
       baseline: { what: 'for the fourth', values: fourth.map(({ othersMs }) => othersMs) },
       target: { bound: 'at most', limit: 2 },
     }),
     row('links a tab', { unit: 'links', values: links }),
     row('leader changes', {
-      ...{ unit: 'changes', values: [elections], target: { bound: 'at most', limit: 0, of: 'value' } },
+      unit: 'changes',
+      values: [elections],
+      target: { bound: 'at most', limit: 0, of: 'value' },
     }),
     row('a write at the leader, p50', written(shownMs, smallest.shownMs)),
     row('hidden, a write at the leader, p50', written(hiddenMs, smallest.hiddenMs)),

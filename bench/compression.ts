@@ -41,7 +41,9 @@ async function measure(context: BenchContext, tabs: AppTabs, size: number): Prom
   );
   const row = (figure: string, unit: string, of: (written: Written) => number): Row =>
     rowOf('compression', {
-      ...{ figure: `${size} KiB: ${figure}`, unit, values: values.map(of) },
+      figure: `${size} KiB: ${figure}`,
+      unit,
+      values: values.map(of),
       baseline: { what: 'cannot be compressed', values: baselines.map(of) },
     });
   return [

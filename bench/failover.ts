@@ -43,7 +43,8 @@ new leader from the last message of the old one. These moments differ, so a sing
       const step = steps.reduce((sum, ms) => sum + ms, 0) / steps.length;
       return [
         rowOf('failover', {
-          ...{ figure: 'without a commit', unit: 'ms' },
+          figure: 'without a commit',
+          unit: 'ms',
           values: failovers.map(({ gap }) => gap),
           baseline: {
             what: `election timeout + ${what}`,
@@ -51,7 +52,8 @@ new leader from the last message of the old one. These moments differ, so a sing
           },
         }),
         rowOf('failover', {
-          ...{ figure: 'from the timeout to the commit', unit: 'ms' },
+          figure: 'from the timeout to the commit',
+          unit: 'ms',
           values: failovers.map(({ gap, drawn }) => gap - drawn),
           baseline: { what, values: steps },
         }),

@@ -20,7 +20,9 @@ export const form: Benchmark = {
     );
     return [
       rowOf('form', {
-        ...{ figure: 'until ready', unit: 'ms', values },
+        figure: 'until ready',
+        unit: 'ms',
+        values,
         baseline: { what: 'page load + channel set-up', values: baselines },
       }),
     ];

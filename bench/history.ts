@@ -54,7 +54,8 @@ export function* drawHistory(shape: Load & { operations: number; seed: number })
         key: `k${nextInteger(random, 1, shape.keys)}`,
         value: isRead ? null : `v${called}`,
         isUnknown: !isRead && nextFraction(random) < shape.unknown,
-        ...{ hasHappened: false, seen: null },
+        hasHappened: false,
+        seen: null,
       };
       pending.set(client, next);
       yield event('invoke', next, next.value);

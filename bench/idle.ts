@@ -63,12 +63,16 @@ function rowsOf(what: string, shares: readonly Share[], bare?: readonly Share[])
       : { baseline: { what: 'behind a bare animation', values: bare.map((share) => share[part]) } };
   return [
     rowOf('idle', {
-      ...{ figure: `${what}: renderer`, unit, values: shares.map(({ renderers }) => renderers) },
+      figure: `${what}: renderer`,
+      unit,
+      values: shares.map(({ renderers }) => renderers),
       ...baselineOf('renderers'),
       target: { bound: 'at most', limit: 2, of: 'value' },
     }),
     rowOf('idle', {
-      ...{ figure: `${what}: whole browser`, unit, values: shares.map(({ all }) => all) },
+      figure: `${what}: whole browser`,
+      unit,
+      values: shares.map(({ all }) => all),
       ...baselineOf('all'),
     }),
   ];

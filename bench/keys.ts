@@ -52,7 +52,9 @@ function rowsOf(size: number, machines: readonly MachineCosts[], maps: readonly 
   const row = (figure: string, count: number, cost: keyof MachineCosts, baseline?: keyof Costs): Row => {
     const each = (ms: number): number => (1000 * ms) / count;
     return rowOf('keys', {
-      ...{ figure: `${figure} ${among}`, unit: 'µs', values: machines.map((one) => each(one[cost])) },
+      figure: `${figure} ${among}`,
+      unit: 'µs',
+      values: machines.map((one) => each(one[cost])),
       ...(baseline && { baseline: { what: 'a Map', values: maps.map((one) => each(one[baseline])) } }),
     });
   };

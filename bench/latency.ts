@@ -18,7 +18,8 @@ export function latencyRows(
   return (['p50', 'p99'] as const).map((percentile) => {
     const limit = targets?.[percentile];
     return rowOf(benchmark, {
-      ...{ figure: what === '' ? percentile : `${what}: ${percentile}`, unit: 'ms' },
+      figure: what === '' ? percentile : `${what}: ${percentile}`,
+      unit: 'ms',
       values: values.map((one) => one[percentile]),
       baseline: { what: baseline, values: baselines.map((one) => one[percentile]) },
       ...(limit === undefined ? {} : { target: { bound: 'at most', limit } }),

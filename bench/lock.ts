@@ -28,8 +28,10 @@ export const lock: Benchmark = {
       );
       return (['leader', 'follower'] as const).flatMap((from) =>
         latencyRows('lock', {
-          ...{ what: `from the ${from}`, values: values.map((one) => one[from]) },
-          ...{ baseline: 'a commit', baselines: baselines.map((one) => one[from]) },
+          what: `from the ${from}`,
+          values: values.map((one) => one[from]),
+          baseline: 'a commit',
+          baselines: baselines.map((one) => one[from]),
         }),
       );
     } finally {
@@ -60,7 +62,9 @@ function delays({ released }: Turns, { got }: Turns): Percentiles {
 
 async function commits({ durationMs }: BenchContext, page: Page): Promise<Percentiles> {
   const { asked, committed } = await page.evaluate((what) => window.app.write(what), {
-    ...{ bytes: WRITE_BYTES, durationMs, pauseMs: 0 },
+    bytes: WRITE_BYTES,
+    durationMs,
+    pauseMs: 0,
   });
   return percentilesOf(delaysOf(asked, committed));
 }

@@ -163,7 +163,10 @@ async function runAll(
   for (const benchmark of chosen) {
     const { name, run } = benchmark;
     const context: BenchContext = {
-      ...{ isQuick, runs, testbed, durationMs },
+      isQuick,
+      runs,
+      testbed,
+      durationMs,
       tell: (text) => tell(`${name}: ${text}`),
       checkInterrupt: () => {
         if (isInterrupted) throw new Error('interrupted');

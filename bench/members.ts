@@ -36,7 +36,8 @@ export const members: Benchmark = {
           return [
             ...latencyRows('members', { what: String(tabs), ...single, baseline: below }),
             rowOf('members', {
-              ...{ figure: `${tabs}: ${IN_FLIGHT} in flight`, unit: 'writes/s' },
+              figure: `${tabs}: ${IN_FLIGHT} in flight`,
+              unit: 'writes/s',
               values: many.values.map(({ perSecond }) => perSecond),
               baseline: { what: below, values: many.baselines.map(({ perSecond }) => perSecond) },
             }),

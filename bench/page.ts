@@ -30,7 +30,8 @@ export const page: Benchmark = {
         rows.push(
           ...latencyRows('page', { what, values: pages, baseline, baselines, targets: { p50: 1.1 } }),
           rowOf('page', {
-            ...{ figure: `${what}, hidden behind a bare animation: p50`, unit: 'ms' },
+            figure: `${what}, hidden behind a bare animation: p50`,
+            unit: 'ms',
             values: values.map(({ bare }) => bare.p50),
             baseline: { what: baseline, values: baselines.map(({ p50 }) => p50) },
           }),

@@ -53,7 +53,8 @@ async function describe(
     const anonymousKb = /^RssAnon:\s+(\d+)/m.exec(status ?? '')?.[1] ?? '0';
     return [
       {
-        ...{ pid: Number(name), parent: Number(fields[1]) },
+        pid: Number(name),
+        parent: Number(fields[1]),
         use: {
           pid: Number(name),
           isRenderer: command?.includes('--type=renderer') ?? false,

@@ -62,11 +62,14 @@ async function joinRows(context: BenchContext, url: string): Promise<Row[]> {
   const directMs = spreadOf(baselines).value;
   return [
     rowOf(NAME, {
-      ...{ figure: 'a guest’s first write', unit: 'ms', values },
+      figure: 'a guest’s first write',
+      unit: 'ms',
+      values,
       baseline: { what: 'over a direct path', values: baselines },
     }),
     rowOf(NAME, {
-      ...{ figure: 'a guest’s first write: later than over a direct path', unit: 'ms' },
+      figure: 'a guest’s first write: later than over a direct path',
+      unit: 'ms',
       values: values.map((relayedMs) => relayedMs - directMs),
       target: { bound: 'at most', limit: 2000, of: 'value' },
     }),
@@ -123,7 +126,9 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
       async () => spreadOf(await write(follower, writes, 0)).value,
     );
     return rowOf(NAME, {
-      ...{ figure: 'a follower’s write: p50', unit: 'ms', values },
+      figure: 'a follower’s write: p50',
+      unit: 'ms',
+      values,
       baseline: { what: 'a round trip of that path', values: baselines },
       target: { bound: 'at most', limit: 1.2 },
     });

@@ -52,7 +52,9 @@ async function measure(
   context.tell(`${what}: ${entries.toLocaleString('en')} entries`);
   await cluster.run(await cluster.leader(), {
     ...load(context, 'put', IN_FLIGHT),
-    ...{ durationMs: null, count: entries, keys: entries },
+    durationMs: null,
+    count: entries,
+    keys: entries,
   });
   const bytes = entries * (WRITE_BYTES + `bench-${entries}`.length);
   const { baselines, values } = await interleave(
@@ -66,11 +68,14 @@ async function measure(
   const below = { what: 'reading the same bytes', values: baselines.map(({ p50 }) => p50) };
   return [
     rowOf('reload', {
-      ...{ figure: `${what}: until caught up`, unit: 'ms', values },
+      figure: `${what}: until caught up`,
+      unit: 'ms',
+      values,
       baseline: below,
     }),
     rowOf('reload', {
-      ...{ figure: `${what}: the same, beyond an empty cluster’s`, unit: 'ms' },
+      figure: `${what}: the same, beyond an empty cluster’s`,
+      unit: 'ms',
       values: values.map((ms) => ms - rowOf('reload', { figure: '', unit: 'ms', values: empty }).value),
       baseline: below,
     }),

@@ -34,7 +34,9 @@ export const size: Benchmark = {
     });
     const rows = parts.map(({ part, gzip, limit }) =>
       rowOf('size', {
-        ...{ figure: part, unit: 'KB', values: [gzip / KB] },
+        figure: part,
+        unit: 'KB',
+        values: [gzip / KB],
         target: { bound: 'at most', limit: limit / KB, of: 'value' },
       }),
     );

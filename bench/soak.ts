@@ -102,18 +102,22 @@ function rowsOf(samples: readonly Sample[]): Row[] {
     bytes: number,
     of: (sample: Sample) => number,
   ): Omit<Measured, 'figure'> => ({
-    ...{ unit: 'MB', values: last.map((sample) => of(sample) / 1e6) },
+    unit: 'MB',
+    values: last.map((sample) => of(sample) / 1e6),
     baseline: { what, values: [(TABS * bytes) / 1e6] },
   });
   const isKnown = samples.every(({ browserBytes }) => browserBytes !== null);
   const megabytesOfBrowser = quarters(({ browserBytes }) => (browserBytes ?? 0) / 1e6);
   return [
     rowOf('soak', {
-      ...{ figure: 'p50, last quarter', unit: 'ms', values: last.map(({ p50 }) => p50) },
+      figure: 'p50, last quarter',
+      unit: 'ms',
+      values: last.map(({ p50 }) => p50),
       baseline: { what: 'bare replication', values: last.map(({ baselineP50 }) => baselineP50) },
     }),
     atMost(1.2, {
-      ...{ figure: 'p50 beside bare replication', unit: '×' },
+      figure: 'p50 beside bare replication',
+      unit: '×',
       ...quarters(({ p50, baselineP50 }) => p50 / baselineP50),
     }),
     atMost(3, {

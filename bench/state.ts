@@ -100,7 +100,10 @@ async function write(scene: Scene): Promise<Measured[]> {
   const pauses = await pausesDuring(scene, 'while it is written', async () => {
     await cluster.run(leader, {
       ...load(context, 'put', state.inFlight, state.valueBytes),
-      ...{ durationMs: null, count: state.keys, keys: state.keys, isRepeated: true },
+      durationMs: null,
+      count: state.keys,
+      keys: state.keys,
+      isRepeated: true,
     });
     await untilIdle(context);
   });
@@ -158,7 +161,9 @@ async function reload(scene: Scene): Promise<Measured[]> {
   return [
     pauseOf('that starts', await end(), await endIdle()),
     {
-      ...{ figure: 'a reload until it has caught up', unit: 'ms', values },
+      figure: 'a reload until it has caught up',
+      unit: 'ms',
+      values,
       baseline: { what: 'reading the same bytes', values: baselines },
       ...targetOfLarge(scene),
     },
@@ -197,7 +202,9 @@ async function join({ context, cluster, baseline, bytes }: Scene): Promise<Measu
   const idle = await endIdle();
   return [
     {
-      ...{ figure: 'a new tab until it has caught up', unit: 'ms', values: [ms] },
+      figure: 'a new tab until it has caught up',
+      unit: 'ms',
+      values: [ms],
       baseline: { what: 'the same bytes through a channel', values: [sent.p50] },
     },
     pauseOf('that sends the state', await endSender(), idle),
@@ -226,7 +233,9 @@ async function pausesDuring(
 
 function pauseOf(when: string, longest: number, idle: number): Measured {
   return {
-    ...{ figure: `longest pause of a worker ${when}`, unit: 'ms', values: [longest] },
+    figure: `longest pause of a worker ${when}`,
+    unit: 'ms',
+    values: [longest],
     baseline: { what: 'a worker that does nothing', values: [idle] },
     target: { bound: 'at most', limit: MAX_PAUSE_MS, of: 'value' },
   };

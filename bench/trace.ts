@@ -35,7 +35,9 @@ export const trace: Benchmark = {
     }
     return [
       rowOf('trace', {
-        ...{ figure: `${IN_FLIGHT} in flight`, unit: 'writes/s', values },
+        figure: `${IN_FLIGHT} in flight`,
+        unit: 'writes/s',
+        values,
         baseline: { what: 'without a trace', values: baselines },
         target: { bound: 'at least', limit: 0.95 },
       }),

@@ -27,13 +27,18 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   const packages = new Set(alsoBuiltIn.filter((id) => id.includes('node_modules')).map(packageOf));
   for (const { file, source, minify } of FILES) {
     const bundle = await rolldown({
-      ...{ input: join(ROOT, source), platform: 'browser', checks: { pluginTimings: false } },
+      input: join(ROOT, source),
+      platform: 'browser',
+      checks: { pluginTimings: false },
       plugins: [builtWorker(), opfsOnDemand(), slimPeer()],
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
     });
     const { output } = await bundle.write({
-      ...{ file: join(outDir, file), format: 'esm', codeSplitting: false, sourcemap: true },
+      file: join(outDir, file),
+      format: 'esm',
+      codeSplitting: false,
+      sourcemap: true,
       minify: minify || minifyAll,
     });
     await bundle.close();

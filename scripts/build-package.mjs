@@ -65,7 +65,10 @@ async function buildModules() {
   const write = async (modules, plugins, options = {}) => {
     const sources = Object.entries(modules).map(([name, source]) => [name, join(ROOT, source)]);
     const bundle = await rolldown({
-      ...{ input: Object.fromEntries(sources), platform: 'node', external, checks: { pluginTimings: false } },
+      input: Object.fromEntries(sources),
+      platform: 'node',
+      external,
+      checks: { pluginTimings: false },
       plugins,
       treeshake: { moduleSideEffects: hasSideEffects },
     });

@@ -50,7 +50,9 @@ async function writeList(dir: string, built: readonly string[]): Promise<void> {
 
 async function writeServiceWorker(dir: string): Promise<void> {
   const bundle = await rolldown({
-    ...{ input: SERVICE_WORKER, platform: 'browser', checks: { bundlerTimings: false } },
+    input: SERVICE_WORKER,
+    platform: 'browser',
+    checks: { bundlerTimings: false },
   });
   await bundle.write({ file: join(dir, 'sw.js'), format: 'iife', minify: true });
   await bundle.close();

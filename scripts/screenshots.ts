@@ -45,11 +45,14 @@ async function main(): Promise<number> {
   await build();
   const profile = await mkdtemp(join(tmpdir(), 'tabraft-screenshots-'));
   const server = await startServer({
-    ...{ port: 0, host: null },
-    ...{ distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') },
+    port: 0,
+    host: null,
+    distDir: join(ROOT, 'dist'),
+    configFile: join(ROOT, 'config.json'),
   });
   const context = await chromium.launchPersistentContext(profile, {
-    ...{ executablePath: findOrInstallBrowser(), args: BROWSER_ARGS },
+    executablePath: findOrInstallBrowser(),
+    args: BROWSER_ARGS,
   });
   try {
     await mkdir(values.output, { recursive: true });

@@ -124,7 +124,9 @@ function report(pageFiles, libraryFiles) {
     'OPFS on demand': opfs,
   };
   const parts = Object.entries(USUAL_KB).map(([part, usual]) => ({
-    ...{ part, gzip: sizes[part], limit: Number((usual * ROOM).toFixed(1)) * KB },
+    part,
+    gzip: sizes[part],
+    limit: Number((usual * ROOM).toFixed(1)) * KB,
   }));
   const files = [...pageFiles, ...libraryFiles];
   if (options.json) {

@@ -46,8 +46,12 @@ export interface StunCounts {
 /** What a server has done since its start. */
 export class Counts {
   readonly relay: RelayCounts = {
-    ...{ frames: 0, bytes: 0, drops: { absent: 0, busy: 0, redis: 0 } },
-    ...{ pauses: { room: 0, address: 0, server: 0 }, closedReaders: 0, queuedBytes: 0 },
+    frames: 0,
+    bytes: 0,
+    drops: { absent: 0, busy: 0, redis: 0 },
+    pauses: { room: 0, address: 0, server: 0 },
+    closedReaders: 0,
+    queuedBytes: 0,
   };
   readonly stun: StunCounts = { answered: 0, limited: 0, ignored: 0 };
   readonly #rejected = new Map<RefusalCode, number>();

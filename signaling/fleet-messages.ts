@@ -32,21 +32,32 @@ const FleetMessageSchema = v.variant('type', [
   v.object({ type: v.literal('ask'), from: Id }),
   /** A part of the answer. */
   v.object({
-    ...{ type: v.literal('places'), from: Id, count: Count },
-    ...{ places: v.array(PlaceSchema), isLast: v.boolean() },
+    type: v.literal('places'),
+    from: Id,
+    count: Count,
+    places: v.array(PlaceSchema),
+    isLast: v.boolean(),
   }),
   v.object({ type: v.literal('joined'), from: Id, count: Count, place: PlaceSchema }),
   v.object({ type: v.literal('left'), from: Id, count: Count, room: Id, peer: Id }),
   v.object({ type: v.literal('relay'), from: Id, room: Id, sender: Id, to: Id, payload: Payload }),
   /** Why a relay of the peer `to` did not arrive. */
   v.object({
-    ...{ type: v.literal('refused'), from: Id, room: Id, to: Id },
-    ...{ code: v.picklist(REJECTION_CODES), reason: v.string() },
+    type: v.literal('refused'),
+    from: Id,
+    room: Id,
+    to: Id,
+    code: v.picklist(REJECTION_CODES),
+    reason: v.string(),
   }),
   /** A frame of the peer `sender` did not arrive. */
   v.object({
-    ...{ type: v.literal('dropped'), from: Id },
-    ...{ room: Id, sender: Id, to: Id, reason: v.picklist(DROP_REASONS) },
+    type: v.literal('dropped'),
+    from: Id,
+    room: Id,
+    sender: Id,
+    to: Id,
+    reason: v.picklist(DROP_REASONS),
   }),
 ]);
 export type FleetMessage = v.InferOutput<typeof FleetMessageSchema>;

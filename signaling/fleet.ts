@@ -185,13 +185,11 @@ export class Fleet {
     if (message?.from === this.#id && message.type === 'alive') this.#onEcho();
     if (message === null || message.from === this.#id) return;
     const server = this.#servers.get(message.from) ?? {
-      ...{
-        count: null,
-        silences: 0,
-        absences: 0,
-        rooms: new Map<string, Map<string, PeerPlace>>(),
-        parts: [],
-      },
+      count: null,
+      silences: 0,
+      absences: 0,
+      rooms: new Map<string, Map<string, PeerPlace>>(),
+      parts: [],
     };
     this.#servers.set(message.from, server);
     server.silences = 0;

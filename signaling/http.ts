@@ -104,8 +104,15 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   }
 
   const services = startServices({
-    ...{ configFile, origins, host, turnSecret, log },
-    ...{ limits, redis, relay, isApp: appDir !== null },
+    configFile,
+    origins,
+    host,
+    turnSecret,
+    log,
+    limits,
+    redis,
+    relay,
+    isApp: appDir !== null,
   });
   const { signaling } = services;
   const files = appDir === null ? new PageFiles(distDir) : new AppFiles(appDir);

@@ -35,8 +35,18 @@ async function start(options: ServeOptions, log: Log): Promise<void> {
   const reach = reachOf(host);
   const certificate = https ? await findCertificate(reach, certificatesDir) : null;
   const server = await startServer({
-    ...{ port, host, origins, turnSecret, redis, distDir, log },
-    ...{ tls: certificate, configFile: config, appDir, relay, stun },
+    port,
+    host,
+    origins,
+    turnSecret,
+    redis,
+    distDir,
+    log,
+    tls: certificate,
+    configFile: config,
+    appDir,
+    relay,
+    stun,
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stop(server, log));
   if (options.log === 'json') {

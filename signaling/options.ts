@@ -130,8 +130,16 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
 const MAX_LIMIT = 2 ** 31 - 1;
 const STUN_PORT = 3478;
 const OPTIONS = [
-  ...['server', 'path', 'origins', 'allowedHosts', 'limits', 'redis'],
-  ...['relay', 'iceServers', 'turnSecret', 'stun'],
+  'server',
+  'path',
+  'origins',
+  'allowedHosts',
+  'limits',
+  'redis',
+  'relay',
+  'iceServers',
+  'turnSecret',
+  'stun',
 ];
 
 export interface StunAddress {

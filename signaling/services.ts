@@ -127,7 +127,9 @@ function forPages(config: Config): object {
   const { removeLearnerMs, ...known } = timing;
   const hasDefault = removeLearnerMs === NODE_DEFAULTS.timing.removeLearnerMs;
   return {
-    ...{ ...config, timing: hasDefault ? known : timing, signaling: { url, reconnectMs } },
+    ...config,
+    timing: hasDefault ? known : timing,
+    signaling: { url, reconnectMs },
     iceServers: withCredentials(iceOf(config)),
   };
 }

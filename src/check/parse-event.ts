@@ -53,7 +53,11 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
   if (isOfStore) {
     const named = revisionOf(f, type, revision);
     return {
-      ...{ index: Number(index), time, process: String(process), type, key: name },
+      index: Number(index),
+      time,
+      process: String(process),
+      type,
+      key: name,
       ...(applied === undefined ? {} : { applied }),
       ...(named === null ? {} : { revision: named }),
       ...requestOf(f, type, written ?? null, applied !== false),

@@ -105,8 +105,12 @@ interface Committed {
  */
 export class TraceInvariants {
   readonly #checked: Record<TraceInvariant, number> = {
-    ...{ electionSafety: 0, oneVote: 0, logMatching: 0 },
-    ...{ leaderCompleteness: 0, stateMachineSafety: 0, commitMonotonic: 0 },
+    electionSafety: 0,
+    oneVote: 0,
+    logMatching: 0,
+    leaderCompleteness: 0,
+    stateMachineSafety: 0,
+    commitMonotonic: 0,
   };
   readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
   readonly #nodes = new Map<MemberId, NodeState>();

@@ -213,7 +213,13 @@ export class SimNode {
     const { stored } = disk;
     if (stored.snapshot?.data === null) disk.restore(stored.snapshot, state.machine);
     const node = createReplica({
-      ...{ options, random, clock: process, stored, state, storage, maxPausedMessages: 1000 },
+      options,
+      random,
+      clock: process,
+      stored,
+      state,
+      storage,
+      maxPausedMessages: 1000,
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
       ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),
@@ -280,7 +286,10 @@ export class SimNode {
     if (options === null) return null;
     const stored = mutant?.storedRegisters?.(disk.storedRegisters) ?? disk.storedRegisters;
     return withRegisters({
-      ...{ options, stored, proposeMs: PROPOSE_MS, replicasFor },
+      options,
+      stored,
+      proposeMs: PROPOSE_MS,
+      replicasFor,
       ...(mutant?.registerRules === undefined ? {} : { rules: mutant.registerRules }),
     });
   }

@@ -10,19 +10,17 @@ type AnyEffect = Effect | RegisterEffect;
 
 /** The code of each kind of effect in a recording. A code never changes its meaning. */
 export const EFFECT_CODES: Readonly<Record<AnyEffect['type'], number>> = {
-  ...{
-    persist: 0,
-    send: 1,
-    apply: 2,
-    snapshot: 3,
-    restore: 4,
-    reply: 5,
-    trace: 6,
-    ready: 7,
-    stagePart: 8,
-    loadState: 9,
-    sendPart: 10,
-  },
+  persist: 0,
+  send: 1,
+  apply: 2,
+  snapshot: 3,
+  restore: 4,
+  reply: 5,
+  trace: 6,
+  ready: 7,
+  stagePart: 8,
+  loadState: 9,
+  sendPart: 10,
 };
 
 /**

@@ -22,7 +22,10 @@ const MESSAGE = { oneOf: MESSAGE_TYPES };
 /** The fields of each kind of event, without the header's, in the order in which they are stored. */
 export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldType>>>> = {
   start: {
-    ...{ term: 'count', commitIndex: 'count', snapshotIndex: 'count', lastIndex: 'count' },
+    term: 'count',
+    commitIndex: 'count',
+    snapshotIndex: 'count',
+    lastIndex: 'count',
     lastTerm: { orNull: 'count' },
   },
   stop: { reason: 'text' },
@@ -31,8 +34,11 @@ export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldTyp
   vote: { candidate: 'text', term: 'count', preVote: 'flag' },
   send: { to: 'text', message: MESSAGE, facts: 'facts' },
   receive: {
-    ...{ from: 'text', message: MESSAGE, facts: 'facts' },
-    ...{ sent: { orNull: 'count' }, sentAt: { orNull: 'ms' } },
+    from: 'text',
+    message: MESSAGE,
+    facts: 'facts',
+    sent: { orNull: 'count' },
+    sentAt: { orNull: 'ms' },
   },
   proxy: { act: { oneOf: PROXY_ACTS }, to: 'text', message: MESSAGE, sent: 'count' },
   append: { first: 'count', prevTerm: { orNull: 'count' }, terms: 'counts', digests: 'digests' },
@@ -44,8 +50,14 @@ export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldTyp
   write: { ms: 'ms', entries: 'count', registers: 'count' },
   invoke: { first: 'count', operations: 'count', f: 'text', keys: 'texts' },
   result: {
-    ...{ first: 'count', operations: 'count', f: 'text', keys: 'texts', leastMs: 'ms', mostMs: 'ms' },
-    ...{ outcome: { oneOf: ['ok', 'failed', 'unknown'] }, reason: { orNull: 'text' } },
+    first: 'count',
+    operations: 'count',
+    f: 'text',
+    keys: 'texts',
+    leastMs: 'ms',
+    mostMs: 'ms',
+    outcome: { oneOf: ['ok', 'failed', 'unknown'] },
+    reason: { orNull: 'text' },
   },
   faults: { rules: 'texts', own: 'texts' },
   paused: {},

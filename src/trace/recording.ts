@@ -271,7 +271,10 @@ export class Recording {
    */
   export(name: string | null): string {
     const header: RecordingHeader = {
-      ...{ type: 'recording', version: RECORDING_VERSION, node: this.raft.id, name },
+      type: 'recording',
+      version: RECORDING_VERSION,
+      node: this.raft.id,
+      name,
       registerOptions: this.registers?.options ?? null,
     };
     return [toJson(header), ...this.#raft.lines(), ...(this.#abd?.lines() ?? []), ''].join('\n');

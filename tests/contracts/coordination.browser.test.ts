@@ -31,7 +31,11 @@ describe('keys', () => {
     expect(await keysOf({ from: 'b/10', to: 'c' })).toEqual(['b/10', 'b/2']);
     expect(await keysOf({})).toHaveLength(5);
     expect((await second.entries({ limit: 1 }))[0]).toEqual({
-      ...{ key: 'a', value: 'A', revision, createdRevision: revision, version: 1 },
+      key: 'a',
+      value: 'A',
+      revision,
+      createdRevision: revision,
+      version: 1,
     });
     await expect(second.entries({ limits: 1 } as never)).rejects.toThrow('there is no "limits"');
     await expect(second.entries({ limit: 0 })).rejects.toThrow('limit: expected');

@@ -134,13 +134,18 @@ describe('keys', () => {
     const [first, second, third] = await openThree();
     const { revision } = await first.put('seat/12', 'Ada');
     expect(await second.get('seat/12')).toEqual({
-      ...{ key: 'seat/12', value: 'Ada', revision, createdRevision: revision, version: 1 },
+      key: 'seat/12',
+      value: 'Ada',
+      revision,
+      createdRevision: revision,
+      version: 1,
     });
     expect((await third.put('seat/13', 'Bo')).revision).toBeGreaterThan(revision);
     await second.delete('seat/12');
     expect(await third.get('seat/12')).toBeNull();
     expect(await third.get('seat/13', { consistency: 'local' })).toMatchObject({
-      ...{ key: 'seat/13', value: 'Bo' },
+      key: 'seat/13',
+      value: 'Bo',
     });
   });
 

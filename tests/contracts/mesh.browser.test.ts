@@ -182,7 +182,9 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
   if (one === undefined || other === undefined) throw new Error('no learners');
   expect(one.mesh.knownPeers()).toHaveLength(11);
   expect(one.mesh.knownPeers()).toContainEqual({
-    ...{ page: other.mesh.self, memberId: other.memberId, isLocal: true },
+    page: other.mesh.self,
+    memberId: other.memberId,
+    isLocal: true,
   });
   expect(one.mesh.isHeardByOthers(other.memberId)).toBe(true);
   const message = { type: 'of tests', text: 'x'.repeat(100_000) };

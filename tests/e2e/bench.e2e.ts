@@ -51,7 +51,8 @@ test('npm run bench leaves nothing behind when it is interrupted', async () => {
   const temporary = await mkdtemp(join(tmpdir(), 'tabraft-interrupted-'));
   try {
     const child = spawn(process.execPath, ['--import', 'tsx', 'bench/main.ts', '--quick', 'members'], {
-      ...{ cwd: ROOT, stdio: ['ignore', 'pipe', 'pipe'] },
+      cwd: ROOT,
+      stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, TMPDIR: temporary },
     });
     let said = '';

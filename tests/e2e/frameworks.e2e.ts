@@ -154,8 +154,12 @@ for (const major of [18, 19]) {
     await writeFile(join(root, 'main.tsx'), client);
     const contents = `import { version } from 'react'; import { renderToString } from 'react-dom/server'; import { Tree } from './tree.tsx'; console.log(JSON.stringify([version, renderToString(<Tree />)]));`;
     await esbuild({
-      ...{ stdin: { contents, resolveDir: root, loader: 'tsx' }, outfile: join(root, 'server.js') },
-      ...{ bundle: true, packages: 'external', format: 'esm', jsx: 'automatic' },
+      stdin: { contents, resolveDir: root, loader: 'tsx' },
+      outfile: join(root, 'server.js'),
+      bundle: true,
+      packages: 'external',
+      format: 'esm',
+      jsx: 'automatic',
     });
     const [version, html] = JSON.parse((await run(process.execPath, [join(root, 'server.js')])).stdout) as [
       string,

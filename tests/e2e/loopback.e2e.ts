@@ -16,8 +16,15 @@ test('tabs meet, and open without their server, on a machine without any network
   );
   test.skip(!canRun, 'network namespaces need Linux and root');
   const { stdout } = await run([
-    ...['npx', 'playwright', 'test', 'network', 'offline', '-g', TESTS.join('|')],
-    ...['--reporter=line', '--output=test-results/loopback'],
+    'npx',
+    'playwright',
+    'test',
+    'network',
+    'offline',
+    '-g',
+    TESTS.join('|'),
+    '--reporter=line',
+    '--output=test-results/loopback',
   ]).catch((error: unknown) => error as { stdout: string });
   expect(stdout).toContain(`${TESTS.length} passed`);
 });

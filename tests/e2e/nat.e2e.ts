@@ -87,7 +87,8 @@ async function withFirefox(device: Namespace, folder: string, use: (visit: Visit
     { 'media.peerconnection.ice.obfuscate_host_addresses': true },
     {
       executablePath: await device.wrap(firefoxPath ?? '', folder),
-      ...{ debuggingPort: FIREFOX_PORT, acceptInsecureCerts: true },
+      debuggingPort: FIREFOX_PORT,
+      acceptInsecureCerts: true,
     },
   );
   const visit: Visit = async () => {

@@ -10,9 +10,24 @@ import { buildMutants } from './support/mutant-build.ts';
 const SECONDS = Number(process.env['NEMESIS_SECONDS'] ?? 20);
 
 const EVERY_FAULT = [
-  ...['isolate', 'split', 'majorities-ring', 'bridge', 'one-way', 'flaky', 'slow', 'swizzle', 'hold'],
-  ...['pause', 'crash', 'restart', 'campaign', 'wipe'],
-  ...['reload', 'freeze', 'kill-tab', 'kill-browser'],
+  'isolate',
+  'split',
+  'majorities-ring',
+  'bridge',
+  'one-way',
+  'flaky',
+  'slow',
+  'swizzle',
+  'hold',
+  'pause',
+  'crash',
+  'restart',
+  'campaign',
+  'wipe',
+  'reload',
+  'freeze',
+  'kill-tab',
+  'kill-browser',
 ];
 
 /** A short run catches `applies-twice` about every second time, and so many runs practically always. */
@@ -40,7 +55,9 @@ async function expectGoodTrace(logDir: string): Promise<void> {
   expect(merged.err).not.toContain('Error');
   const { events, damagedLines, contradictions, verdicts } = JSON.parse(merged.out) as MonitorReport;
   expect({ damagedLines, contradictions, status: merged.status }).toEqual({
-    ...{ damagedLines: 0, contradictions: 0, status: 0 },
+    damagedLines: 0,
+    contradictions: 0,
+    status: 0,
   });
   expect(events).toBeGreaterThan(1000);
   for (const { invariant, verdict } of verdicts) expect([invariant, verdict]).toEqual([invariant, 'holds']);

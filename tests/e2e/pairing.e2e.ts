@@ -44,7 +44,8 @@ const testOfTwo = test.extend<{
     const video = join(profile, 'camera.y4m');
     const camera = ['--use-fake-ui-for-media-stream', '--use-fake-device-for-media-stream'];
     const there = await chromium.launchPersistentContext(join(profile, 'there'), {
-      ...{ ...LAUNCH, ...STILL },
+      ...LAUNCH,
+      ...STILL,
       args: [...LAUNCH.args, ...camera, `--use-file-for-fake-video-capture=${video}`],
     });
     await use({ server, here, there, video });

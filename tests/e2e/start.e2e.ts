@@ -16,12 +16,14 @@ async function npmStart(
 ): Promise<ChildProcessWithoutNullStreams> {
   const copy = join(directory, 'project');
   await cp(ROOT, copy, {
-    ...{ recursive: true, preserveTimestamps: true },
+    recursive: true,
+    preserveTimestamps: true,
     filter: (file) => !LEFT_BEHIND.some((name) => file === join(ROOT, name)),
   });
   await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
   return spawn(process.execPath, ['scripts/start.mjs', ...args], {
-    ...{ cwd: copy, env: { ...process.env, PORT: `${port}` } },
+    cwd: copy,
+    env: { ...process.env, PORT: `${port}` },
   });
 }
 

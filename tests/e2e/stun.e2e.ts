@@ -21,7 +21,10 @@ const test = base.extend<{ stun: StunSite }>({
   stun: async ({}, use) => {
     const [address = ''] = reachOf('0.0.0.0').elsewhere;
     const server = await startServer({
-      ...{ port: 0, host: null, distDir: join(ROOT, 'dist'), configFile: null },
+      port: 0,
+      host: null,
+      distDir: join(ROOT, 'dist'),
+      configFile: null,
       stun: { port: 0, host: null },
     });
     await use({ url: `http://localhost:${server.port}/healthz`, address, port: server.stunPort ?? 0 });

@@ -67,7 +67,9 @@ async function haveTwoCampaign(tabs: readonly Tab[]): Promise<void> {
   await leader.page.evaluate(
     async ([from, to]) => {
       await window.tabraft.faults.set({
-        ...{ id: 'late', kind: 'delay', messages: ['voteRequest'] },
+        id: 'late',
+        kind: 'delay',
+        messages: ['voteRequest'],
         // As long as a candidate waits for votes at least, with some room: so much later the second one may begin.
         delayMs: [800, 800],
       });

@@ -69,7 +69,11 @@ test('tabs on machines without a way to each other connect through coturn in a c
   const configFile = join(profile, 'config.json');
   await writeFile(configFile, await turnRecipe('json', PUBLIC_ADDRESS));
   const server = await startServer({
-    ...{ port: 0, host: OWN_ADDRESS, distDir: join(ROOT, 'dist'), configFile, turnSecret: 'SECRET' },
+    port: 0,
+    host: OWN_ADDRESS,
+    distDir: join(ROOT, 'dist'),
+    configFile,
+    turnSecret: 'SECRET',
     relay: false,
     tls: await certificateFor([OWN_ADDRESS], { directory: profile, nowMs: Date.now() }),
   });

@@ -12,14 +12,12 @@ const nextTask = () => new Promise<void>((resolve) => setImmediate(resolve));
 /** Everything that a person can see of the present, and what the nodes have on disk. */
 function stateOf({ run: { world, position, actor, counts, violation } }: Timeline) {
   const nodes = world.members().map(({ id, raft, isUp, disk, machine, driver }) => ({
-    ...{
-      id,
-      isUp,
-      role: raft.role,
-      term: raft.term,
-      commitIndex: raft.commitIndex,
-      isPaused: driver.isPaused,
-    },
+    id,
+    isUp,
+    role: raft.role,
+    term: raft.term,
+    commitIndex: raft.commitIndex,
+    isPaused: driver.isPaused,
     log: raft.log.range(raft.log.firstIndex, raft.log.lastIndex).map(({ term }) => term),
     stored: [disk.image.hardState, disk.image.entries.length, [...disk.image.registers]],
     state: machine.snapshot(),
@@ -102,21 +100,17 @@ const pace = fc.record(
 );
 const setup: fc.Arbitrary<Setup> = fc.oneof(
   fc.record({
-    ...{
-      kind: fc.constant('free'),
-      seed: fc.nat(1000),
-      nodes: fc.integer({ min: 3, max: 9 }),
-      mutant: fc.constant(null),
-    },
+    kind: fc.constant('free'),
+    seed: fc.nat(1000),
+    nodes: fc.integer({ min: 3, max: 9 }),
+    mutant: fc.constant(null),
     load: fc.constantFrom('none', 'raft', 'abd'),
   }),
   fc.record({
-    ...{
-      kind: fc.constant('seed'),
-      seed: fc.integer({ min: 1, max: 40 }),
-      nodes: fc.constant(null),
-      mutant: fc.constant(null),
-    },
+    kind: fc.constant('seed'),
+    seed: fc.integer({ min: 1, max: 40 }),
+    nodes: fc.constant(null),
+    mutant: fc.constant(null),
     algorithm: fc.constantFrom('raft', 'abd', 'coordination'),
   }),
 );
@@ -205,7 +199,9 @@ describe('acts', () => {
 
 describe('a link', () => {
   const script: Script = {
-    ...{ setup: FREE, at: [900, 9000], hash: '0123456789abcdef' },
+    setup: FREE,
+    at: [900, 9000],
+    hash: '0123456789abcdef',
     steps: [
       [
         [300, 4000],

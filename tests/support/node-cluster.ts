@@ -218,14 +218,12 @@ export class NodeCluster implements ClusterPort {
     const { id, storage } = seat;
     seat.node = await LabNode.start({
       platform: BROWSER_WORKER,
-      ...{
-        clusterId: 'c'.repeat(16),
-        memberId: id,
-        config: this.config,
-        storage,
-        links: port2,
-        tracer: null,
-      },
+      clusterId: 'c'.repeat(16),
+      memberId: id,
+      config: this.config,
+      storage,
+      links: port2,
+      tracer: null,
       onChange: () => undefined,
       onNotice: () => undefined,
     });
@@ -286,7 +284,13 @@ export class NodeCluster implements ClusterPort {
       ...this.#view,
       phase: 'ready',
       status: {
-        ...{ ...this.#view.status, memberId, name, role, term, leader, registers },
+        ...this.#view.status,
+        memberId,
+        name,
+        role,
+        term,
+        leader,
+        registers,
         members: members.map((member) => ({ ...member })),
       },
       rules: [...this.rules],

@@ -68,8 +68,12 @@ export function randomTrace({ seed, nodes, events: count, maxSkewMs }: TraceShap
     } else if (chance > 0.99) {
       state.seq = (Math.floor(state.seq / RUN_LENGTH) + 1) * RUN_LENGTH;
       record(at, {
-        ...{ kind: 'start', term: 1, commitIndex: 0 },
-        ...{ snapshotIndex: 0, lastIndex: 0, lastTerm: null },
+        kind: 'start',
+        term: 1,
+        commitIndex: 0,
+        snapshotIndex: 0,
+        lastIndex: 0,
+        lastTerm: null,
       });
     } else record(at, { kind: 'campaign' });
   }

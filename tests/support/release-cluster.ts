@@ -230,7 +230,11 @@ const optionsOf = (name: string, release: Release): RaftOptions =>
 
 const createNow: Create = (clock, name, release, stored, storage, { send, onStop }) =>
   codeOf(release).createReplica({
-    ...{ clock, stored, storage, send, maxPausedMessages: 100 },
+    clock,
+    stored,
+    storage,
+    send,
+    maxPausedMessages: 100,
     options: optionsOf(name, release),
     random: createRandom(name.charCodeAt(0)),
     observe: () => ({ onStop }),
@@ -244,7 +248,11 @@ const createFirst: Create = (clock, name, release, stored, storage, { send, onSt
     raft,
     { tickMs: 50, firstRequest: 1, maxPausedMessages: 100 },
     {
-      ...{ clock, storage, send, onStop, machine: new v0_0_1.SessionMachine(values) },
+      clock,
+      storage,
+      send,
+      onStop,
+      machine: new v0_0_1.SessionMachine(values),
       onEvent: () => undefined,
       onTurn: () => undefined,
     },
@@ -270,7 +278,9 @@ function lasting(disk: MemoryStorage): Storage {
 async function found(disk: MemoryStorage, member: MemberId): Promise<void> {
   const configuration = firstConfiguration(member, ['A', 'B', 'C']);
   await disk.write({
-    ...{ snapshot: null, compactTo: null, truncateFrom: null },
+    snapshot: null,
+    compactTo: null,
+    truncateFrom: null,
     hardState: { term: 1, votedFor: null, commitIndex: 0 },
     entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration } }],
   });

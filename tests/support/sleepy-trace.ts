@@ -38,7 +38,10 @@ export function sleepyTrace(nodes: readonly SleepyNode[], lengthMs: number, seed
   const events: TraceEvent[] = [];
   const truth = new Map<TraceEvent, number>();
   const states = nodes.map((node) => ({
-    ...{ ...node, node: id(node.name), seq: RUN_LENGTH, clock: {} as Record<MemberId, number> },
+    ...node,
+    node: id(node.name),
+    seq: RUN_LENGTH,
+    clock: {} as Record<MemberId, number>,
     missedMs: 0,
     time: START_MS,
   }));

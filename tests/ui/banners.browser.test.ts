@@ -13,7 +13,9 @@ const cutOff: Partial<PageView> = {
   phase: 'no-quorum',
   phaseDetail: '2 of the voters cannot be reached',
   status: {
-    ...{ ...status, role: 'follower', peers: [] },
+    ...status,
+    role: 'follower',
+    peers: [],
     members: ['A', 'B', 'C'].map((name) => member(name, { reachable: name === 'A' })),
   },
 };

@@ -3,7 +3,9 @@ import type { LiveNode, Marks, PageView } from '../../src/lab/view.ts';
 import { liveNode, member, readyView } from './fake-controller.ts';
 
 export const written = (index: number, term: number, key: string, val: string): LogEntryView => ({
-  ...{ index, term, kind: 'transaction' },
+  index,
+  term,
+  kind: 'transaction',
   data: [{ op: 'SET', key, val }],
 });
 

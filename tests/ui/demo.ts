@@ -120,7 +120,10 @@ const STATES: Readonly<Record<string, Change>> = {
   replaced: {
     isReplaced: true,
     status: {
-      ...{ name: 'D', memberId: id('D'), role: 'learner', leader: 'B' },
+      name: 'D',
+      memberId: id('D'),
+      role: 'learner',
+      leader: 'B',
       members: [member('A'), member('B'), member('C'), member('D', { kind: 'learner' })],
       peers: [peer('A'), peer('B'), peer('C')],
     },

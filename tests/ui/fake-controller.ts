@@ -330,8 +330,17 @@ const STALE_READ: HistoryEvent[] = [
 
 export function testReport(change: Partial<TestReport> = {}): TestReport {
   return {
-    ...{ name: 'nemesis', algorithm: 'raft', passed: true, operations: 2, completed: 2, durationMs: 30_500 },
-    ...{ steps: ['all faults have ended'], seed: 7, verdict: 'linearizable', faults: {}, figures: [] },
+    name: 'nemesis',
+    algorithm: 'raft',
+    passed: true,
+    operations: 2,
+    completed: 2,
+    durationMs: 30_500,
+    steps: ['all faults have ended'],
+    seed: 7,
+    verdict: 'linearizable',
+    faults: {},
+    figures: [],
     ...change,
   };
 }
@@ -339,14 +348,16 @@ export function testReport(change: Partial<TestReport> = {}): TestReport {
 /** A test under way. */
 export function testView(change: Partial<TestView> = {}): TestView {
   return {
-    ...{ name: 'nemesis', algorithm: 'raft', seed: 7, steps: ['isolated B'], isCancelling: false },
-    ...{
-      progress: { fraction: 0.4, text: '812 operations; now isolate (2 rules)' },
-      report: null,
-      check: null,
-      historyBegin: performance.timeOrigin,
-      openWrites: [],
-    },
+    name: 'nemesis',
+    algorithm: 'raft',
+    seed: 7,
+    steps: ['isolated B'],
+    isCancelling: false,
+    progress: { fraction: 0.4, text: '812 operations; now isolate (2 rules)' },
+    report: null,
+    check: null,
+    historyBegin: performance.timeOrigin,
+    openWrites: [],
     ...change,
   };
 }
@@ -472,12 +483,22 @@ export function readyView(): PageView {
 }
 
 export const liveNode = (name: string, change: Partial<LiveNode> = {}): LiveNode => ({
-  ...{ memberId: id(name), role: 'follower', term: 7, leader: 'A', at: 0, seq: 0 },
+  memberId: id(name),
+  role: 'follower',
+  term: 7,
+  leader: 'A',
+  at: 0,
+  seq: 0,
   detail: {
     votedFor: 'A',
     timer: { elapsedMs: 300, timeoutMs: 1200 },
     log: {
-      ...{ first: 1, last: 4, snapshotIndex: 0, commitIndex: 3, appliedIndex: 2, durableIndex: 4 },
+      first: 1,
+      last: 4,
+      snapshotIndex: 0,
+      commitIndex: 3,
+      appliedIndex: 2,
+      durableIndex: 4,
       terms: [[1, 7]],
     },
     progress: [],

@@ -685,7 +685,8 @@ describe('actions', () => {
     if (self === undefined || near === undefined || away === undefined) throw new Error('three members');
     controller.change({ phase: 'no-quorum' });
     controller.changeStatus({
-      ...{ role: 'follower', leader: null },
+      role: 'follower',
+      leader: null,
       members: [self, near, { ...away, reachable: false }],
     });
     const status = page.getByRole('status', { name: 'Cluster state' });
@@ -831,7 +832,11 @@ describe('the tests', () => {
       {
         ...own(2),
         time: Date.now() - 2900,
-        ...{ kind: 'append', first: 12, prevTerm: 5, terms: [5], digests: [1] },
+        kind: 'append',
+        first: 12,
+        prevTerm: 5,
+        terms: [5],
+        digests: [1],
       },
       { ...own(3), time: Date.now() - 1000, ...result, outcome: 'unknown', reason: 'late' },
     ] as TraceEvent[];
@@ -963,8 +968,15 @@ describe('the ring', () => {
   test('a step says what happens at its moment', async () => {
     const time = Date.now() - 5000;
     const event = (seq: number, at: number): TraceEvent => ({
-      ...{ seq, node: id('A'), name: 'A', time: at, clock: {} },
-      ...{ kind: 'vote', candidate: id('B'), term: seq, preVote: false },
+      seq,
+      node: id('A'),
+      name: 'A',
+      time: at,
+      clock: {},
+      kind: 'vote',
+      candidate: id('B'),
+      term: seq,
+      preVote: false,
     });
     controller.change({ live: { ...controller.view.live, events: [event(1, time), event(2, time + 1)] } });
     await expect.element(page.getByText('A: vote', { exact: true })).not.toBeInTheDocument();
@@ -990,9 +1002,17 @@ describe('the ring', () => {
 
   test('lets messages travel, and rests when there are none', async () => {
     const sent: TraceEvent = {
-      ...{ seq: 5, node: id('A'), name: 'A', time: Date.now(), clock: {} },
-      ...{ kind: 'receive', from: id('B'), message: 'voteRequest', facts: {} },
-      ...{ sent: 3, sentAt: Date.now() },
+      seq: 5,
+      node: id('A'),
+      name: 'A',
+      time: Date.now(),
+      clock: {},
+      kind: 'receive',
+      from: id('B'),
+      message: 'voteRequest',
+      facts: {},
+      sent: 3,
+      sentAt: Date.now(),
     };
     expect(isDrawnOn()).toBe(false);
     controller.change({ live: { ...controller.view.live, events: [sent] } });
@@ -1349,8 +1369,14 @@ describe('the theme', () => {
       return at < 0 ? 'nothing' : [...data.slice(at - 3, at)].join(', ');
     };
     const event: TraceEvent = {
-      ...{ seq: 1, node: id('A'), name: 'A', time: Date.now() - 5000, clock: {} },
-      ...{ kind: 'role', role: 'leader', term: 1 },
+      seq: 1,
+      node: id('A'),
+      name: 'A',
+      time: Date.now() - 5000,
+      clock: {},
+      kind: 'role',
+      role: 'leader',
+      term: 1,
     };
     await button('Freeze').click();
     await radio('Light').click();

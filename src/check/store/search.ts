@@ -66,8 +66,12 @@ class StoreSearch {
     this.#revisionOrder = new RevisionOrder(operations, this.#isPlaced, except);
     this.#states = new States(names);
     this.#followers = new Successors(operations, {
-      ...{ names, states: this.#states, timeline: this.#timeline, revisionOrder: this.#revisionOrder },
-      ...{ isPlaced: this.#isPlaced, isOver: () => this.#checkLimits() },
+      names,
+      states: this.#states,
+      timeline: this.#timeline,
+      revisionOrder: this.#revisionOrder,
+      isPlaced: this.#isPlaced,
+      isOver: () => this.#checkLimits(),
     });
     let unknown = 0;
     this.#bits = Int32Array.from(operations, ({ outcome }) => (outcome === 'ok' ? NONE : unknown++));

@@ -23,7 +23,9 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
     browserStorage: hintStorage(() => localStorage),
     usedKeys,
     random: () => Math.random(),
-    ...{ announceDeletion, onDeletion, erase },
+    announceDeletion,
+    onDeletion,
+    erase,
     onPageEvent,
   };
 }

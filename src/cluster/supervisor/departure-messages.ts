@@ -53,7 +53,11 @@ const DepartureSchema = v.variant('type', [
   /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
   v.object({
     type: v.literal('copy-part'),
-    ...{ index: Count, term: Count, timeMs: Count, bytes: Count, offset: Count },
+    index: Count,
+    term: Count,
+    timeMs: Count,
+    bytes: Count,
+    offset: Count,
     text: v.pipe(v.string(), v.maxLength(2 * COPY_CHUNK_BYTES)),
   }),
   /**

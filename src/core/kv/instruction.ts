@@ -48,8 +48,18 @@ type Op = Instruction['op'];
 
 /** A tag never changes its meaning. A new instruction gets the next one, and is used from a later level on. */
 const OPS = [
-  ...['ASSERT', 'SET', 'ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_LOCK', 'ELSE'],
-  ...['OWN', 'LOCK', 'UNLOCK', 'DISOWN', 'ASSERT_JSON', 'DELETE_PREFIX'],
+  'ASSERT',
+  'SET',
+  'ASSERT_REVISION',
+  'ASSERT_VERSION',
+  'ASSERT_LOCK',
+  'ELSE',
+  'OWN',
+  'LOCK',
+  'UNLOCK',
+  'DISOWN',
+  'ASSERT_JSON',
+  'DELETE_PREFIX',
 ] as readonly Op[];
 const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
 

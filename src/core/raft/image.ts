@@ -42,7 +42,7 @@ const missingOfLeader = (): Partial<Leadership> => ({
 /** Creates a `Raft` that continues from the image. */
 export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   const image = copied(rest) as typeof rest;
-  const options = { ...{ level: FIRST_CLUSTER_VERSION }, ...image.options };
+  const options = { level: FIRST_CLUSTER_VERSION, ...image.options };
   return {
     ...missing(options),
     ...image,

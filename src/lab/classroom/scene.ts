@@ -56,7 +56,10 @@ function lessonScene(
   const isAsking = lesson.now.kind === 'asking' && at === screens.length - 1;
   const isShown = question !== null && screen.step === question.step && (isAsking || screen.kind === 'seen');
   return {
-    ...{ title: about.title, step: screen.step, steps: about.steps, text: screen.text },
+    title: about.title,
+    step: screen.step,
+    steps: about.steps,
+    text: screen.text,
     question: isShown
       ? { id: question.id, options: [...question.options], tally: isAsking ? null : [...question.tally] }
       : null,

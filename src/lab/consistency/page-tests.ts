@@ -69,9 +69,16 @@ export class Tests {
       throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
     const { seed } = checked;
     this.#show({
-      ...{ name: test.name, algorithm, seed, steps: [], progress: { fraction: 0, text: 'starting' } },
-      ...{ isCancelling: false, report: null, check: null },
-      ...{ historyBegin: 0, openWrites: [] },
+      name: test.name,
+      algorithm,
+      seed,
+      steps: [],
+      progress: { fraction: 0, text: 'starting' },
+      isCancelling: false,
+      report: null,
+      check: null,
+      historyBegin: 0,
+      openWrites: [],
     });
     const running = this.#run(test, checked);
     this.#running = running;
@@ -173,7 +180,17 @@ function checkOptions(options: TestRunOptions, algorithm: 'raft' | 'abd'): TestO
 /** The report of a test that the page itself could not finish. */
 function broken(name: string, { algorithm, seed }: TestOptions, steps: string[], error: string): TestReport {
   return {
-    ...{ name, algorithm, seed, error, passed: false, operations: 0, completed: 0, durationMs: 0 },
-    ...{ steps, verdict: null, faults: {}, figures: [] },
+    name,
+    algorithm,
+    seed,
+    error,
+    passed: false,
+    operations: 0,
+    completed: 0,
+    durationMs: 0,
+    steps,
+    verdict: null,
+    faults: {},
+    figures: [],
   };
 }

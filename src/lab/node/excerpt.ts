@@ -17,7 +17,9 @@ export async function excerptOf(
   valueLength: number,
 ): Promise<StatesExcerpt> {
   const rowOf = (key: string, value: string): StatesRow => ({
-    ...{ key, begin: value.slice(0, valueLength), length: value.length },
+    key,
+    begin: value.slice(0, valueLength),
+    length: value.length,
   });
   if (filter === '') {
     const first = values.range({ from: '', to: null, limit, isReversed: false });

@@ -275,7 +275,9 @@ class Plug extends InstrumentPlug {
       },
     });
     this.registers = withRegisters({
-      ...{ options: registerOptions(memberId, config), stored, rules: registerRules },
+      options: registerOptions(memberId, config),
+      stored,
+      rules: registerRules,
       proposeMs: config.timing.requestTimeoutMs,
     });
   }

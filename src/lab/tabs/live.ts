@@ -128,9 +128,17 @@ export class LiveFeed {
     const { lines, untold } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
     this.deps.send(page, {
-      ...{ type: 'live', role, term, leader, detail: mutable(detail), lines },
-      ...{ skipped: watched.skipped + untold, after: watched.after, last: watched.last },
-      ...{ askedAt, now: watched.now },
+      type: 'live',
+      role,
+      term,
+      leader,
+      detail: mutable(detail),
+      lines,
+      skipped: watched.skipped + untold,
+      after: watched.after,
+      last: watched.last,
+      askedAt,
+      now: watched.now,
     });
   }
 

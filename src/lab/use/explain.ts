@@ -25,9 +25,12 @@ export async function storyOfRecord(
   const { members } = status;
   const leader = members.find(({ name }) => name === lead?.leader)?.id ?? null;
   const asked = {
-    ...{ node: status.memberId as MemberId, key: 'key' in operation ? operation.key : null },
-    ...{ from, to: from + durationMs },
-    ...{ leader: leader as MemberId | null, term: lead?.term ?? 0 },
+    node: status.memberId as MemberId,
+    key: 'key' in operation ? operation.key : null,
+    from,
+    to: from + durationMs,
+    leader: leader as MemberId | null,
+    term: lead?.term ?? 0,
   };
   return storyOf(await eventsSince(from, controller), asked, tellingOf(controller));
 }

@@ -56,9 +56,12 @@ export class LockRequests implements ReactiveController {
       const holders = held.filter((lock) => lock.name === name);
       const own = this.#own.get(name);
       return {
-        ...{ name, held: holders.length, isShared: holders.some(({ mode }) => mode === 'shared') },
+        name,
+        held: holders.length,
+        isShared: holders.some(({ mode }) => mode === 'shared'),
         waiting: pending.filter((lock) => lock.name === name).length,
-        ...{ token: own?.token ?? null, isAsked: own !== undefined },
+        token: own?.token ?? null,
+        isAsked: own !== undefined,
       };
     });
     return { rows, notice: this.#notice };

@@ -31,7 +31,10 @@ export class OperationRecords {
     const { api, view } = controller;
     const { leader, term } = view.status;
     const record: OperationRecord = {
-      ...{ id: this.#nextId, operation, startedAt: timeOf(view), result: null },
+      id: this.#nextId,
+      operation,
+      startedAt: timeOf(view),
+      result: null,
       lead: { leader, term },
     };
     this.#nextId += 1;

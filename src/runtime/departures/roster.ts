@@ -164,8 +164,16 @@ export class Roster {
   #of(member: string): Known {
     const now = this.clock.now();
     const known = this.#known.get(member) ?? {
-      ...{ presence: null, page: null, toldAt: now, stored: [], openedAt: now, closedAt: null },
-      ...{ isAway: false, awayPage: null, backAt: Number.NEGATIVE_INFINITY, returns: 0 },
+      presence: null,
+      page: null,
+      toldAt: now,
+      stored: [],
+      openedAt: now,
+      closedAt: null,
+      isAway: false,
+      awayPage: null,
+      backAt: Number.NEGATIVE_INFINITY,
+      returns: 0,
     };
     this.#known.set(member, known);
     return known;

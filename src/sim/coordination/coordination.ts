@@ -39,7 +39,8 @@ export class Coordination {
     this.#claims = new Claims(violate);
     const common = {
       ...parts,
-      ...{ truth: this.#truth, claims: this.#claims },
+      truth: this.#truth,
+      claims: this.#claims,
       // Until the level has risen, nobody can use any of this.
       nodes: () => parts.nodes().filter(({ values }) => values.hasRevisions),
     };

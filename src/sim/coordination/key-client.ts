@@ -109,8 +109,10 @@ export class KeyClient {
         ? { op: 'ASSERT_REVISION', key, revision: item?.modified ?? 0 }
         : { op: 'ASSERT_VERSION', key, version: item?.version ?? 0 };
     return [
-      ...[condition, { op: 'SET', key, val } as const],
-      ...[{ op: 'ELSE', key: '' } as const, { op: 'SET', key: `else/${key}`, val } as const],
+      condition,
+      { op: 'SET', key, val } as const,
+      { op: 'ELSE', key: '' } as const,
+      { op: 'SET', key: `else/${key}`, val } as const,
     ];
   }
 

@@ -36,7 +36,9 @@ export class Truth {
     if (value === null) this.#items.delete(key);
     else
       this.#items.set(key, {
-        ...{ value, created: item?.created ?? revision, modified: revision },
+        value,
+        created: item?.created ?? revision,
+        modified: revision,
         version: (item?.version ?? 0) + 1,
       });
   }

@@ -121,7 +121,10 @@ async function main(): Promise<number> {
     throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
   const algorithms = algorithmsOf(values.algorithm);
   return run({
-    ...{ url, json, algorithms, tests: values.test ?? null },
+    url,
+    json,
+    algorithms,
+    tests: values.test ?? null,
     tabs: integerOf('--tabs', values.tabs, 1, 9),
     seed: integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER),
     durationMs: durationOf('--duration', values.duration, 1000, 3_600_000),

@@ -153,9 +153,15 @@ export async function mergeFiles(
   });
   const { merged, ...told } = counts;
   return {
-    ...{ files: [...traces, ...logs], events: merged, nodes: survey.nodes(), ...told },
-    ...{ offsets: offsets.map(named), gaps: gaps.list().map(named) },
-    ...{ damagedLines: survey.damagedLines, damaged: survey.damaged, verdicts: invariants.verdicts() },
+    files: [...traces, ...logs],
+    events: merged,
+    nodes: survey.nodes(),
+    ...told,
+    offsets: offsets.map(named),
+    gaps: gaps.list().map(named),
+    damagedLines: survey.damagedLines,
+    damaged: survey.damaged,
+    verdicts: invariants.verdicts(),
   };
 }
 

@@ -80,17 +80,18 @@ async function main(): Promise<number> {
   const flag = { type: 'boolean', default: false } as const;
   const { values } = parseArgs({
     options: {
-      ...{
-        seeds: text,
-        from: text,
-        nodes: text,
-        algorithm: text,
-        mutant: text,
-        record: text,
-        sweeps: text,
-        'max-seeds': text,
-      },
-      ...{ mutants: flag, trace: flag, json: flag, help: { ...flag, short: 'h' } },
+      seeds: text,
+      from: text,
+      nodes: text,
+      algorithm: text,
+      mutant: text,
+      record: text,
+      sweeps: text,
+      'max-seeds': text,
+      mutants: flag,
+      trace: flag,
+      json: flag,
+      help: { ...flag, short: 'h' },
     },
   });
   if (values.help) return print(HELP);
@@ -268,7 +269,10 @@ async function watchSeed(
   const algorithm = algorithmOf(seed, rest.algorithm);
   const traces = directory === null ? null : new SimTraces(nameOf);
   const { violation, hash } = await run({
-    ...{ seed, nodes, mutant, algorithm },
+    seed,
+    nodes,
+    mutant,
+    algorithm,
     ...(isTold && { narrate: (line) => console.log(line) }),
     ...(traces !== null && { traces }),
   });

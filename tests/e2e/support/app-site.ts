@@ -90,7 +90,8 @@ export class AppTab<D extends Driven = Driven> {
 
   async put(key: string): Promise<void> {
     await this.page.evaluate(({ name, timeoutMs }) => appCluster.put(name, 'yes', { timeoutMs }), {
-      ...{ name: key, timeoutMs: PATIENCE_MS },
+      name: key,
+      timeoutMs: PATIENCE_MS,
     });
   }
 

@@ -54,7 +54,9 @@ export async function codeBlocksOf(
   const sections = (await readFile(join(ROOT, 'docs', page), 'utf8')).split(/^#+ (?=[A-Z])/m);
   return sections.flatMap((section) =>
     Array.from(section.matchAll(/^```(\w+)\n(.*?)^```/gms), ([, language = '', code = '']) => ({
-      ...{ heading: section.slice(0, section.indexOf('\n')), language, code },
+      heading: section.slice(0, section.indexOf('\n')),
+      language,
+      code,
     })),
   );
 }

@@ -39,7 +39,9 @@ async function withSources(version: Version, use: (folder: string) => Promise<un
 export async function buildReleasePage(version: '0.0.1', outDir: string): Promise<void> {
   await withSources(version, (root) =>
     build({
-      ...{ root, configFile: false, logLevel: 'warn' },
+      root,
+      configFile: false,
+      logLevel: 'warn',
       worker: { format: 'es' },
       build: { target: 'es2022', outDir, emptyOutDir: true, sourcemap: false },
     }),

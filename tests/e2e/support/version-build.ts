@@ -4,7 +4,8 @@ import { ROOT } from './fixtures.ts';
 /** Builds the page as a release of this version would be, in place of what the folder has. */
 export async function buildVersion(version: string, outDir: string): Promise<void> {
   await build({
-    ...{ root: ROOT, logLevel: 'warn' },
+    root: ROOT,
+    logLevel: 'warn',
     plugins: [
       {
         name: 'other-version',

@@ -36,7 +36,8 @@ export class WebKit {
     const port = await findFreePort();
     // Its own process group lets one signal end the display, the driver and the browser.
     const driver = spawn('xvfb-run', ['-a', 'WebKitWebDriver', `--port=${port}`], {
-      ...{ stdio: 'ignore', detached: true },
+      stdio: 'ignore',
+      detached: true,
       env: { ...process.env, WEBKIT_DISABLE_COMPOSITING_MODE: '1' },
     });
     const webKit = new WebKit(driver, `http://127.0.0.1:${port}`);

@@ -8,23 +8,40 @@ type Step = readonly [string, TraceDetail | { readonly run: number } | { readonl
 
 const leads = (term: number): TraceDetail => ({ kind: 'role', role: 'leader', term });
 const votes = (candidate: string, term: number, preVote = false): TraceDetail => ({
-  ...{ kind: 'vote', candidate: id(candidate), term, preVote },
+  kind: 'vote',
+  candidate: id(candidate),
+  term,
+  preVote,
 });
 const tells = (candidate: string, term: number): TraceDetail => ({
-  ...{ kind: 'send', to: id(candidate), message: 'voteResponse', facts: { term, granted: true } },
+  kind: 'send',
+  to: id(candidate),
+  message: 'voteResponse',
+  facts: { term, granted: true },
 });
 /** Entries from `first` on, with these terms; what they hold follows from index, term and `salt`. */
 const appends = (first: number, prevTerm: number | null, terms: number[], salt = 0): TraceDetail => ({
-  ...{ kind: 'append', first, prevTerm, terms },
+  kind: 'append',
+  first,
+  prevTerm,
+  terms,
   digests: terms.map((term, offset) => 1000 * term + first + offset + salt),
 });
 const truncates = (from: number): TraceDetail => ({ kind: 'truncate', from });
 const commits = (from: number, to: number, term: number): TraceDetail => ({ kind: 'commit', from, to, term });
 const starts = (lastIndex: number, lastTerm: number | null, commitIndex = 0): TraceDetail => ({
-  ...{ kind: 'start', term: 1, commitIndex, snapshotIndex: 0, lastIndex, lastTerm },
+  kind: 'start',
+  term: 1,
+  commitIndex,
+  snapshotIndex: 0,
+  lastIndex,
+  lastTerm,
 });
 const installs = (index: number, term: number): TraceDetail => ({
-  ...{ kind: 'snapshot', index, term, origin: 'installed' },
+  kind: 'snapshot',
+  index,
+  term,
+  origin: 'installed',
 });
 
 function judge(steps: readonly Step[], isSampled = false): TraceInvariants {
@@ -240,8 +257,12 @@ it('what the trace does not tell of is unknown, and what holds says how often it
   expect(unknown.map(({ verdict }) => verdict)).toEqual(Array(6).fill('unknown'));
   const verdicts = judge(BEGIN).verdicts();
   expect(Object.fromEntries(verdicts.map(({ invariant, checked }) => [invariant, checked]))).toEqual({
-    ...{ electionSafety: 1, oneVote: 0, logMatching: 2, leaderCompleteness: 0 },
-    ...{ stateMachineSafety: 2, commitMonotonic: 2 },
+    electionSafety: 1,
+    oneVote: 0,
+    logMatching: 2,
+    leaderCompleteness: 0,
+    stateMachineSafety: 2,
+    commitMonotonic: 2,
   });
 });
 

@@ -86,7 +86,11 @@ describe('options', () => {
   it('need no more than the name of an app, and values are texts then', () => {
     const { codec, ...others } = parse({ app: 'seats' });
     expect(others).toEqual({
-      ...{ app: 'seats', signalingUrl: null, secret: null, iceServers: null, worker: null },
+      app: 'seats',
+      signalingUrl: null,
+      secret: null,
+      iceServers: null,
+      worker: null,
       voting: { quorum: 'fixed', voters: 3 },
     });
     expect([codec.encode('Ada'), codec.decode('Ada')]).toEqual(['Ada', 'Ada']);

@@ -18,10 +18,27 @@ function members(text: string): MemberView[] {
 
 function node(status: Partial<NodeStatus>): NodeStatus {
   return {
-    ...{ memberId: 'member A', name: 'A', role: 'follower', term: 2, leader: 'B', hasQuorum: true },
-    ...{ commitIndex: 9, appliedIndex: 9, lastIndex: 9, snapshotIndex: 0, members: members('A B C') },
-    ...{ links: [], paused: false, removed: false, stoppedReason: null, canRestart: false, counters: {} },
-    ...{ removedWhileAway: false, joinRefusal: null, isFull: false, parent: null },
+    memberId: 'member A',
+    name: 'A',
+    role: 'follower',
+    term: 2,
+    leader: 'B',
+    hasQuorum: true,
+    commitIndex: 9,
+    appliedIndex: 9,
+    lastIndex: 9,
+    snapshotIndex: 0,
+    members: members('A B C'),
+    links: [],
+    paused: false,
+    removed: false,
+    stoppedReason: null,
+    canRestart: false,
+    counters: {},
+    removedWhileAway: false,
+    joinRefusal: null,
+    isFull: false,
+    parent: null,
     level: CLUSTER_VERSION,
     ...status,
   };
@@ -40,7 +57,10 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     isRestarting: false,
     signaling: { state: 'none' },
     isLinked: false,
-    ...{ knowsSuccessor: false, listed: [], standIns: [], failedConnections: 0 },
+    knowsSuccessor: false,
+    listed: [],
+    standIns: [],
+    failedConnections: 0,
     ...others,
   };
 }
@@ -209,10 +229,18 @@ describe('the status of a cluster', () => {
   it('names this tab, its leader and the members, and tells how the signaling server stands', () => {
     const all = members('A B c');
     expect(clusterStatus(sources(node({ members: all }), { signaling: LOST }))).toMatchObject({
-      ...{ name: 'A', leader: 'B', role: 'follower', members: all, signaling: 'lost' },
+      name: 'A',
+      leader: 'B',
+      role: 'follower',
+      members: all,
+      signaling: 'lost',
     });
     expect(clusterStatus(sources(null))).toMatchObject({
-      ...{ name: null, leader: null, role: 'joining', members: [], signaling: 'none' },
+      name: null,
+      leader: null,
+      role: 'joining',
+      members: [],
+      signaling: 'none',
     });
   });
 });

@@ -147,7 +147,8 @@ describe('a backup', () => {
     inTabs(async (tabs) => {
       const tab = tabs.openTab();
       await expect(tab.createCluster({ ...APP, from: new Blob([content]) })).rejects.toMatchObject({
-        ...{ code: 'bad-backup', outcome: 'failed' },
+        code: 'bad-backup',
+        outcome: 'failed',
         message: expect.stringContaining(`The backup cannot be restored: ${cause}`) as string,
       });
       expect(await storedIn(tab)).toEqual(NOTHING);

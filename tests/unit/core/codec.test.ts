@@ -537,15 +537,22 @@ describe('what a message may not say', () => {
 
 describe('runs of entries that are stored and sent several times', () => {
   const entryAt = (index: number, text: string, onRead = (): void => undefined): Entry => ({
-    ...{ index, term: 1 },
+    index,
+    term: 1,
     get payload() {
       onRead();
       return { kind: 'command' as const, command: new TextEncoder().encode(text), timeMs: 0 };
     },
   });
   const append = (to: string, entries: readonly Entry[]): Message => ({
-    ...{ type: 'appendRequest', from: id('A'), to: id(to), term: 1 },
-    ...{ prevIndex: (entries[0]?.index ?? 1) - 1, prevTerm: 1, commitIndex: 0, entries },
+    type: 'appendRequest',
+    from: id('A'),
+    to: id(to),
+    term: 1,
+    prevIndex: (entries[0]?.index ?? 1) - 1,
+    prevTerm: 1,
+    commitIndex: 0,
+    entries,
   });
   const plain = (entries: readonly Entry[]): Entry[] => entries.map((entry) => ({ ...entry }));
 

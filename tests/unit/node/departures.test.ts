@@ -17,7 +17,10 @@ it(
         queryLocks: () => Promise.resolve({ held: [], pending: [] }),
         acquireLock: () => Promise.resolve(null),
       } as unknown as WorkerPlatform,
-      ...{ clusterId: 'cluster', storageKind: 'indexeddb', core, pinger: null as never },
+      clusterId: 'cluster',
+      storageKind: 'indexeddb',
+      core,
+      pinger: null as never,
       onChange: () => undefined,
     });
     await tabs.until(() => clock.pendingTimers === 1);

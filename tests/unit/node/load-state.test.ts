@@ -66,8 +66,13 @@ describe('a node that starts from a snapshot in pieces', () => {
     const loaded = await loadState(storage);
     expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: FIRST_CLUSTER_VERSION });
     const { raft, machine, driver } = createReplica({
-      ...{ ...loaded, storage, clock, random: createRandom(1), maxPausedMessages: 1 },
-      ...{ options: raftOptions(id('A'), parsed.config, 1), send: () => undefined },
+      ...loaded,
+      storage,
+      clock,
+      random: createRandom(1),
+      maxPausedMessages: 1,
+      options: raftOptions(id('A'), parsed.config, 1),
+      send: () => undefined,
     });
     clock.advance(0);
     expect(raft.appliedIndex).toBe(COMMITTED);

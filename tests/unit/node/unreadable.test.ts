@@ -17,8 +17,14 @@ it.each<[string, Pick<NodeParts, 'rules'>]>([
   const clock = new ManualClock();
   const sent: Message[] = [];
   const node = createReplica({
-    ...{ options: options('A'), stored, storage, clock, random: createRandom(1), maxPausedMessages: 10 },
-    ...{ send: (message) => sent.push(message), ...rules },
+    options: options('A'),
+    stored,
+    storage,
+    clock,
+    random: createRandom(1),
+    maxPausedMessages: 10,
+    send: (message) => sent.push(message),
+    ...rules,
   });
   const passes = async (): Promise<void> => {
     clock.advance(node.driver.raft.options.tickMs);
@@ -35,7 +41,12 @@ it.each<[string, Pick<NodeParts, 'rules'>]>([
     });
   node.driver.pause();
   node.receive({
-    ...{ type: 'forwardRequest', from: id('B'), to: id('A'), term: node.raft.term, request: 1, attempt: 1 },
+    type: 'forwardRequest',
+    from: id('B'),
+    to: id('A'),
+    term: node.raft.term,
+    request: 1,
+    attempt: 1,
     operation: { kind: 'command', command: bytes(9, 0), repeatable: true },
   });
   await passes();

@@ -15,8 +15,13 @@ const DATA = bytes(1, 2, 3, 4, 5, 6, 7, 8, 9);
 
 function snapshotAt(index: number, data = DATA): Snapshot {
   const metadata = {
-    ...{ index, term: 2, timeMs: 0, configuration: configuration('ABC'), configurationIndex: 1 },
-    ...{ bytes: data.length, checksum: crc32(data) },
+    index,
+    term: 2,
+    timeMs: 0,
+    configuration: configuration('ABC'),
+    configurationIndex: 1,
+    bytes: data.length,
+    checksum: crc32(data),
   };
   return { metadata, data };
 }
@@ -146,7 +151,10 @@ describe('the storage of a snapshot that arrives', () => {
     const fed: Input[] = [];
     let [isComing, store] = [true, (): void => undefined];
     const receiver = new SnapshotReceiver({
-      ...{ machine, pieceBytes: 20, maxClusterVersion: CLUSTER_VERSION, isComing: () => isComing },
+      machine,
+      pieceBytes: 20,
+      maxClusterVersion: CLUSTER_VERSION,
+      isComing: () => isComing,
       staging: {
         stage: (_index, offset) => {
           asked.push(offset);
@@ -185,7 +193,10 @@ describe('the storage of a snapshot that arrives', () => {
       const [fed, read]: [Input[], number[]] = [[], []];
       const other = new SessionMachine(new KeyValueMachine());
       const receiver = new SnapshotReceiver({
-        ...{ machine: other, pieceBytes: 20, maxClusterVersion, isComing: () => true },
+        machine: other,
+        pieceBytes: 20,
+        maxClusterVersion,
+        isComing: () => true,
         staging: {
           stage: () => Promise.resolve(0),
           read: (_index, offset, length) => {

@@ -17,7 +17,10 @@ import type { SessionResult } from '../../../src/runtime/results.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const ok = (reply: Reply): OperationResult => ({
-  ...{ outcome: 'ok', index: 9, term: 2, value: encodeReply(reply) },
+  outcome: 'ok',
+  index: 9,
+  term: 2,
+  value: encodeReply(reply),
 });
 const opened = ok({ kind: 'opened', session: 4 });
 const done = ok({ kind: 'done', value: Uint8Array.of(1) });

@@ -20,9 +20,15 @@ function membersOf(text: string): Placed[] {
   return text.split(' ').map((word) => {
     const [name = '', ...traits] = word.split(':');
     return traits.reduce<Placed>((member, trait) => ({ ...member, ...TRAITS[trait] }), {
-      ...{ id: name.toLowerCase() as MemberId, browser: name.charAt(0).toLowerCase() },
-      ...{ isVoter: name !== name.toLowerCase(), isLeader: false, presence: 'here', wish: 'stay' },
-      ...{ isCaughtUp: true, placesVotes: true, isSteady: true },
+      id: name.toLowerCase() as MemberId,
+      browser: name.charAt(0).toLowerCase(),
+      isVoter: name !== name.toLowerCase(),
+      isLeader: false,
+      presence: 'here',
+      wish: 'stay',
+      isCaughtUp: true,
+      placesVotes: true,
+      isSteady: true,
     });
   });
 }

@@ -115,7 +115,11 @@ describe('operations', () => {
     await rig.begin('AB');
     const register = { key: 'k', tag: { counter: 1, writer: id('B'), operation: 1 }, value: '1' };
     rig.router.receive({
-      ...{ type: 'registerStore', from: id('B'), to: id('A'), epoch: 1, operation: 1 },
+      type: 'registerStore',
+      from: id('B'),
+      to: id('A'),
+      epoch: 1,
+      operation: 1,
       register,
     });
     rig.clock.settle();

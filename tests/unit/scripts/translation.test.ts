@@ -50,7 +50,9 @@ beforeAll(async () => {
   }
   const entry = join(ROOT, 'src/lab/page-of-test.js');
   const built = await build({
-    ...{ configFile: false, root: ROOT, logLevel: 'error' },
+    configFile: false,
+    root: ROOT,
+    logLevel: 'error',
     plugins: [
       translation(folder),
       {
@@ -60,7 +62,9 @@ beforeAll(async () => {
       },
     ],
     build: {
-      ...{ write: false, minify: false, lib: { entry, formats: ['iife'], name: 'page' } },
+      write: false,
+      minify: false,
+      lib: { entry, formats: ['iife'], name: 'page' },
       rolldownOptions: { treeshake: { moduleSideEffects: false } },
     },
   });

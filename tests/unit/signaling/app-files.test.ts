@@ -91,15 +91,18 @@ test('a folder with a page redirects to its slash', async () => {
 });
 
 test.each([
-  ...['/.env', '/%2eenv', '/.git/config', '/.well-known/../.env', '/link.txt', '/../outside.txt'],
-  ...[
-    '/docs/..%2f..%2foutside.txt',
-    '/docs%5c..%5c.env',
-    '/env.txt',
-    '/a%00.js',
-    '/%ff.js',
-    `/${'a'.repeat(300)}.js`,
-  ],
+  '/.env',
+  '/%2eenv',
+  '/.git/config',
+  '/.well-known/../.env',
+  '/link.txt',
+  '/../outside.txt',
+  '/docs/..%2f..%2foutside.txt',
+  '/docs%5c..%5c.env',
+  '/env.txt',
+  '/a%00.js',
+  '/%ff.js',
+  `/${'a'.repeat(300)}.js`,
 ])('%s is not found', async (path) => {
   expect(await get(path)).toMatchObject({ status: 404, body: 'Not found\n' });
 });

@@ -16,7 +16,11 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
     const root = await mkdtemp(join(tmpdir(), 'tabraft-'));
     await mkdir(join(root, 'dist'));
     const config: InlineConfig = {
-      ...{ root, base, configFile: false, logLevel: 'silent', plugins: [tabraft(options)] },
+      root,
+      base,
+      configFile: false,
+      logLevel: 'silent',
+      plugins: [tabraft(options)],
       [kind]: { port: 0, host: '127.0.0.1', allowedHosts },
     };
     const vite = await (kind === 'server' ? (await createServer(config)).listen() : preview(config));

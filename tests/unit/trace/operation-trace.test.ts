@@ -36,8 +36,12 @@ describe('the trace of clients’ operations', () => {
     for (const end of ends) end(OK);
     await Promise.resolve();
     expect(told[1]?.[1]).toEqual({
-      ...{ kind: 'result', ...both, leastMs: 0, mostMs: 0 },
-      ...{ outcome: 'ok', reason: null },
+      kind: 'result',
+      ...both,
+      leastMs: 0,
+      mostMs: 0,
+      outcome: 'ok',
+      reason: null,
     });
   });
 

@@ -37,7 +37,12 @@ const INPUTS: readonly (Input | Parameters<Registers['step']>[0][number])[] = [
   {
     type: 'message',
     message: {
-      ...{ type: 'forwardRequest', from: B, to: A, term: 3, request: 14, attempt: 1 },
+      type: 'forwardRequest',
+      from: B,
+      to: A,
+      term: 3,
+      request: 14,
+      attempt: 1,
       operation: MEASURED,
     },
   },
@@ -47,7 +52,13 @@ const INPUTS: readonly (Input | Parameters<Registers['step']>[0][number])[] = [
   {
     type: 'message',
     message: {
-      ...{ type: 'appendRequest', from: B, to: A, term: 3, prevIndex: 4, prevTerm: 2, commitIndex: 4 },
+      type: 'appendRequest',
+      from: B,
+      to: A,
+      term: 3,
+      prevIndex: 4,
+      prevTerm: 2,
+      commitIndex: 4,
       entries: [{ index: 5, term: 3, payload: { kind: 'command', timeMs: 6, command: BYTES } }],
     },
   },
@@ -64,24 +75,39 @@ describe('inputs as they are recorded', () => {
 });
 
 const WRITE = {
-  ...{ type: 'persist', sequence: 4, snapshot: null, compactTo: null, truncateFrom: null },
+  type: 'persist',
+  sequence: 4,
+  snapshot: null,
+  compactTo: null,
+  truncateFrom: null,
   hardState: { term: 3, votedFor: A, commitIndex: 4 },
   entries: [{ index: 5, term: 3, payload: { kind: 'command', timeMs: 6, command: BYTES } }],
 } as const satisfies Effect;
 const SNAPSHOT: Snapshot = {
   metadata: {
-    ...{ index: 4, term: 2, bytes: 5, checksum: 9, timeMs: 1, configurationIndex: 1 },
+    index: 4,
+    term: 2,
+    bytes: 5,
+    checksum: 9,
+    timeMs: 1,
+    configurationIndex: 1,
     configuration: firstConfiguration(A, ['A']),
   },
   data: BYTES,
 };
 const APPEND: RaftMessage = {
   type: 'appendRequest',
-  ...{ from: A, to: B, term: 3, prevIndex: 4, prevTerm: 2, commitIndex: 4 },
+  from: A,
+  to: B,
+  term: 3,
+  prevIndex: 4,
+  prevTerm: 2,
+  commitIndex: 4,
   entries: WRITE.entries,
 };
 const REPLY = {
-  ...{ type: 'reply', request: 1 },
+  type: 'reply',
+  request: 1,
   result: { outcome: 'ok', index: 5, term: 3, value: BYTES },
 } as const satisfies Effect;
 const OTHER_BYTES = Uint8Array.of(1, 2, 3, 250, 254);

@@ -85,7 +85,10 @@ describe('a line', () => {
         `an event of the kind ${kind} must have at least one operation, and no more keys than operations`,
         JSON.stringify(
           eventOf({
-            ...{ kind, first: 1, f: 'read', ...lists },
+            kind,
+            first: 1,
+            f: 'read',
+            ...lists,
             ...(kind === 'result' ? { leastMs: 1, mostMs: 1, outcome: 'ok', reason: null } : {}),
           }),
         ),

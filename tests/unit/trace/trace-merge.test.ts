@@ -74,8 +74,12 @@ describe('merging', () => {
   it('goes on where clocks contradict each other, and says so', () => {
     const [a, b] = [id('A'), id('B')];
     const event = (node: MemberId, time: number, clock: Record<string, number>): TraceEvent => ({
-      ...{ seq: RUN_LENGTH + 1, node, name: null, time },
-      ...{ clock: clock, kind: 'campaign' },
+      seq: RUN_LENGTH + 1,
+      node,
+      name: null,
+      time,
+      clock: clock,
+      kind: 'campaign',
     });
     const both = { [a]: RUN_LENGTH + 1, [b]: RUN_LENGTH + 1 };
     const streams = new Map([
@@ -142,7 +146,12 @@ describe('clock offsets', () => {
   it('are corrected, and what is within their uncertainty is left as it is', () => {
     const [a, b] = [id('A'), id('B')];
     const at = (node: MemberId, time: number): TraceEvent => ({
-      ...{ seq: RUN_LENGTH + 1, node, name: null, time, clock: {}, kind: 'campaign' },
+      seq: RUN_LENGTH + 1,
+      node,
+      name: null,
+      time,
+      clock: {},
+      kind: 'campaign',
     });
     const common = new CommonTime([
       { node: a, run: 1, from: 1, since: 0, offsetMs: 1000, uncertaintyMs: 2 },

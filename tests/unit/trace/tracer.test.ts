@@ -39,7 +39,8 @@ const ping = (from: string, to: string, nonce = 1): Message => ({
 
 /** As it crosses the wire. */
 const copyOf = ({ seq, time, clock: { nodes, counts } }: Stamp): Stamp => ({
-  ...{ seq, time },
+  seq,
+  time,
   clock: { nodes: [...nodes], counts: [...counts] },
 });
 

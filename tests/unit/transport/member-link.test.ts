@@ -89,7 +89,8 @@ class Scene {
     const session = new MemberLink(
       this.ends[end],
       {
-        ...{ clusterId, versions },
+        clusterId,
+        versions,
         self: id(name),
         stamps: traceStamps(),
         after: (delayMs, callback) => this.clock.after(delayMs, callback),

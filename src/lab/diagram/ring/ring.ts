@@ -144,7 +144,10 @@ export class Ring extends LitElement {
           this.isFixed
             ? nothing
             : details?.handles(links, {
-                ...{ names, hub: this.#hubOf(moment), rules: view.rules, chosen },
+                names,
+                hub: this.#hubOf(moment),
+                rules: view.rules,
+                chosen,
                 onChoose: (ends) => this.#choose(ends),
               })
         }

@@ -63,7 +63,10 @@ export function logRows(members: readonly MemberStatus[], nodes: readonly LiveNo
     const node = nodes.find(({ memberId }) => memberId === id);
     const progress = leader?.detail.progress.find((one) => one.name === name);
     return {
-      ...{ id, name, role: node?.role ?? null, term: node?.term ?? null },
+      id,
+      name,
+      role: node?.role ?? null,
+      term: node?.term ?? null,
       isLeader: id === leader?.memberId,
       log: node?.detail.log ?? null,
       matchIndex: progress?.matchIndex ?? null,

@@ -14,7 +14,9 @@ const MEMBERS = Array.from({ length: MAX_MEMBERS }, (_, position) => idOf('membe
 it('a page introduces as many pages as fit into a message, if it is connected to more', () => {
   const told: string[] = [];
   const pages = Array.from({ length: MAX_PAGES + 9 }, (_, position) => ({
-    ...{ page: idOf('page', position), memberId: idOf('member', position), reads: () => true },
+    page: idOf('page', position),
+    memberId: idOf('member', position),
+    reads: () => true,
     send: (message: object) => told.push(JSON.stringify(message)) > 0,
   }));
   const announcer = new Announcer({ connected: () => pages, hears: () => false });
@@ -24,7 +26,9 @@ it('a page introduces as many pages as fit into a message, if it is connected to
   if (parsed?.kind !== 'own' || parsed.message.type !== 'pages')
     throw new Error('The message does not parse.');
   expect(introducedBy(parsed.message).at(-1)).toEqual({
-    ...{ page: idOf('page', MAX_PAGES), memberId: idOf('member', MAX_PAGES), isHeard: false },
+    page: idOf('page', MAX_PAGES),
+    memberId: idOf('member', MAX_PAGES),
+    isHeard: false,
   });
 });
 
@@ -38,7 +42,11 @@ it('a page reports its links to all other members', () => {
 it('a class sees all members', () => {
   const names = MEMBERS.map((id, position) => ({ id, name: `N${position}` }));
   const scene = {
-    ...{ type: 'scene', leader: null, rules: [], live: [], lesson: null },
+    type: 'scene',
+    leader: null,
+    rules: [],
+    live: [],
+    lesson: null,
     members: names.map((member) => ({ ...member, kind: 'learner', reachable: true })),
     nodes: names.map(({ name }) => ({ name, state: 'running' })),
   };

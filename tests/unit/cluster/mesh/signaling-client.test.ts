@@ -31,7 +31,10 @@ beforeEach(async () => {
   client = new SignalingClient(
     {
       url: `ws://127.0.0.1:${port}/signaling`,
-      ...{ room: 'r'.repeat(16), peer: 'p'.repeat(16), relay: false, reconnectMs: [20, 20] },
+      room: 'r'.repeat(16),
+      peer: 'p'.repeat(16),
+      relay: false,
+      reconnectMs: [20, 20],
     },
     {
       onState: ({ state }) => void states.push(state),

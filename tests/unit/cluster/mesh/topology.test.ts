@@ -15,7 +15,10 @@ const learner = (id: string): KnownMember => ({ id, kind: 'learner', reachable: 
 const MEMBERS = ['a', 'b', 'c'].map(voter).concat(Array.from('defghijklm', learner));
 
 const page = (memberId: string | null, isConnected = false, passesOn = true): KnownPage => ({
-  ...{ page: `page of ${memberId}`, memberId, isConnected, passesOn },
+  page: `page of ${memberId}`,
+  memberId,
+  isConnected,
+  passesOn,
 });
 
 /** What the tab of `self` needs of the others at a time. */

@@ -161,9 +161,16 @@ describe('a stand-in whose worker does not start', () => {
       onFailure: () => reports.push([...standIns.broken]),
     });
     const voting: VotingStatus = {
-      ...{ policy: { quorum: 'fixed', voters: 3 }, isSettled: true, lastTerm: 1, idleIndex: 1 },
-      ...{ electorates: [['closed']], ballot: [[{ id: 'closed', name: 'A' }]] },
-      ...{ electionTimeoutMs: 1000, origin: null, left: [], ending: [] },
+      policy: { quorum: 'fixed', voters: 3 },
+      isSettled: true,
+      lastTerm: 1,
+      idleIndex: 1,
+      electorates: [['closed']],
+      ballot: [[{ id: 'closed', name: 'A' }]],
+      electionTimeoutMs: 1000,
+      origin: null,
+      left: [],
+      ending: [],
       siblings: { stored: ['closed', 'member'], closed: ['closed'] },
     };
     standIns.setHost(nodeStatus({ hasQuorum: false, voting }), null);

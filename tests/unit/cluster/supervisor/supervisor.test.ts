@@ -198,9 +198,12 @@ describe('a restart', () => {
     const supervisor = await startMember();
     await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.restart(false)]);
     expect(happened()).toEqual([
-      ...['end new 1', 'start new 1'],
-      ...['wipe new 1', 'start new 2'],
-      ...['end new 2', 'start new 2'],
+      'end new 1',
+      'start new 1',
+      'wipe new 1',
+      'start new 2',
+      'end new 2',
+      'start new 2',
     ]);
   });
 
@@ -228,7 +231,7 @@ describe('a restart', () => {
     const supervisor = await startMember();
     runOf(supervisor).hasNode = false;
     await supervisor.restart(true);
-    expect(happened()).toEqual([...['end new 1', 'start new 1'], ...['wipe new 1', 'start new 2']]);
+    expect(happened()).toEqual(['end new 1', 'start new 1', 'wipe new 1', 'start new 2']);
   });
 
   it('never wipes another member than the one that the tab ran', async () => {
@@ -263,7 +266,8 @@ describe('a member that the cluster has removed', () => {
     expect(supervisor.isChanging).toBe(false);
     expect(happened()).toEqual([
       'info: The member stored here was removed earlier; this tab joins as a new one.',
-      ...['wipe new 1', 'start new 2'],
+      'wipe new 1',
+      'start new 2',
     ]);
   });
 
@@ -282,7 +286,10 @@ it('a tab that founds another cluster leaves the former one, and joins with a ne
   happened();
   await supervisor.foundAnother();
   expect(happened()).toEqual([
-    ...['end new 1', 'found with new 2', 'name another cluster', 'remember another cluster'],
+    'end new 1',
+    'found with new 2',
+    'name another cluster',
+    'remember another cluster',
   ]);
   const { secret, clusterId } = supervisor.keys;
   expect(secret).not.toBe(SECRET);
@@ -296,7 +303,10 @@ describe('a tab that starts anew from its data', () => {
     const supervisor = await startMember();
     await supervisor.startAnew();
     expect(happened()).toEqual([
-      ...['end new 1', 'found with new 2 from its data', 'name another cluster', 'remember another cluster'],
+      'end new 1',
+      'found with new 2 from its data',
+      'name another cluster',
+      'remember another cluster',
     ]);
     expect(supervisor.keys.secret).not.toBe(SECRET);
     await supervisor.restart(false);

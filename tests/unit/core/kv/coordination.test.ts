@@ -59,7 +59,12 @@ const lock = (
   owner: number,
   wish: Partial<Extract<Instruction, { op: 'LOCK' }>> = {},
 ): Instruction => ({
-  ...{ op: 'LOCK', key, owner, mode: 'exclusive', ifAvailable: false, steal: false },
+  op: 'LOCK',
+  key,
+  owner,
+  mode: 'exclusive',
+  ifAvailable: false,
+  steal: false,
   ...wish,
 });
 
@@ -89,7 +94,9 @@ describe('revisions', () => {
     expect(store.apply({ op: 'ASSERT_REVISION', key: 'c', revision: 0 })).toMatchObject({ applied: true });
     expect(store.apply({ op: 'ASSERT_VERSION', key: 'a', version: 1 })).toMatchObject({ applied: true });
     expect(store.apply({ op: 'ASSERT_VERSION', key: 'a', version: 2 })).toMatchObject({
-      ...{ applied: false, measure: 'version', actual: 1 },
+      applied: false,
+      measure: 'version',
+      actual: 1,
     });
     const both = store.apply(
       { op: 'SET', key: 'a', val: '2' },
@@ -339,12 +346,10 @@ describe('a lock', () => {
     store.apply(lock('job', 3));
     store.apply(lock('job', 1, shared));
     expect(holders(store).map(([owner, token]) => [owner, token !== null])).toEqual([
-      ...[
-        [1, true],
-        [2, true],
-        [3, false],
-        [1, false],
-      ],
+      [1, true],
+      [2, true],
+      [3, false],
+      [1, false],
     ]);
     store.end(1);
     expect(holders(store).map(([owner, token]) => [owner, token !== null])).toEqual([

@@ -38,7 +38,10 @@ it.each(['key', 'value', 'previous'] as const)(
   'a history holds exactly 262,144 characters of each %s',
   (field) => {
     const change = (revision: number, length: number) => ({
-      ...{ revision, key: '', value: null, previous: null },
+      revision,
+      key: '',
+      value: null,
+      previous: null,
       [field]: 'x'.repeat(length),
     });
     const whole = historyOf([1, 2, 3, 4, 5].map((revision) => change(revision, 65_536)));

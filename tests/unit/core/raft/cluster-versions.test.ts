@@ -250,8 +250,13 @@ it('an entry of unknown kind stops a server before it stores anything', () => {
   const cluster = clusterOf('AB');
   const { log, term } = cluster.raft('B');
   const append: AppendRequest = {
-    ...{ type: 'appendRequest', from: id('A'), to: id('B'), term, commitIndex: 0 },
-    ...{ prevIndex: log.lastIndex, prevTerm: log.lastTerm },
+    type: 'appendRequest',
+    from: id('A'),
+    to: id('B'),
+    term,
+    commitIndex: 0,
+    prevIndex: log.lastIndex,
+    prevTerm: log.lastTerm,
     entries: [2, 3].map((clusterVersion, at) => ({
       index: log.lastIndex + 1 + at,
       term,

@@ -298,8 +298,13 @@ describe('a snapshot', () => {
     expect(asked).toEqual([{ type: 'snapshot', index: 3 }]);
     const data = bytes(1, 2);
     const metadata = {
-      ...{ index: 9, term: 1, timeMs: 0, bytes: data.length, checksum: crc32(data) },
-      ...{ configuration: configuration('ABC'), configurationIndex: 1 },
+      index: 9,
+      term: 1,
+      timeMs: 0,
+      bytes: data.length,
+      checksum: crc32(data),
+      configuration: configuration('ABC'),
+      configurationIndex: 1,
     };
     const part = {
       type: 'snapshotRequest' as const,

@@ -98,7 +98,8 @@ describe('a state at its limit', () => {
     expect(violation).toBeNull();
     expect(coverage.get('no room in the state')).toBeGreaterThan(10);
     const mutant = {
-      ...{ name: 'no-limit', bug: 'the state grows without a limit' },
+      name: 'no-limit',
+      bug: 'the state grows without a limit',
       prepare: ({ options: known }: { options: object }) =>
         Object.assign(known, { maxStateBytes: Number.POSITIVE_INFINITY }),
     };
@@ -162,8 +163,13 @@ describe('the registers of a member', () => {
 describe('a snapshot', () => {
   it('is read from the own disk however large it is', () => {
     const held = {
-      ...{ index: 3, term: 1, timeMs: 0, configuration: configuration('A'), configurationIndex: 1 },
-      ...{ bytes: 2 * MAX_SNAPSHOT_BYTES, checksum: crc32(bytes(1)) },
+      index: 3,
+      term: 1,
+      timeMs: 0,
+      configuration: configuration('A'),
+      configurationIndex: 1,
+      bytes: 2 * MAX_SNAPSHOT_BYTES,
+      checksum: crc32(bytes(1)),
     };
     expect(decodeSnapshotMetadata(encodeSnapshotMetadata(held))).toEqual(held);
   });
@@ -207,8 +213,12 @@ describe('the size of the key-value state', () => {
       instruction,
       fc.record({ op: fc.constant('OWN' as const), key, val: text, owner: fc.constant(owner) }),
       fc.record({
-        ...{ op: fc.constant('LOCK' as const), key, owner: fc.constant(owner), mode },
-        ...{ ifAvailable: fc.boolean(), steal: fc.boolean() },
+        op: fc.constant('LOCK' as const),
+        key,
+        owner: fc.constant(owner),
+        mode,
+        ifAvailable: fc.boolean(),
+        steal: fc.boolean(),
       }),
       fc.record({ op: fc.constant('UNLOCK' as const), key, id }),
       fc.constantFrom<Instruction>({ op: 'ELSE', key: '' }, { op: 'DISOWN', key: '', owner }),

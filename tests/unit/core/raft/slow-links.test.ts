@@ -9,8 +9,12 @@ const MB = 1_000_000;
 /** 400 KB a second. */
 const BYTES_PER_TICK = 20_000;
 const OPTIONS: Partial<RaftOptions> = {
-  ...{ electionTimeoutTicks: [20, 40], joinTicks: 10, maxPendingRequests: 999 },
-  ...{ maxAppendBytes: 262_144, maxInflightAppends: 64, maxInflightBytes: MB },
+  electionTimeoutTicks: [20, 40],
+  joinTicks: 10,
+  maxPendingRequests: 999,
+  maxAppendBytes: 262_144,
+  maxInflightAppends: 64,
+  maxInflightBytes: MB,
 };
 const LARGE: Operation = { kind: 'command', command: new Uint8Array(50_000), repeatable: true };
 
@@ -64,8 +68,13 @@ function clusterWith(
   const cluster = new CoreCluster();
   const data = new Uint8Array(bytes).fill(1);
   const metadata = {
-    ...{ index: 9, term: 1, timeMs: 0, bytes, checksum: crc32(data) },
-    ...{ configuration: configuration(voters, learners), configurationIndex: 1 },
+    index: 9,
+    term: 1,
+    timeMs: 0,
+    bytes,
+    checksum: crc32(data),
+    configuration: configuration(voters, learners),
+    configurationIndex: 1,
   };
   const stored = { hardState: { term: 1, votedFor: null, commitIndex: 9 }, snapshot: { metadata, data } };
   const members = voters + learners;

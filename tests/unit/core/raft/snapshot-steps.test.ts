@@ -300,30 +300,32 @@ describe('the receiver of a snapshot', () => {
     const data = Uint8Array.of(...encodeVersionOnlySnapshot(3), 1);
     const metadata = { ...metadataOf(15, data), configurationIndex: 12 };
     const raft = Object.assign(raftOf(3), {
-      ...{ removed: true, compactTo: 2, deliveredBytes: 9, logTimeMs: 5, snapshotUnderWay: metadataOf(3) },
+      removed: true,
+      compactTo: 2,
+      deliveredBytes: 9,
+      logTimeMs: 5,
+      snapshotUnderWay: metadataOf(3),
       writes: [{ sequence: 1, lastIndex: 10 }],
     });
     receiver.receiveChunk(raft, { ...ENVELOPE, metadata, offset: 0, part: data });
     expect(raft).toMatchObject({
-      ...{
-        commitIndex: 15,
-        deliveredIndex: 15,
-        appliedIndex: 15,
-        durableIndex: 3,
-        writes: [{ lastIndex: 3 }],
-      },
-      ...{
-        unwrittenSnapshot: true,
-        removeFrom: 1,
-        compactTo: null,
-        unwrittenFrom: 16,
-        snapshotUnderWay: null,
-      },
-      ...{ removed: false, deliveredBytes: 0, stateBytes: data.length, deliveredTimeMs: 700, logTimeMs: 700 },
-      ...{
-        levels: [{ index: 15, level: 3 }],
-        configurations: [{ index: 12, configuration: metadata.configuration }],
-      },
+      commitIndex: 15,
+      deliveredIndex: 15,
+      appliedIndex: 15,
+      durableIndex: 3,
+      writes: [{ lastIndex: 3 }],
+      unwrittenSnapshot: true,
+      removeFrom: 1,
+      compactTo: null,
+      unwrittenFrom: 16,
+      snapshotUnderWay: null,
+      removed: false,
+      deliveredBytes: 0,
+      stateBytes: data.length,
+      deliveredTimeMs: 700,
+      logTimeMs: 700,
+      levels: [{ index: 15, level: 3 }],
+      configurations: [{ index: 12, configuration: metadata.configuration }],
     });
     expect([raft.log.firstIndex, raft.log.lastIndex, raft.log.lastTerm]).toEqual([16, 15, 2]);
     expect(raft.effects.slice(0, 3)).toEqual([

@@ -24,6 +24,7 @@ it.each([
 it('a ping fails if the voter’s tab does not answer', async () => {
   const silent = { kind: 'silent', reason: 'A is frozen' } as const;
   expect(await pingMember({ ...deps, pingFrom: async () => Promise.resolve(silent) }, 'E')).toEqual({
-    ...{ ok: false, reason: 'A is frozen' },
+    ok: false,
+    reason: 'A is frozen',
   });
 });

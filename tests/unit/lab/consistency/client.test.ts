@@ -105,7 +105,8 @@ function clientOf(
     cluster: new Cluster(port),
     random: createRandom(1),
     members: () => MEMBERS,
-    ...{ history, openWrites },
+    history,
+    openWrites,
     signal: new AbortController().signal,
     patience: { totalMs: 2000, backoffMs: [1, 2] },
   });
@@ -253,8 +254,12 @@ describe('a member that is to be removed', () => {
     const run = new TestRun(
       { algorithm: 'raft', seed: 1, durationMs: 1000, faults: [] },
       {
-        ...{ port: new FakeCluster(bug), actions: [], random: createRandom(1) },
-        ...{ signal: new AbortController().signal, onStep: () => undefined, onProgress: () => undefined },
+        port: new FakeCluster(bug),
+        actions: [],
+        random: createRandom(1),
+        signal: new AbortController().signal,
+        onStep: () => undefined,
+        onProgress: () => undefined,
       },
     );
     await run.settle(3);

@@ -4,7 +4,9 @@ import { excerptOf } from '../../../../src/lab/node/excerpt.ts';
 import { machineWith, setIn } from '../../../support/machine-with.ts';
 
 const row = (key: string, value: string): { key: string; begin: string; length: number } => ({
-  ...{ key, begin: value, length: value.length },
+  key,
+  begin: value,
+  length: value.length,
 });
 
 describe('an excerpt of a map', () => {
@@ -48,7 +50,8 @@ describe('an excerpt of a map', () => {
           const matching = all.filter((key) => key.includes(filter)).sort();
           expect(await excerptOf(machineWith(values), filter, limit, 100)).toEqual({
             rows: matching.slice(0, limit).map((key) => row(key, `value of ${key}`)),
-            ...{ matching: matching.length, total: all.length },
+            matching: matching.length,
+            total: all.length,
           });
         },
       ),

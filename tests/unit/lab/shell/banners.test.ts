@@ -9,21 +9,17 @@ type Status = PageView['status'];
 
 function bannerOf(id: string, phase: PageView['phase'], status: Partial<Status>): Banner | undefined {
   const view = {
-    ...{
-      phase,
-      phaseDetail: null,
-      paused: false,
-      isReplaced: false,
-      wasDiscarded: false,
-      lesson: null,
-      test: null,
-    },
-    ...{
-      signaling: { state: 'connected', url: 'ws://localhost/', detail: null },
-      blockedBy: null,
-      rules: [],
-    },
-    ...{ offline: { state: 'ready', detail: null, update: null } },
+    phase,
+    phaseDetail: null,
+    paused: false,
+    isReplaced: false,
+    wasDiscarded: false,
+    lesson: null,
+    test: null,
+    signaling: { state: 'connected', url: 'ws://localhost/', detail: null },
+    blockedBy: null,
+    rules: [],
+    offline: { state: 'ready', detail: null, update: null },
     status: { memberId: 'A', members: [], stoppedReason: null, ...status },
   } as unknown as PageView;
   return bannersOf(view).find((banner) => banner.id === id);

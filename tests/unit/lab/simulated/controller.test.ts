@@ -44,15 +44,13 @@ async function opened(link: string): Promise<SimulatedController> {
 
 /** Node numbers of events depend on when tracing began. */
 const shownBy = ({ view: { live, nodes, rules, links, simulated } }: SimulatedController) => ({
-  ...{
-    nodes,
-    rules,
-    links,
-    entries: live.entries,
-    marks: live.marks,
-    hash: simulated?.hash,
-    messages: simulated?.messages,
-  },
+  nodes,
+  rules,
+  links,
+  entries: live.entries,
+  marks: live.marks,
+  hash: simulated?.hash,
+  messages: simulated?.messages,
   states: live.nodes.map((node) => ({ ...node, seq: 0 })),
 });
 

@@ -41,7 +41,8 @@ class Tabs {
       this.connected.filter((other) => other !== name && !this.#areApart(name, other)).map(page);
     const gossip = new FaultGossip(initial, {
       self: page(name),
-      ...{ connectedPages, allPages: connectedPages },
+      connectedPages,
+      allPages: connectedPages,
       send: (to, entries, token) => {
         this.sent += 1;
         this.#wire.push(() => void this.#at(to)?.gossip.receive(page(name), entries, token));

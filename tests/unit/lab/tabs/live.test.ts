@@ -81,7 +81,13 @@ it('heartbeats make room for elections, the oldest first', () => {
   });
   const kept = newest(events, 40);
   expect(kept.map(({ seq }) => seq)).toEqual([
-    ...[0, 10, 20, 30, 40, 50, 60],
+    0,
+    10,
+    20,
+    30,
+    40,
+    50,
+    60,
     ...Array.from({ length: 33 }, (_, at) => at + 67),
   ]);
   expect(newest(events, 5).map(({ seq }) => seq)).toEqual([50, 60, 70, 80, 90]);

@@ -12,7 +12,12 @@ afterEach(() => {
 });
 
 const RUNNING: NodeReport = {
-  ...{ type: 'report', state: 'running', traffic: [], test: null, device: null, paths: {} },
+  type: 'report',
+  state: 'running',
+  traffic: [],
+  test: null,
+  device: null,
+  paths: {},
   sight: 'visible',
 };
 const B = { id: 'B', name: 'B' };

@@ -312,10 +312,19 @@ describe('a log with snapshots in pieces', () => {
 
   const STEPS: readonly ((log: Log) => void)[] = [
     (log) => log.append(batch({ entries: entries(1, 9) })),
-    ...[one('a', 4, 0), one('b', 4, 1), one('a', 4, 2), named(4, 'aba')],
-    ...[one('x', 6, 0), one('b', 6, 1), one('c', 6, 2), one('d', 6, 3), named(6, 'xbcd', { compactTo: 6 })],
+    one('a', 4, 0),
+    one('b', 4, 1),
+    one('a', 4, 2),
+    named(4, 'aba'),
+    one('x', 6, 0),
+    one('b', 6, 1),
+    one('c', 6, 2),
+    one('d', 6, 3),
+    named(6, 'xbcd', { compactTo: 6 }),
     (log) => log.append(batch({ entries: entries(10, 12) })),
-    ...[one('c', 10, 0), one('y', 10, 1), named(10, 'cy', { compactTo: 9 })],
+    one('c', 10, 0),
+    one('y', 10, 1),
+    named(10, 'cy', { compactTo: 9 }),
     (log) => log.append(batch({ hardState: vote(3) })),
   ];
 

@@ -75,20 +75,29 @@ describe('a figure', () => {
 
   it('a figure is the median, with the extremes', () => {
     expect(rowOf('commit', measured)).toEqual({
-      ...{ benchmark: 'commit', figure: 'p50', unit: 'ms', value: 4.5, min: 3, max: 9, runs: 4 },
+      benchmark: 'commit',
+      figure: 'p50',
+      unit: 'ms',
+      value: 4.5,
+      min: 3,
+      max: 9,
+      runs: 4,
     });
   });
 
   it('a figure is judged by its ratio to the baseline, or by itself', () => {
     const limit = 1.4;
     expect(rowOf('commit', { ...measured, baseline, target: { bound: 'at most', limit } })).toMatchObject({
-      ...{ ratio: 1.5, target: '≤ 1.4 ×', met: false },
+      ratio: 1.5,
+      target: '≤ 1.4 ×',
+      met: false,
     });
     expect(rowOf('commit', { ...measured, baseline, target: { bound: 'at least', limit } }).met).toBe(true);
     expect(
       rowOf('commit', { ...measured, target: { bound: 'at most', limit: 5, of: 'value' } }),
     ).toMatchObject({
-      ...{ target: '≤ 5 ms', met: true },
+      target: '≤ 5 ms',
+      met: true,
     });
   });
 
@@ -135,8 +144,12 @@ describe('a figure', () => {
 
 it('the state machine is measured with and without ranges, beside a Map', async () => {
   const rows = await keys.run({
-    ...{ isQuick: true, runs: 1, durationMs: 0, testbed: null as unknown as Testbed },
-    ...{ tell: () => undefined, checkInterrupt: () => undefined },
+    isQuick: true,
+    runs: 1,
+    durationMs: 0,
+    testbed: null as unknown as Testbed,
+    tell: () => undefined,
+    checkInterrupt: () => undefined,
   });
   expect(rows.map(({ figure, baseline }) => [figure, baseline?.what])).toEqual([
     ['a new key among 10,000', 'a Map'],
@@ -150,12 +163,15 @@ it('the state machine is measured with and without ranges, beside a Map', async 
 
 describe('what is saved', () => {
   const resultsOf = (machine: string, ...rows: Row[]): Results => ({
-    ...{ machine, isQuick: false },
+    machine,
+    isQuick: false,
     rows: rows.map((row) => ({ ...row, measured: '2026-11-25' })),
   });
   const row = (benchmark: string, value: number, figure = 'p50 & <more>'): Row =>
     rowOf(benchmark, {
-      ...{ figure, unit: 'ms', values: [value] },
+      figure,
+      unit: 'ms',
+      values: [value],
       baseline: { what: 'bare', values: [1] },
       target: { bound: 'at most', limit: 2 },
     });
@@ -207,7 +223,10 @@ describe('what is saved', () => {
     const rows = figures.map((figure, position) => row('members', position + 1, figure));
     await save(directory, resultsOf('this', ...rows), BENCHMARKS);
     expect(readdirSync(directory).sort()).toEqual([
-      ...['README.md', 'members-curve.svg', 'members.svg', 'results.json'],
+      'README.md',
+      'members-curve.svg',
+      'members.svg',
+      'results.json',
     ]);
     const page = readFileSync(join(directory, 'README.md'), 'utf8');
     expect(page).toContain('| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: not met |');

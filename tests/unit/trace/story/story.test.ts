@@ -12,8 +12,15 @@ const UNKNOWN: Told = [
   3000,
   'B',
   {
-    ...{ kind: 'result', first: 1, operations: 1, f: 'txn', keys: ['k'], leastMs: 2000, mostMs: 2000 },
-    ...{ outcome: 'unknown', reason: 'late' },
+    kind: 'result',
+    first: 1,
+    operations: 1,
+    f: 'txn',
+    keys: ['k'],
+    leastMs: 2000,
+    mostMs: 2000,
+    outcome: 'unknown',
+    reason: 'late',
   },
 ];
 const APPEND: TraceDetail = { kind: 'append', first: 12, prevTerm: 5, terms: [5], digests: [1] };
@@ -28,7 +35,7 @@ function eventsOf(told: readonly Told[]): TraceEvent[] {
   return [...told]
     .sort(([a], [b]) => a - b)
     .map(([time, name, detail], at): TraceEvent => {
-      return { ...{ seq: at + 1, node: id(name), name, time, clock: {} }, ...detail };
+      return { seq: at + 1, node: id(name), name, time, clock: {}, ...detail };
     });
 }
 
@@ -177,7 +184,10 @@ describe('what became of a write that a client tried several times', () => {
 
   it('is known by its entry, though others were written at the same time', () => {
     const story = tellTries(
-      ...[leads(100, 'B', 5), stores(1001, 'B', 12, 5, [6, 7, 8]), stores(1200, 'C', 13, 5), UNKNOWN],
+      leads(100, 'B', 5),
+      stores(1001, 'B', 12, 5, [6, 7, 8]),
+      stores(1200, 'C', 13, 5),
+      UNKNOWN,
       [1300, 'B', { kind: 'commit', from: 11, to: 14, term: 5 }],
     );
     expect(story.sentences).toEqual([

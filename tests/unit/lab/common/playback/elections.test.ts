@@ -4,7 +4,7 @@ import type { TraceEvent } from '../../../../../src/trace/event.ts';
 import { id } from '../../../../support/core-cluster.ts';
 
 const became = (time: number, name: string, role: string): TraceEvent =>
-  ({ ...{ seq: time, node: id(name), name, time, clock: {} }, kind: 'role', role, term: 2 }) as TraceEvent;
+  ({ seq: time, node: id(name), name, time, clock: {}, kind: 'role', role, term: 2 }) as TraceEvent;
 
 it('an election goes from the first candidate until the winner has told the others', () => {
   const events = [

@@ -25,8 +25,14 @@ function truthOf({ id, raft }: SimNode): LiveNode {
 }
 
 const shown = ({ role, term, leader, detail: { votedFor, log } }: LiveNode): unknown => ({
-  ...{ role, term, leader, votedFor },
-  ...{ last: log.last, commitIndex: log.commitIndex, appliedIndex: log.appliedIndex, terms: log.terms },
+  role,
+  term,
+  leader,
+  votedFor,
+  last: log.last,
+  commitIndex: log.commitIndex,
+  appliedIndex: log.appliedIndex,
+  terms: log.terms,
 });
 
 interface Truth {
@@ -78,7 +84,9 @@ describe('the state of a node after its events', () => {
     const start = { ...header, kind: 'start', ...kept } as TraceEvent;
     const before = liveNode('B', { role: 'learner' });
     expect(stateAfter(before, start, nameOf)).toMatchObject({
-      ...{ role: 'learner', leader: null, term: 7 },
+      role: 'learner',
+      leader: null,
+      term: 7,
       detail: { votedFor: 'A', log: { last: 3, commitIndex: 2, appliedIndex: 1, durableIndex: 3 } },
     });
   });

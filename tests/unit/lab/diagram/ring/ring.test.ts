@@ -81,7 +81,10 @@ it('the learners of a large cluster are small, and stand around the voters', () 
 it('links of the learners of a larger cluster are drawn to the leader, and to voters if a rule disturbs them', () => {
   const names = ['A', 'B', 'C', 'D', 'E', 'F', 'G'];
   const members = names.map((name, at) => ({
-    ...{ id: name, name, kind: at < 3 ? ('voter' as const) : ('learner' as const), reachable: true },
+    id: name,
+    name,
+    kind: at < 3 ? ('voter' as const) : ('learner' as const),
+    reachable: true,
   })) as unknown as MemberStatus[];
   const states = names.map((name) => ({ name, state: 'running' as const }));
   const drawn = (rules: FaultRule[]): string[] =>

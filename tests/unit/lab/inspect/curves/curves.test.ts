@@ -22,7 +22,10 @@ describe('what stands alone in a line with gaps', () => {
 describe('how far the slowest follower is behind', () => {
   type Progress = LiveNode['detail']['progress'][number];
   const follower = (state: Progress['state'], matchIndex: number): Progress => ({
-    ...{ name: 'B', state, matchIndex, nextIndex: matchIndex + 1 },
+    name: 'B',
+    state,
+    matchIndex,
+    nextIndex: matchIndex + 1,
   });
 
   function lagWith(...progress: Progress[]): number | null | undefined {

@@ -7,7 +7,12 @@ import type { LiveNode } from '../../../../../src/lab/view.ts';
 const member = (name: string): MemberStatus => ({ id: `id-${name}`, name, kind: 'voter', reachable: true });
 
 const LOG: LiveNode['detail']['log'] = {
-  ...{ first: 4, last: 12, snapshotIndex: 3, commitIndex: 8, appliedIndex: 7, durableIndex: 10 },
+  first: 4,
+  last: 12,
+  snapshotIndex: 3,
+  commitIndex: 8,
+  appliedIndex: 7,
+  durableIndex: 10,
   terms: [
     [4, 1],
     [6, 2],
@@ -21,7 +26,12 @@ const node = (
   term: number,
   matched: [string, number, number][] = [],
 ): LiveNode => ({
-  ...{ memberId: `id-${name}`, role, term, leader: null, at: 0, seq: 0 },
+  memberId: `id-${name}`,
+  role,
+  term,
+  leader: null,
+  at: 0,
+  seq: 0,
   detail: {
     votedFor: null,
     timer: null,

@@ -25,7 +25,10 @@ const TOLD = 'The network is about to split. Watch the picture now.';
 const step = (seen: string | null): LessonStepView => ({ tell: TOLD, seen, span: null });
 const READY: LessonMoment = { kind: 'ready', button: 'Split' };
 const lesson = (steps: LessonStepView[], now: LessonMoment = READY): LessonView => ({
-  ...{ name: 'two-leaders', steps, now, isAnswered: false },
+  name: 'two-leaders',
+  steps,
+  now,
+  isAnswered: false,
 });
 
 describe('the reader’s place in a lesson', () => {
