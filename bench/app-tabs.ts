@@ -105,7 +105,8 @@ export class AppTabs {
       while (!(await page.evaluate((voters) => window.app.hasVoters(voters), TABS))) await pause(POLL_MS);
     while (this.#roles === null) {
       const leads = await Promise.all(this.pages.map((page) => page.evaluate(() => window.app.isLeader())));
-      const [leader, follower] = [this.pages[leads.indexOf(true)], this.pages[leads.indexOf(false)]];
+      const leader = this.pages[leads.indexOf(true)];
+      const follower = this.pages[leads.indexOf(false)];
       if (leader === undefined || follower === undefined) await pause(POLL_MS);
       else this.#roles = { leader, follower };
     }

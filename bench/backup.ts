@@ -20,7 +20,8 @@ export const backup: Benchmark = {
 ${SAMPLE_MS} ms. It includes garbage, and for a restore the new state itself.`,
   run: async (context) => {
     const [smallMb, largeMb] = context.isQuick ? SIZES_MB_IF_QUICK : SIZES_MB;
-    const [small, large]: [Costs[], Costs[]] = [[], []];
+    const small: Costs[] = [];
+    const large: Costs[] = [];
     while (large.length < context.runs) {
       small.push(await measure(context, smallMb));
       large.push(await measure(context, largeMb));
@@ -44,7 +45,8 @@ async function measure({ testbed, checkInterrupt }: BenchContext, megabytes: num
   const usedMb = async (): Promise<number> =>
     (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0) / 1e6;
   const costOf = async (work: () => Promise<number>): Promise<Cost> => {
-    const [before, state] = [await usedMb(), { isDone: false }];
+    const before = await usedMb();
+    const state = { isDone: false };
     let peak = before;
     const sampling = (async (): Promise<void> => {
       for (; !state.isDone; await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS)))

@@ -76,7 +76,8 @@ async function pauseAfterLeader({ testbed, isQuick, checkInterrupt }: BenchConte
       await tabs.close();
     }
   };
-  const [closed, killed]: [number[], number[]] = [[], []];
+  const closed: number[] = [];
+  const killed: number[] = [];
   while (closed.length < (isQuick ? 1 : DEPARTURES)) {
     killed.push(await measure((leader) => browser.crash(leader)));
     closed.push(await measure((leader) => leader.close()));

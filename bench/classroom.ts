@@ -149,7 +149,8 @@ function rowsOf(
 ): Row[] {
   const upTo = (last: number): Join[] =>
     joins.filter((join) => join.tabs <= last && join.tabs > last - JOINS);
-  const [newest, fourth] = [upTo(tabs), upTo(FOURTH + 1)];
+  const newest = upTo(tabs);
+  const fourth = upTo(FOURTH + 1);
   const row = (figure: string, measured: Omit<Measured, 'figure'>): Row =>
     rowOf('classroom', { figure: `${tabs} tabs: ${figure}`, ...measured });
   const written = (values: readonly number[], before: readonly number[]): Omit<Measured, 'figure'> => ({

@@ -42,7 +42,8 @@ function panel(title: string, points: readonly Point[], left: number): string[] 
   const bottom = top + height;
   const most = Math.max(...points.flatMap(({ value, baseline }) => [value, baseline]));
   const sizes = points.map(({ members }) => members);
-  const [fewest, span] = [Math.min(...sizes), Math.max(1, Math.max(...sizes) - Math.min(...sizes))];
+  const fewest = Math.min(...sizes);
+  const span = Math.max(1, Math.max(...sizes) - Math.min(...sizes));
   const x = (members: number): number => left + (width * (members - fewest)) / span;
   const y = (amount: number): number => bottom - (height * amount) / most;
   const curve = (kind: string, read: (point: Point) => number): string[] => {

@@ -34,7 +34,8 @@ export const keys: Benchmark = {
       const names = Array.from({ length: size + 2 * WRITES }, (_, at) => nameOf(at));
       measureMap(names, size); // warm-up
       measureMachine(names, size);
-      const [machines, maps]: [MachineCosts[], Costs[]] = [[], []];
+      const machines: MachineCosts[] = [];
+      const maps: Costs[] = [];
       while (machines.length < runs) {
         await new Promise((resolve) => setImmediate(resolve));
         checkInterrupt();

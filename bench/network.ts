@@ -78,7 +78,8 @@ ${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when t
 
 async function writeRow(context: BenchContext, page: Page, what: string, target?: Target): Promise<Row> {
   context.tell(what);
-  const [values, roundTrips]: [number[], number[]] = [[], []];
+  const values: number[] = [];
+  const roundTrips: number[] = [];
   while (values.length < context.runs) {
     const { latenciesMs, failures } = await write(page, planOf(context).writes);
     if (failures > 0) throw new Error(`${failures} writes have failed on a network without loss.`);
@@ -92,7 +93,8 @@ async function lossRows(context: BenchContext, tabs: AppTabs): Promise<Row[]> {
   const what = `a follower’s write, ${LOSSY.lossPercent} % loss`;
   context.tell(what);
   await tabs.emulate(LOSSY);
-  const [latencies, roundTrips]: [number[], number[]] = [[], []];
+  const latencies: number[] = [];
+  const roundTrips: number[] = [];
   for (let run = 0; run < context.runs; run += 1) {
     const { latenciesMs, failures } = await write(tabs.follower, planOf(context).lossyWrites);
     if (failures > 0) context.tell(`${failures} writes have failed, and count with the time until then`);
@@ -140,9 +142,12 @@ async function idleRows(context: BenchContext, follower: Page): Promise<Row[]> {
 }
 
 async function endure({ tell }: BenchContext, tabs: AppTabs, durationMs: number): Promise<Row[]> {
-  const [latencies, roundTrips]: [number[], number[]] = [[], []];
+  const latencies: number[] = [];
+  const roundTrips: number[] = [];
   const before = await electionsOf(tabs);
-  let [lost, terms, failed] = [0, 0, 0];
+  let lost = 0;
+  let terms = 0;
+  let failed = 0;
   const begun = performance.now();
   for (let leftMs = durationMs; leftMs > 0; leftMs = begun + durationMs - performance.now()) {
     const { latenciesMs, failures } = await tabs.follower.evaluate((what) => window.app.writeSeries(what), {
@@ -155,7 +160,8 @@ async function endure({ tell }: BenchContext, tabs: AppTabs, durationMs: number)
     failed += failures;
     roundTrips.push(...(await trafficOf(tabs.follower)).roundTripsMs);
     const { leadersLost, term } = await electionsOf(tabs);
-    [lost, terms] = [leadersLost - before.leadersLost, term - before.term];
+    lost = leadersLost - before.leadersLost;
+    terms = term - before.term;
     const seconds = Math.round((performance.now() - begun) / 1000);
     tell(`${seconds} s: leaders lost ${lost}, new terms ${terms}, failed writes ${failed}`);
   }

@@ -37,7 +37,8 @@ export async function addIdleWorker(page: Page): Promise<void> {
 
 /** Runs in the worker. */
 function watch(periodMs: number): void {
-  let [last, longest] = [performance.now(), 0];
+  let last = performance.now();
+  let longest = 0;
   const timer = setInterval(() => {
     const now = performance.now();
     longest = Math.max(longest, now - last - periodMs);

@@ -23,7 +23,8 @@ frames. It is the growth of the heap and the buffers, without garbage and withou
 async function measureFrames(context: BenchContext): Promise<Row[]> {
   return Forwarder.with('bare', (bare) =>
     Forwarder.with('relay', async (relay) => {
-      const [ofBare, ofRelay] = [await meterOf(bare, context), await meterOf(relay, context)];
+      const ofBare = await meterOf(bare, context);
+      const ofRelay = await meterOf(relay, context);
       const rows: Row[] = [];
       for (const load of LOADS) {
         context.tell(load.figure);
@@ -65,7 +66,8 @@ async function measureMemory({ isQuick, tell, checkInterrupt }: BenchContext): P
   const few = isQuick ? 10 : 100;
   const figure = `memory of ${(10 * few).toLocaleString('en')} relayed rooms`;
   tell(figure);
-  const [baselines, values]: [number[], number[]] = [[], []];
+  const baselines: number[] = [];
+  const values: number[] = [];
   while (values.length < (isQuick ? 1 : MEMORY_RUNS)) {
     checkInterrupt();
     await Forwarder.with('relay', async (relay) => {

@@ -146,7 +146,8 @@ async function reload(scene: Scene): Promise<Measured[]> {
   const { context, cluster, baseline, bytes } = scene;
   const page = await cluster.follower();
   await watchReady(page);
-  const [baselines, values]: [number[], number[]] = [[], []];
+  const baselines: number[] = [];
+  const values: number[] = [];
   while (values.length < Math.min(context.runs, RELOADS)) {
     baselines.push((await baseline.run({ kind: 'read', bytes })).p50);
     await untilIdle(context);

@@ -8,7 +8,8 @@ export interface Spread {
 
 export function spreadOf(values: readonly number[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
-  const [min, max] = [sorted[0], sorted.at(-1)];
+  const min = sorted[0];
+  const max = sorted.at(-1);
   if (min === undefined || max === undefined) throw new Error('The median needs at least one value.');
   return { value: median(sorted), min, max, runs: sorted.length };
 }

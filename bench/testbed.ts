@@ -133,7 +133,9 @@ export class Testbed {
    */
   async endBrowser(): Promise<void> {
     const browser = await this.#browser;
-    [this.#browser, this.#emptyPage, this.#bareAnimation] = [null, null, null];
+    this.#browser = null;
+    this.#emptyPage = null;
+    this.#bareAnimation = null;
     await browser?.kill();
   }
 

@@ -46,7 +46,9 @@ export async function runLimited(args: readonly string[], cwd: string, limits: L
     timeout: MAX_WALL_MS,
     killSignal: 'SIGKILL',
   });
-  let [output, cpuMs, idleMs] = ['', 0, 0];
+  let output = '';
+  let cpuMs = 0;
+  let idleMs = 0;
   let ifKilled: Run['outcome'] = 'undecided';
   for (const stream of [child.stdout, child.stderr])
     stream?.on('data', (data: Buffer) => {

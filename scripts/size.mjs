@@ -113,7 +113,8 @@ function scriptsOf(html) {
 
 function report(pageFiles, libraryFiles) {
   const sum = (list) => list.reduce((total, { gzip }) => total + gzip, 0);
-  const [worker, both] = [sum(pageFiles.filter(({ file }) => isWorker(file))), sum(pageFiles)];
+  const worker = sum(pageFiles.filter(({ file }) => isWorker(file)));
+  const both = sum(pageFiles);
   const [library, libraryWorker, opfs] = libraryFiles.map(({ gzip }) => gzip);
   const sizes = {
     page: both - worker,

@@ -92,7 +92,8 @@ function exportsOf(file: string): Map<string, boolean> {
 
 /** A module with the translated texts, and the English ones for all other names. Constants can still be inlined. */
 function merged(englishFile: string, translatedFile: string): string {
-  const [english, translated] = [JSON.stringify(englishFile), JSON.stringify(translatedFile)];
+  const english = JSON.stringify(englishFile);
+  const translated = JSON.stringify(translatedFile);
   const isTable = exportsOf(englishFile);
   return [
     `import { withFallback } from ${JSON.stringify(FALLBACK)};`,

@@ -14,7 +14,8 @@ export function tellTime(bus: BroadcastChannel): void {
  * quickest answer says most exactly how far they are apart.
  */
 export async function clockOfOther(bus: BroadcastChannel): Promise<() => number> {
-  let [quickest, ahead] = [Number.POSITIVE_INFINITY, 0];
+  let quickest = Number.POSITIVE_INFINITY;
+  let ahead = 0;
   for (let question = 0; question < QUESTIONS; question += 1) {
     const asked = performance.now();
     const time = await ask(bus);

@@ -140,7 +140,9 @@ window.app = {
   keepWriting() {
     const { leader } = theCluster().status;
     const write = async (): Promise<number> => {
-      let [longestMs, writtenAt, isLast] = [0, now(), false];
+      let longestMs = 0;
+      let writtenAt = now();
+      let isLast = false;
       while (!isLast) {
         isLast = ![leader, null].includes(theCluster().status.leader);
         await theCluster().put(KEY, 'next', { timeoutMs: 60_000 });
@@ -155,7 +157,8 @@ window.app = {
   longestPause: () => longestPause,
 
   makeBackup(megabytes) {
-    const [value, keys] = [valueOf('noise', 1000), 1000 * megabytes];
+    const value = valueOf('noise', 1000);
+    const keys = 1000 * megabytes;
     const linesOf = (records: object[]): Blob =>
       new Blob(records.map((record) => `${JSON.stringify(record)}\n`));
     const chunks = Array.from({ length: megabytes }, (_, chunk) =>
@@ -189,12 +192,14 @@ window.app = {
   isLeader: () => theCluster().status.role === 'leader',
 
   async putLoad(load) {
-    const [open, value] = [theCluster(), valueOf(load.content ?? 'noise', load.bytes)];
+    const open = theCluster();
+    const value = valueOf(load.content ?? 'noise', load.bytes);
     return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
   },
 
   async writeSeries({ bytes, count, durationMs, pauseMs }) {
-    const [open, value] = [theCluster(), valueOf('noise', bytes)];
+    const open = theCluster();
+    const value = valueOf('noise', bytes);
     const latenciesMs: number[] = [];
     let failures = 0;
     const end = now() + durationMs;
@@ -213,7 +218,8 @@ window.app = {
 
   async write({ bytes, durationMs, pauseMs, inFlight = 1, content = 'noise' }) {
     const value = valueOf(content, bytes);
-    const [asked, committed]: [number[], number[]] = [[], []];
+    const asked: number[] = [];
+    const committed: number[] = [];
     const end = now() + durationMs;
     const client = async (): Promise<void> => {
       while (now() < end) {
@@ -248,7 +254,8 @@ window.app = {
 
   async takeTurns(turns) {
     const { locks } = theCluster();
-    const [got, released]: [number[], number[]] = [[], []];
+    const got: number[] = [];
+    const released: number[] = [];
     while (got.length < turns)
       await locks.request(LOCK, async () => {
         got.push(now());

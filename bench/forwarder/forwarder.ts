@@ -77,7 +77,8 @@ export async function stream(
   goesOn: () => boolean,
 ): Promise<number> {
   const frame = writeCircuitFrame(to.id, new Uint8Array(bytes));
-  let [sent, received] = [0, 0];
+  let sent = 0;
+  let received = 0;
   const send = (): void => {
     sent += 1;
     from.socket.send(frame);

@@ -4,7 +4,8 @@ test('a game on flaky links is played to its end', async ({ tabraft }) => {
   const red = await tabraft.openPerson('/');
   await red.getByRole('button', { name: 'New room' }).click();
   await red.getByRole('button', { name: 'Play Red' }).click();
-  const [yellow, spectator] = [await tabraft.openPerson(red.url()), await tabraft.openPerson(red.url())];
+  const yellow = await tabraft.openPerson(red.url());
+  const spectator = await tabraft.openPerson(red.url());
   await tabraft.ready();
   await yellow.getByRole('button', { name: 'Play Yellow' }).click();
 

@@ -14,7 +14,8 @@ function show({ cluster }: ClusterTab<Json>, name: string) {
 test('a spectator takes over from a player whose tab has crashed', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
-  const [ada, bob] = [show(host, 'Ada'), show(guest, 'Bob')];
+  const ada = show(host, 'Ada');
+  const bob = show(guest, 'Bob');
   fireEvent.click(ada.getByText('Play Red'));
   await network.until(() => bob.queryByText('Ada'));
 

@@ -29,7 +29,8 @@ export function identityOf({ app, signaling, invitation }: AnyOptions): string {
 export function acquire(
   options: AnyOptions,
 ): [opened: Promise<Cluster<unknown>>, release: () => void, hold: () => () => void] {
-  const [openings, identity] = [(page[OPENINGS] ??= new Map()), identityOf(options)];
+  const openings = (page[OPENINGS] ??= new Map());
+  const identity = identityOf(options);
   const forget = (): void => {
     for (const [name, each] of openings) if (each === opening) openings.delete(name);
   };

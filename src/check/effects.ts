@@ -119,7 +119,8 @@ export class Effects {
   }
 
   #isStartOfSeen(value: string): boolean {
-    let [low, high] = [0, this.#seen.length];
+    let low = 0;
+    let high = this.#seen.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#seen[middle] ?? '') < value) low = middle + 1;

@@ -95,7 +95,8 @@ function judge<O extends Operation>(
     deadline - begun,
     options.explainLimitMs ?? always + eachOperation * relevant.length,
   );
-  const [errorLimits, orderLimits] = [limits(begun + ERROR_PART * limitMs), limits(begun + limitMs)];
+  const errorLimits = limits(begun + ERROR_PART * limitMs);
+  const orderLimits = limits(begun + limitMs);
   return { ...judged, failure: explain(relevant, searchIn, result.stuckAt, errorLimits, orderLimits) };
 }
 
@@ -144,7 +145,8 @@ function explain<O extends Operation>(
   const returns = operations
     .filter(({ outcome, return: end }) => outcome === 'ok' && end >= stuckAt)
     .sort((a, b) => a.return - b.return);
-  let [low, high] = [0, returns.length - 1];
+  let low = 0;
+  let high = returns.length - 1;
   let isFirst = true;
   while (low < high && isFirst) {
     const middle = (low + high) >> 1;

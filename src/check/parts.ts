@@ -85,7 +85,8 @@ function firstName(operation: Operation): string {
   if (isOfRegister(operation)) return nameOfKey(operation.key);
   if (operation.f === 'entries') return nameOfPrefix(operation.key);
   const { keys, locks } = namesIn(operation);
-  const [key, lock] = [keys[0], locks[0]];
+  const key = keys[0];
+  const lock = locks[0];
   return key === undefined ? nameOfLock(lock ?? '') : nameOfKey(key);
 }
 

@@ -44,7 +44,8 @@ function statesAlong(order: readonly Operation[]): State[] {
   /** For each state, those that can follow and were not tried. */
   const untried: State[][] = [];
   while (states.length <= order.length) {
-    const [state, operation] = [states.at(-1), order[states.length - 1]];
+    const state = states.at(-1);
+    const operation = order[states.length - 1];
     if (state === undefined || operation === undefined) return [];
     untried[states.length - 1] ??= names
       .guessesFor(operation)

@@ -72,13 +72,15 @@ export class Timeline {
   }
 
   #lift(node: number): void {
-    const [before, after] = [this.#previous[node] ?? NONE, this.after(node)];
+    const before = this.#previous[node] ?? NONE;
+    const after = this.after(node);
     this.#next[before] = after;
     if (after !== NONE) this.#previous[after] = before;
   }
 
   #unlift(node: number): void {
-    const [before, after] = [this.#previous[node] ?? NONE, this.after(node)];
+    const before = this.#previous[node] ?? NONE;
+    const after = this.after(node);
     this.#next[before] = node;
     if (after !== NONE) this.#previous[after] = node;
   }

@@ -185,7 +185,8 @@ export class TraceInvariants {
       node = { run: 0, count: 0, terms, lastIndex: null, commitIndex: null };
       this.#nodes.set(id, node);
     }
-    const [run, count] = [runOf(seq), countOf(seq)];
+    const run = runOf(seq);
+    const count = countOf(seq);
     if (run !== node.run) {
       node.commitIndex = null;
       this.#forgetUntold(id);

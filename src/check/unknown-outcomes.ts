@@ -101,7 +101,8 @@ export class UnknownOutcomes {
   spend(operation: number): void {
     this.#flip(operation);
     if (this.operations[operation]?.f === 'cas') return;
-    const [before, after] = [this.#before(operation), this.#after(operation)];
+    const before = this.#before(operation);
+    const after = this.#after(operation);
     const heir = this.#heirs.get(operation);
     if (heir === undefined) {
       this.#join(before, after);

@@ -69,7 +69,8 @@ export async function diagnose(
     run?.refresh().catch(() => false),
     platform.siteStorage && run?.within(TIMEOUT_MS, platform.siteStorage()).catch(() => null),
   ]);
-  const [status, report] = [statusOf(), run?.status ?? null];
+  const status = statusOf();
+  const report = run?.status ?? null;
   const gaps: string[] = [];
   if (isFresh !== true) gaps.push('The node did not answer. Its figures are from its last report, if any.');
   if (site?.quota === undefined) gaps.push('The browser did not report its storage.');

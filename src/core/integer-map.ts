@@ -101,7 +101,8 @@ export class IntegerMap<V> {
   }
 
   #resize(factor: number): void {
-    const [keys, values] = [this.#keys, this.#values];
+    const keys = this.#keys;
+    const values = this.#values;
     this.#keys = new Float64Array(factor * keys.length).fill(NONE);
     this.#values = new Array<V | undefined>(factor * keys.length);
     this.#size = 0;

@@ -377,7 +377,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   #report(): NodeReport {
     const traffic = [...(this.status?.traffic ?? [])];
     const device = describeDevice(navigator);
-    const [test, sight] = [this.handlers.runningTest(), this.handlers.sight()];
+    const test = this.handlers.runningTest();
+    const sight = this.handlers.sight();
     return { type: 'report', state: this.#state, traffic, test, device, sight, paths: this.#paths };
   }
 

@@ -29,7 +29,8 @@ export async function writeBackup(
 ): Promise<Blob> {
   const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
   const chunks: Blob[] = [];
-  let [text, keys] = [lineOf({ format: FORMAT, version: VERSION, app, revision }), 0];
+  let text = lineOf({ format: FORMAT, version: VERSION, app, revision });
+  let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
     const { value, owner } = read();
     if (owner !== 0) return;
@@ -91,7 +92,8 @@ function rejection(problem: string): BackupError {
 async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
   const splitter = new LineSplitter();
   let decoder: TextDecoder | undefined;
-  let [number, count] = [0, 0];
+  let number = 0;
+  let count = 0;
   const add = (record: unknown, place: string): void => {
     count += 1;
     const problem = take(Object(record) as object);

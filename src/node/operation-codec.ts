@@ -114,11 +114,15 @@ export function readResponse(reader: Reader): OperationResponse | Error {
     case 'queues':
       return JSON.parse(reader.text(ANY_LENGTH)) as LocksResult;
     case 'items': {
-      const [commitIndex, lastIndex] = [reader.integer(), reader.integer()];
+      const commitIndex = reader.integer();
+      const lastIndex = reader.integer();
       const items: ItemView[] = [];
       for (let left = reader.integer(); left > 0; left -= 1) {
-        const [key, value] = [reader.text(ANY_LENGTH), reader.text(ANY_LENGTH)];
-        const [changed, createdRevision, version] = [reader.integer(), reader.integer(), reader.integer()];
+        const key = reader.text(ANY_LENGTH);
+        const value = reader.text(ANY_LENGTH);
+        const changed = reader.integer();
+        const createdRevision = reader.integer();
+        const version = reader.integer();
         items.push({ key, value, revision: changed, createdRevision, version });
       }
       return { outcome: 'ok', commitIndex, lastIndex, items };

@@ -82,7 +82,8 @@ export class Space {
     if (this.quota !== 'short') {
       if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#check();
     } else if (bytes < 0.875 * this.#stateBytes) {
-      [this.#stateBytes, this.#quickChecks] = [bytes, QUICK_CHECKS];
+      this.#stateBytes = bytes;
+      this.#quickChecks = QUICK_CHECKS;
       this.#checkIn(QUICK_PERIOD_MS);
     } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
   }

@@ -186,7 +186,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
     const initialState = given !== null && 'file' in given ? await this.#backups.read(given, config) : given;
-    const [ports, identity] = [this.#ports, this.#identity];
+    const ports = this.#ports;
+    const identity = this.#identity;
     if (ports === null || identity === null || claim === null || this.#node !== null)
       throw new Error('Call connect, claim and start in this order, each once.');
     const space = config.storage.kind === 'memory' ? null : this.#watchSpace();

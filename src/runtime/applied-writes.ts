@@ -26,7 +26,8 @@ export class AppliedWrites {
 
   onTurn(): void {
     if (this.#held.length === 0) return;
-    const [held, now] = [this.#held, this.clock.now()];
+    const held = this.#held;
+    const now = this.clock.now();
     this.#held = [];
     for (const each of held) {
       if (this.raft.appliedIndex >= each.index || now >= each.deadline) each.answer();

@@ -52,7 +52,8 @@ export class Disk {
 
   #takeNext(): Waiting[] {
     const waiting = this.#waiting;
-    let [count, bytes] = [0, 0];
+    let count = 0;
+    let bytes = 0;
     for (const { batch } of waiting) {
       bytes += totalBytes(batch.entries);
       if (bytes > MAX_JOINED_BYTES && count > 0) break;

@@ -96,7 +96,8 @@ export class Lease {
   #open(): void {
     if (this.#isOpening) return;
     this.#isOpening = true;
-    const [askedAt, askedOn] = [this.clock.now(), this.#date()];
+    const askedAt = this.clock.now();
+    const askedOn = this.#date();
     const command = encodeEnvelope({ kind: 'open', ttlMs: LEASE_TTL_MS });
     this.request({ kind: 'command', command, repeatable: true }, OPEN_MS, (result) => {
       this.#isOpening = false;
@@ -156,7 +157,8 @@ export class Lease {
 
   #renew(held: Held): void {
     const { session } = held;
-    const [askedAt, askedOn] = [this.clock.now(), this.#date()];
+    const askedAt = this.clock.now();
+    const askedOn = this.#date();
     const leftMs = this.#leftMs(held);
     if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);

@@ -238,7 +238,8 @@ export class NodeSession {
   /** Opens a session, or probes the idle one. Opening two sessions does no harm: the unused one expires. */
   #open(timeoutMs: number): void {
     this.#isOpening = true;
-    const [id, sequence] = [this.#id, this.#probe];
+    const id = this.#id;
+    const sequence = this.#probe;
     const command =
       id === null || sequence === null
         ? encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS })

@@ -75,7 +75,8 @@ export class SnapshotTaker {
     const { feed } = this.deps;
     await this.deps.settled();
     if (this.#current !== capture) return;
-    let [bytes, checksum] = [0, 0];
+    let bytes = 0;
+    let checksum = 0;
     for (;;) {
       const some = takeChunks(chunks, staging.stageAll ? PACE * this.deps.logBytes() - bytes : 0);
       const [first] = some;

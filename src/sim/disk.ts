@@ -148,7 +148,8 @@ export class SimDisk {
 
   /** The process that had the disk open is dead. Decides what remains of its write. */
   crash(): CrashOutcome {
-    const [batch, chunk] = [this.#inFlight, this.#stagedNow];
+    const batch = this.#inFlight;
+    const chunk = this.#stagedNow;
     this.#inFlight = null;
     this.#stagedNow = null;
     if (chunk !== null && nextFraction(this.#chunkRandom) < 0.5) this.#chunks.leave(chunk[2]);

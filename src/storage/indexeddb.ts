@@ -199,7 +199,8 @@ class IndexedDbStorage implements Storage {
       return true;
     } catch (error) {
       if (databaseError(error).kind !== 'quota') throw error;
-      [this.#hardState, this.#runs] = [hardState, runs.slice(0, length)];
+      this.#hardState = hardState;
+      this.#runs = runs.slice(0, length);
       return false;
     }
   }

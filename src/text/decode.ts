@@ -97,7 +97,8 @@ function firstInvalid(encoding: string, bytes: Uint8Array): number {
   const text = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
   const strict = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
   const width = encoding === 'utf-8' ? 3 : 2;
-  let [from, offset] = [0, 0];
+  let from = 0;
+  let offset = 0;
   for (let at = text.indexOf(REPLACEMENT); at !== -1; at = text.indexOf(REPLACEMENT, from)) {
     const before = text.slice(from, at);
     offset += encoding === 'utf-8' ? new TextEncoder().encode(before).length : 2 * before.length;

@@ -79,7 +79,8 @@ export class CommonTime {
     }
     if (event.time >= node.ownTime) time = moved(time, node.time);
     if (event.kind === 'send' && time > this.of(event)) this.#noteMoved(event, time);
-    [node.ownTime, node.time] = [event.time, time];
+    node.ownTime = event.time;
+    node.time = time;
     return { time, sentAt };
   }
 

@@ -118,7 +118,8 @@ function operationsText({ f, first, operations, keys }: Operations): string {
 }
 
 function timesText({ leastMs, mostMs }: TraceEvent & { kind: 'result' }): string {
-  const [least, most] = [leastMs.toFixed(1), mostMs.toFixed(1)];
+  const least = leastMs.toFixed(1);
+  const most = mostMs.toFixed(1);
   return least === most ? `${most} ms` : `${least} to ${most} ms`;
 }
 

@@ -49,7 +49,8 @@ export function exportTrace(
   const timeOf = (event: TraceEvent): number => common.of(event);
   for (const event of mergeByCausality(streams, { timeOf, onContradiction: () => undefined })) {
     const times = common.place(event);
-    const [time, sentAt] = [times.time - aheadMs, times.sentAt === null ? null : times.sentAt - aheadMs];
+    const time = times.time - aheadMs;
+    const sentAt = times.sentAt === null ? null : times.sentAt - aheadMs;
     if (time >= from && time <= to) lines.push(written.line(event, { time, sentAt }));
   }
   return lines.join('');

@@ -4,7 +4,8 @@ export function firstAt<T, K extends string | number>(
   keyOf: (element: T) => K,
   key: K,
 ): number {
-  let [low, high] = [0, elements.length];
+  let low = 0;
+  let high = elements.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const element = elements[middle];

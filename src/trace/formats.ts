@@ -78,7 +78,8 @@ class ShivizFormat implements TraceFormat {
    */
   #countUpTo(node: MemberId, seq: number): number {
     const seqs = this.#seqs.get(node) ?? [];
-    let [low, high] = [0, seqs.length];
+    let low = 0;
+    let high = seqs.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((seqs[middle] ?? 0) <= seq) low = middle + 1;

@@ -104,7 +104,8 @@ export class ClockOffsets {
     const to = this.#process(node, seq);
     if (to.lastSeq > 0 && time - to.lastTime > PAUSE_MS) to.pause = { from: to.lastTime, to: time };
     if (event.kind === 'gap') noteSleep(to, event);
-    [to.lastSeq, to.lastTime] = [seq, time];
+    to.lastSeq = seq;
+    to.lastTime = time;
     if (event.kind !== 'receive' || event.sent === null || event.sentAt === null) return;
     const { from, sent, sentAt } = event;
     this.#learn({ from: this.#process(from, sent), sent, sentAt, to, received: seq, receivedAt: time });
@@ -169,10 +170,8 @@ export class ClockOffsets {
     const delays = new Map<Stretch, Map<Stretch, number>>();
     for (const passage of this.#all()) {
       const { from, sent, sentAt, to, received, receivedAt } = passage;
-      const [sender, receiver] = [
-        stretchAt(stretches.get(from), sent),
-        stretchAt(stretches.get(to), received),
-      ];
+      const sender = stretchAt(stretches.get(from), sent);
+      const receiver = stretchAt(stretches.get(to), received);
       if (sentAt > sender.surelyUntil || receivedAt > receiver.surelyUntil) continue;
       let least = delays.get(sender);
       if (least === undefined) delays.set(sender, (least = new Map<Stretch, number>()));
@@ -253,14 +252,13 @@ export class ClockOffsets {
       same.slice(place).find((other) => known.has(other)) ??
       same.slice(0, place).findLast((other) => known.has(other));
     if (near !== undefined) return known.get(near)?.offsetMs ?? 0;
-    let [least, most] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+    let least = Number.NEGATIVE_INFINITY;
+    let most = Number.POSITIVE_INFINITY;
     for (const passage of this.#all()) {
       const { from, to, sent, received } = passage;
       if (from !== stretch.process && to !== stretch.process) continue;
-      const [sender, receiver] = [
-        stretchAt(stretches.get(from), sent),
-        stretchAt(stretches.get(to), received),
-      ];
+      const sender = stretchAt(stretches.get(from), sent);
+      const receiver = stretchAt(stretches.get(to), received);
       const other = known.get(sender === stretch ? receiver : sender);
       if (other === undefined) continue;
       if (sender === stretch) least = Math.max(least, other.offsetMs - delayOf(passage));

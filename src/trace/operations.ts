@@ -86,7 +86,8 @@ export class OperationTrace {
     }
     if (answered !== null) {
       const { time, firstAsked, lastAsked, ...what } = answered;
-      const [leastMs, mostMs] = [millis(time - lastAsked), millis(time - firstAsked)];
+      const leastMs = millis(time - lastAsked);
+      const mostMs = millis(time - firstAsked);
       this.tell(time, { kind: 'result', ...what, leastMs, mostMs });
     }
   }

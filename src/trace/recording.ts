@@ -283,7 +283,8 @@ export class Recording {
 
 /** The state of Raft, with the log as bytes. Its entries would be thousands of objects for the garbage collector. */
 function ofRaft(raft: Raft): State {
-  const [rest, log] = [imageWithoutLog(raft), raft.log.copy()];
+  const rest = imageWithoutLog(raft);
+  const log = raft.log.copy();
   log.pack(raft.commitIndex, Number.POSITIVE_INFINITY);
   const bytes = log.bytesAfter(log.firstIndex - 1) + (rest.snapshot?.data?.length ?? 0);
   return { image: () => ({ ...rest, log: log.image() }), bytes };

@@ -86,7 +86,8 @@ export function parseRecording(text: string): Parsed {
     else if (output.type === 'step') steps.push(output);
     else rests.push(output);
   }
-  const [raft, registers] = [states.get('raft'), states.get('abd') ?? null];
+  const raft = states.get('raft');
+  const registers = states.get('abd') ?? null;
   const isWhole = raft !== undefined && (registers === null) === (header?.registerOptions === null);
   if (header === null || !isWhole)
     return { ok: false, line: lines.length, reason: 'it ends before it has the states of its cores' };

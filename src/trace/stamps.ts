@@ -30,7 +30,8 @@ export class StampWriter {
     writeTimes(writer, stamp);
     const { nodes, counts } = stamp.clock;
     for (let at = 0; at < nodes.length; at += 1) {
-      const [node, count] = [nodes[at], counts[at] ?? 0];
+      const node = nodes[at];
+      const count = counts[at] ?? 0;
       if (node !== undefined && this.#isNews(node, count)) this.#written.push([node, count]);
     }
     writer.integer(this.#written.length);

@@ -78,14 +78,16 @@ export function readInput(reader: Reader): AnyInput {
     case TAGS.message:
       return { type: 'message', message: readNextMessage(reader) } as AnyInput;
     case TAGS.command: {
-      const [request, repeatable] = [reader.integer(), reader.bool()];
+      const request = reader.integer();
+      const repeatable = reader.bool();
       const command = reader.bytes(ANY_LENGTH);
       return { type: 'request', request, operation: { kind: 'command', command, repeatable } };
     }
     case TAGS.read:
       return { type: 'request', request: reader.integer(), operation: { kind: 'read' } };
     case TAGS.applied: {
-      const [index, stateBytes] = [reader.integer(), reader.integer() - 1];
+      const index = reader.integer();
+      const stateBytes = reader.integer() - 1;
       const size = stateBytes < 0 ? {} : { stateBytes };
       return { type: 'applied', index, answers: readResponses(reader), ...size };
     }

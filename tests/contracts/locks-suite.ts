@@ -229,7 +229,9 @@ export function locksSuite(subject: LockSubject): void {
   });
 
   claim('an exclusive request waits for all shared holders', async ({ hold, queue }) => {
-    const [first, second, writer] = [hold(SHARED), hold(SHARED), hold()];
+    const first = hold(SHARED);
+    const second = hold(SHARED);
+    const writer = hold();
     await second.granted;
     await first.release();
     expect(await queue()).toBe('shared|exclusive');
@@ -284,7 +286,9 @@ export function locksSuite(subject: LockSubject): void {
   );
 
   claim('a steal rejects all holders and passes the queue', async ({ hold, queue }) => {
-    const [first, second, waiting] = [hold(SHARED), hold(SHARED), hold()];
+    const first = hold(SHARED);
+    const second = hold(SHARED);
+    const waiting = hold();
     await second.granted;
     const thief = hold(STEAL);
     expect([await first.ended, await second.ended]).toMatchObject([ABORTED, ABORTED]);
@@ -295,7 +299,9 @@ export function locksSuite(subject: LockSubject): void {
   });
 
   claim('the last of several steals in one task wins', async ({ hold }) => {
-    const [first, second, last] = [hold(), hold(STEAL), hold(STEAL)];
+    const first = hold();
+    const second = hold(STEAL);
+    const last = hold(STEAL);
     expect([await first.ended, await second.ended]).toMatchObject([ABORTED, ABORTED]);
     expect([first.calls.length, second.calls.length, await last.release()]).toEqual([1, 1, 'released']);
   });

@@ -104,7 +104,9 @@ function disturb(connection: RTCPeerConnection): void {
 describe('a connection whose path is disturbed', () => {
   /** Two connected pages, and a third one that passes signals on. */
   async function openThree(): Promise<{ dialling: Page; dialled: Page }> {
-    const [relay, one, other] = [openPage(), openPage(), openPage()];
+    const relay = openPage();
+    const one = openPage();
+    const other = openPage();
     for (const { mesh } of [one, other])
       await vi.waitFor(() => expect(mesh.connectedPages()).toContain(relay.mesh.self), PATIENCE);
     await connect(one, other);
@@ -167,7 +169,8 @@ test('without WebRTC the pages of a browser find each other, and no path leads o
 test('in a large cluster only voters stay linked to all pages, and pass on what the others say', async () => {
   Reflect.deleteProperty(globalThis, 'RTCPeerConnection'); // links within the browser cost less
   const pages = Array.from({ length: 12 }, openPage);
-  const [voters, learners] = [pages.slice(0, 3), pages.slice(3)];
+  const voters = pages.slice(0, 3);
+  const learners = pages.slice(3);
   const members = pages.map(({ memberId: id }, position) => {
     return { id, kind: position < 3 ? 'voter' : 'learner', reachable: true } as const;
   });
@@ -201,7 +204,8 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
 });
 
 test('a control message of any size arrives, and leaves the connection open', async () => {
-  const [one, other] = [openPage(), openPage()];
+  const one = openPage();
+  const other = openPage();
   await connect(one, other);
   const message = { type: 'of tests', text: '"🙂\\'.repeat(200_000) };
   expect(one.mesh.send(other.mesh.self, message)).toBe(true);
@@ -219,7 +223,8 @@ test('a control message of any size arrives, and leaves the connection open', as
 });
 
 test('a page of release 0.0.1 is told nothing that it does not know', async () => {
-  const [one, other] = [openPage(), openPage()];
+  const one = openPage();
+  const other = openPage();
   const old = '-'.repeat(22); // the smallest id: the others open links to it
   const channel = new BroadcastChannel(`tabraft/${keys.clusterId}/pages`);
   const heard: { type: string; memberId?: string }[] = [];

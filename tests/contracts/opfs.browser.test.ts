@@ -204,7 +204,8 @@ describe('members in private files', () => {
   it('are listed by cluster, and no more once they are wiped, which may be done twice', async () => {
     const clusterId = `${CLUSTER}-of-two`;
     expect(await valueOf(api.list(clusterId))).toEqual([]);
-    const [one, other] = [newIdentity(clusterId), newIdentity(clusterId)];
+    const one = newIdentity(clusterId);
+    const other = newIdentity(clusterId);
     for (const identity of [one, other]) await (await open(identity)).close();
     expect((await valueOf(api.list(clusterId))).sort()).toEqual([one.memberId, other.memberId]);
     await valueOf(api.wipe(one));

@@ -348,7 +348,9 @@ describe('IndexedDB storage', () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
-    const [total, every, retained] = [5000, 500, 100];
+    const total = 5000;
+    const every = 500;
+    const retained = 100;
     const counts: number[] = [];
     for (let index = 1; index <= total; index += 1) {
       const isDue = index % every === 0;

@@ -120,7 +120,8 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
             onClose: () => closed.push(self),
           },
         );
-      const [left, right] = [session(ends[0], A), session(ends[1], B)];
+      const left = session(ends[0], A);
+      const right = session(ends[1], B);
       await vi.waitFor(() => expect(opened.sort()).toEqual([`${A} ${B}`, `${B} ${A}`]), 10_000);
 
       const command = bytes(200_000);

@@ -183,10 +183,8 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
           onClose: () => undefined,
         },
       );
-    const [left, right] = [
-      session(channels[0], 'member-A00000000'),
-      session(channels[1], 'member-B00000000'),
-    ];
+    const left = session(channels[0], 'member-A00000000');
+    const right = session(channels[1], 'member-B00000000');
     const envelope = { from: 'member-A00000000' as MemberId, to: 'member-B00000000' as MemberId };
     const val = 'v'.repeat(64 * 1024);
     const key = 'k'.repeat(1024);

@@ -99,7 +99,8 @@ test('each preset cuts the links that it names, in every tab, and another tab he
       cut,
     },
   ] of cases.entries()) {
-    const [setter, healer] = [tabs[round % 3] ?? a, tabs[(round + 1) % 3] ?? b];
+    const setter = tabs[round % 3] ?? a;
+    const healer = tabs[(round + 1) % 3] ?? b;
     const ids = await preset(setter, name, ...names);
     expect(ids.length, name).toBeGreaterThan(0);
     const links = [a, b, c].flatMap((tab, at) =>
@@ -287,7 +288,8 @@ test('a tab of another browser gets rules of more than a browser sends as one me
   const [first] = await cluster.tabs();
   const count = 140;
   await first.page.evaluate(async (rules) => {
-    const [from, to] = [Array<string>(250).fill('A'), Array<string>(250).fill('B')];
+    const from = Array<string>(250).fill('A');
+    const to = Array<string>(250).fill('B');
     for (let at = 0; at < rules; at += 1)
       await window.tabraft.faults.set({ id: `large-${at}`, kind: 'drop', from, to, probability: 0 });
   }, count);

@@ -50,7 +50,8 @@ for (const [place, host, isInShadow] of [
     const page = await context.newPage();
     await page.goto(site.url.replace('localhost', host));
     const add = (): Promise<Frame> => addFrame(page, site.url, isInShadow);
-    const [first, second] = [await add(), await add()];
+    const first = await add();
+    const second = await add();
     expect([await openIn(first), await openIn(second)]).toEqual(['A', 'B']);
     const noted = await notedIn(first);
     expect(new Set(noted).size).toBe(2);

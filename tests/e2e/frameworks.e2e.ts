@@ -65,7 +65,8 @@ test('three browsers play the game to its end while the host leaves', async ({ t
   await click(host, 'New room');
   await click(host, 'Play Red');
   const link = await host.getByLabel('Invitation').inputValue();
-  const [guest, spectator] = [await arrive('Bob', link), await arrive('Cleo', link)];
+  const guest = await arrive('Bob', link);
+  const spectator = await arrive('Cleo', link);
   await click(guest, 'Play Yellow');
   await expect(host.getByText('Watching: Cleo', { exact: true })).toBeVisible();
   await play([host, 4], [guest, 1], [host, 4], [guest, 2]);
@@ -109,7 +110,8 @@ for (const major of [6, 7]) {
       'node_modules/tabraft/lib/vite.js',
     );
     const config = { ...QUIET, root, configFile: false, build: { target: 'es2022' } } as const;
-    const [host, guest] = [await (await otherBrowser()).newPage(), await (await otherBrowser()).newPage()];
+    const host = await (await otherBrowser()).newPage();
+    const guest = await (await otherBrowser()).newPage();
     const meet = async (url: string) => {
       await host.goto(url);
       await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 1');

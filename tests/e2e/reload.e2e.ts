@@ -5,13 +5,15 @@ const ENTRIES = Number(process.env['TABRAFT_RELOAD_ENTRIES'] ?? 8000);
 const IN_FLIGHT = 256;
 const KEYS = 1000;
 /** A long run has the limit of config.json. */
-const [SNAPSHOT_ENTRIES, RETAINED_ENTRIES] = [Math.min(10_000, ENTRIES / 4), 1000];
+const SNAPSHOT_ENTRIES = Math.min(10_000, ENTRIES / 4);
+const RETAINED_ENTRIES = 1000;
 /** Until a snapshot that is due has been taken, writes go on. */
 const MEANWHILE = 10 * IN_FLIGHT;
 /** A write of this test with its session's envelope, generously. */
 const ENTRY_BYTES = 200;
 /** The changes for watches that begin at a revision, which a snapshot has beside the keys. */
-const [KNOWN_CHANGES, CHANGE_BYTES] = [4096, 60];
+const KNOWN_CHANGES = 4096;
+const CHANGE_BYTES = 60;
 
 test.setTimeout(180_000 + ENTRIES * 5);
 

@@ -139,7 +139,8 @@ for (const width of [1280, 390]) {
         await goTo(page, view, place);
         await untilShown(page);
         const before = await page.evaluate(() => scrollY);
-        const [pressed, about] = [await focusedText(page), `${view} ${place ?? ''}`];
+        const pressed = await focusedText(page);
+        const about = `${view} ${place ?? ''}`;
         expect(await shiftsWhile(page, () => write(writer, (round += 1))), about).toEqual([]);
         expect(await page.evaluate(() => scrollY), about).toBe(before);
         expect(await focusedText(page), about).toBe(pressed);

@@ -144,7 +144,8 @@ test('a cluster’s trace tells a write from the client to all logs, in an order
     expect(at).toBeGreaterThanOrEqual(0);
     return at;
   };
-  const [asked, first] = [await nameOf(leader), await nameOf(follower)];
+  const asked = await nameOf(leader);
+  const first = await nameOf(follower);
   const holdsEntry = (event: TraceEvent): boolean =>
     event.kind === 'append' && event.first <= index && index < event.first + event.terms.length;
   const third =

@@ -279,7 +279,8 @@ describe('§6.3 sessions', () => {
       expect(envelope).toMatchObject({ kind: 'session', session: 7, sequence, lowestPending });
       return place;
     };
-    const [first, second] = [sent(), sent()];
+    const first = sent();
+    const second = sent();
     expect([first, second]).toMatchObject([
       { sequence: 1, lowestPending: 1 },
       { sequence: 2, lowestPending: 1 },
@@ -305,7 +306,8 @@ describe('§6.3 sessions', () => {
 
   it('§6.3: a repeated command gets the same answer even if another client has changed the state since', () => {
     const machine = new Machine();
-    const [mine, other] = [machine.open(), machine.open()];
+    const mine = machine.open();
+    const other = machine.open();
     const bytes = encodeInSession(mine.begin(), swap(null, 'mine'));
     const first = machine.apply(bytes);
     machine.apply(encodeInSession(other.begin(), swap('mine', 'theirs')));
@@ -315,7 +317,8 @@ describe('§6.3 sessions', () => {
 
   it('§6.3: sessions number their commands independently', () => {
     const machine = new Machine();
-    const [one, two] = [machine.open(), machine.open()];
+    const one = machine.open();
+    const two = machine.open();
     machine.apply(encodeInSession(one.begin(), put('a', '1')));
     machine.apply(encodeInSession(two.begin(), put('b', '2')));
     expect([machine.values.get('a'), machine.values.get('b')]).toEqual(['1', '2']);
@@ -334,7 +337,8 @@ describe('§6.3 sessions', () => {
   it('§6.3: a command that arrives late does not make the session accept copies of answered ones again', () => {
     const machine = new Machine();
     const session = machine.open();
-    const [first, second] = [session.begin(), session.begin()];
+    const first = session.begin();
+    const second = session.begin();
     machine.apply(encodeInSession(first, put('a', 'old')));
     session.end(first);
     machine.apply(encodeInSession(session.begin(), put('a', 'new')));
@@ -419,7 +423,8 @@ describe('§6.3 sessions', () => {
 
   it('§6.3: a snapshot also holds the order in which sessions end', () => {
     const machine = new Machine();
-    const [first, second] = [machine.open(), machine.open()];
+    const first = machine.open();
+    const second = machine.open();
     for (let count = 0; count < 4094; count += 1) machine.open();
     machine.apply(encodeInSession(first.begin(), put('a', '1')));
     const restored = machine.restored();

@@ -18,7 +18,8 @@ it('uneventful ticks change nothing in any state that a cluster can reach', asyn
   const seen = { leader: 0, follower: 0 };
   for (const seed of [11, 12, 13, 14, 15, 16]) {
     const options = { seed, mutant: null, narrate: null, traces: null };
-    const [mix, faults] = [drawMix(seed, null, 'raft'), drawFaults(seed, 'raft')];
+    const mix = drawMix(seed, null, 'raft');
+    const faults = drawFaults(seed, 'raft');
     const world = new World({ ...options, mix, faults });
     for (let until = 0; until < SAFETY_MS; until += 105) {
       await world.runUntil(until);
@@ -30,7 +31,8 @@ it('uneventful ticks change nothing in any state that a cluster can reach', asyn
           copy,
           Array.from({ length: count }, () => ({ type: 'tick' as const })),
         );
-        const [{ entries: after, ...stateAfter }, { entries, ...state }] = [rest(copy), rest(raft)];
+        const { entries: after, ...stateAfter } = rest(copy);
+        const { entries, ...state } = rest(raft);
         const hasSameLog = isDeepStrictEqual(after, entries);
         const found = { effects, ticks: copy.ticks, hasSameLog, state: stateAfter };
         const expected = { effects: [], ticks: raft.ticks + count, hasSameLog: true, state };

@@ -7,7 +7,8 @@ import { RedisServer } from './redis-server.ts';
 
 /** Starts a Redis Cluster of two nodes, which ends with the test. Needs Redis 7. */
 export async function startRedisCluster(): Promise<[RedisServer, RedisServer]> {
-  const [first, second] = [await startNode('0', '8191'), await startNode('8192', '16383')];
+  const first = await startNode('0', '8191');
+  const second = await startNode('8192', '16383');
   await first.node.command('CLUSTER', 'MEET', '127.0.0.1', String(second.node.port), second.busPort);
   for (const { node } of [first, second])
     await expect

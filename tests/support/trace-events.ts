@@ -1,7 +1,8 @@
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { id } from './core-cluster.ts';
 
-export const [A, B] = [id('A'), id('B')];
+export const A = id('A');
+export const B = id('B');
 
 /** One of each kind. */
 export const DETAILS: readonly Record<string, unknown>[] = [

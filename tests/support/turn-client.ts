@@ -20,7 +20,8 @@ export async function allocate(
   try {
     const transport = attribute(TYPES.transport, Buffer.of(PROTOCOLS[protocol], 0, 0, 0));
     const challenge = await exchange(socket, request([transport], 0));
-    const [realm, nonce] = [challenge.get(TYPES.realm), challenge.get(TYPES.nonce)];
+    const realm = challenge.get(TYPES.realm);
+    const nonce = challenge.get(TYPES.nonce);
     if (realm === undefined || nonce === undefined) throw new Error('The server requires no credentials.');
     const user = attribute(TYPES.username, Buffer.from(username));
     const unsigned = request(

@@ -203,7 +203,8 @@ const STATES: Readonly<Record<string, State>> = {
     await page.getByRole('gridcell', { name: /^A, entry 4/ }).click();
   },
   'an event of the log': async (app, show) => {
-    const [node, seq] = [id('A'), RUN_LENGTH + 1];
+    const node = id('A');
+    const seq = RUN_LENGTH + 1;
     const append = { kind: 'append', first: 4, prevTerm: 7, terms: [7], digests: [1] } as const;
     const event = { seq, node, name: 'A', time: Date.now() - 1000, clock: { [node]: seq }, ...append };
     const { api } = show({ live: { ...readyView().live, events: [event] } });

@@ -62,7 +62,8 @@ const idOf = (event: TraceEvent | undefined): string => `${event?.node}:${event?
 const topOf = (event: TraceEvent | undefined): number | null => {
   const row = log().shadowRoot?.getElementById(idOf(event));
   if (!row) return null;
-  const [box, frame] = [row.getBoundingClientRect(), scroller().getBoundingClientRect()];
+  const box = row.getBoundingClientRect();
+  const frame = scroller().getBoundingClientRect();
   return box.bottom <= frame.top || box.top >= frame.bottom ? null : box.top - frame.top;
 };
 const isSeen = (event: TraceEvent | undefined) => topOf(event) !== null;
@@ -104,7 +105,8 @@ describe('the picture in words', () => {
   test('renders a few dozen rows, not all, when it is hidden in the middle of an update', async () => {
     tell(1000);
     await expect.poll(() => isSeen(TRACE[999])).toBe(true);
-    const [shown, rows] = [log(), scroller()];
+    const shown = log();
+    const rows = scroller();
     let added = 0;
     new MutationObserver((changes) => {
       added += changes

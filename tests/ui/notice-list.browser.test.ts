@@ -36,7 +36,8 @@ const row = (id: number): Element | undefined =>
   );
 const topOf = (id: number): number => row(id)?.getBoundingClientRect().top ?? Number.NaN;
 const isSeen = (id: number): boolean => {
-  const [box, frame] = [row(id)?.getBoundingClientRect(), scroller().getBoundingClientRect()];
+  const box = row(id)?.getBoundingClientRect();
+  const frame = scroller().getBoundingClientRect();
   return box !== undefined && box.top >= frame.top - 1 && box.bottom <= frame.bottom + 1;
 };
 

@@ -86,7 +86,8 @@ describe('the layout', () => {
   function overlap(one: Part, other: Part): boolean {
     const radius = ({ box, isRound }: Part): number => (isRound ? box.width / 2 : 0);
     const reach = radius(one) + radius(other);
-    const [a, b] = [one.box, other.box];
+    const a = one.box;
+    const b = other.box;
     const dx = Math.max(a.left - b.right, b.left - a.right) + reach;
     const dy = Math.max(a.top - b.bottom, b.top - a.bottom) + reach;
     if (reach === 0) return dx < -SLACK && dy < -SLACK;

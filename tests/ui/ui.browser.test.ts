@@ -215,7 +215,8 @@ describe('what the page says', () => {
       const status = { ...view.status, members, peers: [] };
       return wordsOf(bannersOf({ ...view, phase: 'no-quorum', nodes, status })[0]);
     };
-    const [asleep, closed] = [/The tab of B is asleep.*click on it.*pin them/, /Open the missing tabs again/];
+    const asleep = /The tab of B is asleep.*click on it.*pin them/;
+    const closed = /Open the missing tabs again/;
     expect(textWith('running', 'asleep', 'gone')).toMatch(asleep);
     expect(textWith('running', 'asleep', 'gone')).toMatch(closed);
     expect(textWith('running', 'asleep', 'asleep')).toContain('The tabs of B and C are asleep');

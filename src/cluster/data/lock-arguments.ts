@@ -21,7 +21,8 @@ export function parseLockArguments(name: unknown, second: unknown, third: unknow
   const given = options as Partial<Record<keyof LockOptions, unknown>>;
   const { mode: wanted = 'exclusive' } = given;
   const mode = LOCK_MODES.find((known) => known === String(wanted));
-  const [ifAvailable, steal] = [Boolean(given.ifAvailable), Boolean(given.steal)];
+  const ifAvailable = Boolean(given.ifAvailable);
+  const steal = Boolean(given.steal);
   if (mode === undefined) throw invalid('mode: expected "exclusive" or "shared"');
   if (steal && (ifAvailable || mode === 'shared'))
     throw invalid('steal: expected an exclusive lock, and no ifAvailable');

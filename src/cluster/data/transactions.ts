@@ -67,7 +67,8 @@ export class Transactions<V> {
           leaveLane = leave;
           await limit.race(turn);
         }
-        const [attempt, startedAt] = [new Attempt(this.data, limit), clock.now()];
+        const attempt = new Attempt(this.data, limit);
+        const startedAt = clock.now();
         const result = await attempt.run(callback);
         if (result !== null) return result;
         this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {

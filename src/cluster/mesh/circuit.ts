@@ -82,7 +82,8 @@ export class Circuit extends Path {
 
   /** Takes what the server has passed on. An empty payload closes the circuit after those that came before it. */
   receive(payload: Bytes): void {
-    const [type, body] = [payload[0], payload.subarray(1)];
+    const type = payload[0];
+    const body = payload.subarray(1);
     if (this.#keys === null) {
       // Anything else belongs to an earlier circuit.
       if (type === Payload.answer) this.#begin([this.#nonce, body]);

@@ -132,10 +132,8 @@ export class Announcements {
     if (this.#siblings === null) return null;
     const { platform, member } = this.deps;
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
-    const [stored, closed] = [
-      this.#siblings.stored.slice(0, MAX_PAGES),
-      this.#siblings.closed.slice(0, MAX_PAGES),
-    ];
+    const stored = this.#siblings.stored.slice(0, MAX_PAGES);
+    const closed = this.#siblings.closed.slice(0, MAX_PAGES);
     return { type: 'presence', member, presence: { wish: this.wish, ageMs, stored, closed }, log: this.#log };
   }
 

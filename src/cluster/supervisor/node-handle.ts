@@ -358,7 +358,8 @@ export class NodeHandle<
 
   /** A member without a link to this one is there if a member that this one hears says so. */
   #noteReach(): void {
-    const [status, mesh] = [this.#reported, this.#mesh];
+    const status = this.#reported;
+    const mesh = this.#mesh;
     if (status === null) return;
     this.#knownPeers = mesh?.knownPeers() ?? [];
     const members = status.members.map((member) => {

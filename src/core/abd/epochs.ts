@@ -92,7 +92,9 @@ export class EpochMachine {
   /** Throws `DecodeError`. */
   restore(reader: Reader): void {
     const number = reader.integer();
-    const [replicas, ready, previous] = [readMembers(reader), readMembers(reader), readMembers(reader)];
+    const replicas = readMembers(reader);
+    const ready = readMembers(reader);
+    const previous = readMembers(reader);
     this.#epoch = { number, replicas, ready, previous: previous.length === 0 ? null : previous };
   }
 

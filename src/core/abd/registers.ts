@@ -265,7 +265,9 @@ export class Registers {
     const sealed = this.rules.sealedOnTransfer(this.#state.sealed, ended);
     if (sealed !== this.#state.sealed) this.#setState({ ...this.#state, sealed });
     const registers: Register[] = [];
-    let [bytes, sequence, isLast] = [0, this.#stateSequence, true];
+    let bytes = 0;
+    let sequence = this.#stateSequence;
+    let isLast = true;
     for (const key of this.#keysAfter(after)) {
       const held = this.#held.get(key);
       if (held === undefined) continue;
@@ -284,7 +286,8 @@ export class Registers {
   #keysAfter(after: string | null): readonly string[] {
     this.#keysInOrder ??= [...this.#held.keys()].sort();
     if (after === null) return this.#keysInOrder;
-    let [low, high] = [0, this.#keysInOrder.length];
+    let low = 0;
+    let high = this.#keysInOrder.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#keysInOrder[middle] ?? '') <= after) low = middle + 1;

@@ -105,7 +105,8 @@ export class ArrivingItems {
   }
 
   #readFirstVersion(reader: Reader): true {
-    const [key, value] = [readKey(reader), reader.text(MAX_TEXT_BYTES)];
+    const key = readKey(reader);
+    const value = reader.text(MAX_TEXT_BYTES);
     this.items.set(key, { value, created: 0, modified: 0, version: 0, owner: 0 });
     return true;
   }

@@ -95,7 +95,8 @@ export class Draft {
   }
 
   #versionOf(key: string): number {
-    const [write, item] = [this.writes.get(key), this.state.items.get(key)];
+    const write = this.writes.get(key);
+    const item = this.state.items.get(key);
     if (write === undefined) return item?.version ?? 0;
     return write.value === null ? 0 : (item?.version ?? 0) + 1;
   }

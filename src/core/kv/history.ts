@@ -48,7 +48,8 @@ export class History {
   /** All changes from `revision` on, in the order of the log. Null: some of them are forgotten. */
   from(revision: number): readonly StoredChange[] | null {
     if (revision <= this.#forgotten) return null;
-    let [low, high] = [this.#first, this.#end];
+    let low = this.#first;
+    let high = this.#end;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       if ((this.#revisions[middle % MAX_CHANGES] ?? 0) < revision) low = middle + 1;

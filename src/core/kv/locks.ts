@@ -110,7 +110,8 @@ export class LockTable {
       const name = reader.text(MAX_TEXT_BYTES);
       const queue: LockRequest[] = [];
       for (let requests = reader.count(MAX_REQUESTS); requests > 0; requests -= 1) {
-        const [id, owner] = [reader.integer(), reader.integer()];
+        const id = reader.integer();
+        const owner = reader.integer();
         const mode = LOCK_MODES[reader.integer()];
         const token = reader.integer();
         if (mode === undefined) throw new DecodeError('a lock in a snapshot has no known mode');

@@ -83,7 +83,8 @@ export class OrderedKeys {
   /** The ids of all keys from `start` on, `start` included. No key may come or go meanwhile. */
   *upwards(start: string): IterableIterator<number> {
     this.#seek(start);
-    let [at, place] = [this.#at, this.#place];
+    let at = this.#at;
+    let place = this.#place;
     for (let leaf = this.#leaves[at]; leaf !== undefined; at += 1, leaf = this.#leaves[at], place = 0)
       for (; place < leaf.count; place += 1) yield idAt(leaf, place);
   }

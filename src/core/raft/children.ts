@@ -82,7 +82,8 @@ function adopt(raft: Raft, id: MemberId): Child | null {
   const isMember = findMember(configurationInForce(raft).configuration, id) !== null;
   if (isMember || raft.removed || !isFull(raft) || !isSupplied(raft)) return null;
   if (raft.children.size >= (raft.options.maxChildren ?? MAX_CHILDREN)) return null;
-  const [heardAtTick, suppliedAtTick] = [raft.ticks, Number.NEGATIVE_INFINITY];
+  const heardAtTick = raft.ticks;
+  const suppliedAtTick = Number.NEGATIVE_INFINITY;
   const times = { heardAtTick, suppliedAtTick, retryAtTick: 0, proposedAtTick: raft.ticks };
   const child = { index: 0, isWaiting: true, isAsking: true, ...times, transfer: null };
   raft.children.set(id, child);

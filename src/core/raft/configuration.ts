@@ -118,7 +118,8 @@ export function applyChanges(
     if (rejection !== null) return { ok: false, reason: rejection };
     next = applyChange(next, change, configuredNames);
   }
-  const [before, after] = [voters(current), voters(next)];
+  const before = voters(current);
+  const after = voters(next);
   if (after.length === 0) return { ok: false, reason: 'no voter would be left' };
   if (changes.length === 0) return { ok: false, reason: 'nothing would change' };
   const moved =

@@ -74,14 +74,13 @@ export function writeSnapshotMetadata(writer: Writer, metadata: SnapshotMetadata
 }
 
 export function readSnapshotMetadata(reader: Reader): SnapshotMetadata {
-  const [index, term, timeMs, configurationIndex] = [
-    reader.integer(),
-    reader.integer(),
-    reader.integer(),
-    reader.integer(),
-  ];
+  const index = reader.integer();
+  const term = reader.integer();
+  const timeMs = reader.integer();
+  const configurationIndex = reader.integer();
   const configuration = readConfiguration(reader);
-  const [bytes, checksum] = [reader.integer(), reader.integer()];
+  const bytes = reader.integer();
+  const checksum = reader.integer();
   if (index === 0 || configurationIndex > index || bytes === 0)
     throw new DecodeError('the snapshot metadata is invalid');
   return { index, term, timeMs, configuration, configurationIndex, bytes, checksum };

@@ -86,7 +86,8 @@ export class RaftLog {
     const count = Math.min(runs, maxRuns) * runEntries;
     if (count <= 0) return;
     for (let at = 0; at < count; at += runEntries) {
-      const [start, end] = [this.#endAt(this.#packedTo + at), this.#endAt(this.#packedTo + at + runEntries)];
+      const start = this.#endAt(this.#packedTo + at);
+      const end = this.#endAt(this.#packedTo + at + runEntries);
       this.#packed.add(this.#entries.slice(at, at + runEntries), start, end);
     }
     this.#dropUnpacked(count);

@@ -34,7 +34,8 @@ export class PackedEntries {
 
   /** The entries follow the last run. `start`, `end`: the size of the log before and with them. */
   add(entries: readonly Entry[], start: number, end: number): void {
-    const [first, last] = [entries[0], entries.at(-1)];
+    const first = entries[0];
+    const last = entries.at(-1);
     if (first === undefined) return;
     const content = end - start > MAX_MEAN_BYTES * entries.length ? entries : encodeEntries(entries);
     this.#runs.push({

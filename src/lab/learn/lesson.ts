@@ -204,7 +204,8 @@ export class Lesson extends LitElement {
   #show(): void {
     const { lesson, at } = this;
     const screens = lesson === null ? [] : screensOf(lesson);
-    const [before, screen] = [screens[at - 1], screens[at]];
+    const before = screens[at - 1];
+    const screen = screens[at];
     const isFirst = screen?.kind === 'seen' && before?.kind === 'told';
     this.dispatchEvent(new ShowAgainEvent(isFirst ? (lesson?.steps[screen.step - 1]?.span ?? null) : null));
   }

@@ -58,7 +58,8 @@ function termRuns(log: RaftLog): [number, number][] {
   let last = log.lastIndex;
   while (last >= log.firstIndex && runs.length < MAX_TERM_RUNS) {
     const term = log.termAt(last) ?? 0;
-    let [low, high] = [log.firstIndex, last];
+    let low = log.firstIndex;
+    let high = last;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((log.termAt(middle) ?? 0) < term) low = middle + 1;

@@ -30,7 +30,8 @@ export async function excerptOf(
     };
   }
   const found: { readonly key: string; readonly readValue: () => string }[] = [];
-  let [matching, total] = [0, 0];
+  let matching = 0;
+  let total = 0;
   for (const [key, readValue] of values.view().keys()) {
     total += 1;
     if (total % KEYS_AT_ONCE === 0) await nextTask();

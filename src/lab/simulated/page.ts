@@ -63,7 +63,8 @@ async function swap(from: App, to: App): Promise<void> {
 
 /** Virtual time stands still while the page or the simulated cluster is hidden. */
 function runFrames(app: App, controller: SimulatedController): void {
-  let [last, refreshedAt] = [performance.now(), 0];
+  let last = performance.now();
+  let refreshedAt = 0;
   const onFrame = (now: number): void => {
     if (!app.hidden) void controller.player.onFrame(Math.min(MAX_FRAME_MS, Math.max(0, now - last)));
     last = now;

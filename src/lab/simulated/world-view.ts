@@ -62,7 +62,8 @@ export class WorldView {
   picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
     const { live, ...state } = this.#state();
     const marks = this.#marks();
-    const [events, verdicts] = [this.#allEvents(), this.#invariants.verdicts()];
+    const events = this.#allEvents();
+    const verdicts = this.#invariants.verdicts();
     return {
       ...state,
       live: { ...live, events, verdicts, entries: this.#entries(marks), ...(marks && { marks }) },
@@ -73,7 +74,8 @@ export class WorldView {
   status(name: string): Status {
     const { world } = this.run;
     const node = findNode(world, name);
-    const [raft, isUp] = [node?.raft, node?.isUp === true];
+    const raft = node?.raft;
+    const isUp = node?.isUp === true;
     const { number: epoch = 0, replicas = [], ready = [] } = node?.machine.epochs.epoch ?? {};
     const leader = isUp ? (raft?.leader ?? null) : (this.#leader()?.id ?? null);
     return {

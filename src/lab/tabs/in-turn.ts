@@ -29,7 +29,8 @@ export class WatchTurns {
 
   take<T>(all: readonly T[], isVoter: (one: T) => boolean): readonly T[] {
     if (all.length <= FEW_TABS) return this.#others.take(all);
-    const [voters, learners] = [all.filter(isVoter), all.filter((one) => !isVoter(one))];
+    const voters = all.filter(isVoter);
+    const learners = all.filter((one) => !isVoter(one));
     this.#due = (this.#due % ROUND_TURNS) + learners.length;
     return [
       ...this.#voters.take(voters, voters.length > AT_ONCE ? AT_ONCE : 1),

@@ -61,7 +61,8 @@ export class LocalStates implements ReactiveController {
   /** Forgets the copy, so that it is read again at once. */
   #forget(): void {
     this.#readAtIndex = -1;
-    [this.#readAt, this.#restMs] = [Number.NEGATIVE_INFINITY, 0];
+    this.#readAt = Number.NEGATIVE_INFINITY;
+    this.#restMs = 0;
   }
 
   hostUpdated(): void {
@@ -80,7 +81,8 @@ export class LocalStates implements ReactiveController {
   }
 
   async #read(controller: PageController): Promise<void> {
-    const [member, filter] = [this.#member, this.#filter];
+    const member = this.#member;
+    const filter = this.#filter;
     this.#isReading = true;
     this.#readAtIndex = controller.view.status.appliedIndex;
     const begun = performance.now();

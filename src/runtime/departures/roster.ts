@@ -58,7 +58,8 @@ export class Roster {
   /** Returns whether it is the first one of this page. */
   onPresence(member: string, page: string, presence: Presence): boolean {
     const known = this.#of(member);
-    const [isFirst, toldAt] = [known.page !== page, this.clock.now()];
+    const isFirst = known.page !== page;
+    const toldAt = this.clock.now();
     Object.assign(known, {
       presence,
       page,

@@ -61,7 +61,8 @@ export class Coordination {
       },
       onRestored: (before) => watches.onRestored(before),
     };
-    const [upgrade, end] = [values.upgrade.bind(values), values.end.bind(values)];
+    const upgrade = values.upgrade.bind(values);
+    const end = values.end.bind(values);
     const { onLock } = values;
     values.upgrade = (from, to, revision) => {
       upgrade(from, to, revision);

@@ -63,7 +63,8 @@ export class Truth {
 
   /** Compares what a node knows of each key, once it has applied everything. */
   checkItem(who: string, key: string, { value, created, modified, version }: Readonly<Item>): void {
-    const [known, found] = [this.#items.get(key), { value, created, modified, version }];
+    const known = this.#items.get(key);
+    const found = { value, created, modified, version };
     if (JSON.stringify(known) === JSON.stringify(found)) return;
     const detail = `${who} has "${key}" as ${JSON.stringify(found)}`;
     this.violate('each key knows its revisions', `${detail}, and the log says ${JSON.stringify(known)}`);

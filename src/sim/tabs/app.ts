@@ -71,7 +71,8 @@ export class App {
   /** Resolves with the value of a call, or with its error. */
   async call<T>(what: string, call: Promise<T>, timeoutMs = DEFAULT_TIMEOUT_MS): Promise<T | ClusterError> {
     const { referee } = this;
-    const [label, calledAt] = [`${this.name}: ${what}`, referee.time.now];
+    const label = `${this.name}: ${what}`;
+    const calledAt = referee.time.now;
     referee.note('call', label);
     const cancel = this.page.after(timeoutMs + GRACE_MS, () =>
       referee.check(false, 'settles', `${label} is overdue`),

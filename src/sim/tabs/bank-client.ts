@@ -67,7 +67,8 @@ export class BankClient {
   async #count(): Promise<void> {
     const { app, tally } = this;
     const { cluster, referee } = app;
-    const [view, calledAt] = [cluster.live({ key: COUNTER }), referee.time.now];
+    const view = cluster.live({ key: COUNTER });
+    const calledAt = referee.time.now;
     tally.possible += 1;
     const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), {
       timeoutMs: TIMEOUT_MS,

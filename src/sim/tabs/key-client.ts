@@ -29,7 +29,9 @@ export class KeyClient {
     const { app } = this;
     const { cluster, referee } = app;
     const drawKey = (): string => `${KEYS}${referee.time.draw([1, KEY_COUNT])}`;
-    const [key, value, ephemeral] = [drawKey(), app.uniqueName(), app.chance(0.2)];
+    const key = drawKey();
+    const value = app.uniqueName();
+    const ephemeral = app.chance(0.2);
     const timeoutMs = app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
     const options = { timeoutMs };
     if (app.chance(0.35)) {

@@ -17,7 +17,8 @@ export class Ledger {
   readonly #state = createState();
 
   follow({ machine }: Replica): void {
-    const [apply, upgrade] = [machine.apply.bind(machine), machine.upgrade.bind(machine)];
+    const apply = machine.apply.bind(machine);
+    const upgrade = machine.upgrade.bind(machine);
     machine.apply = (command, index, timeMs) => {
       this.#record(index, () => this.#state.machine.apply(command, index, timeMs));
       return apply(command, index, timeMs);

@@ -49,7 +49,8 @@ export class LockClient {
     const { referee } = app;
     const name = app.chance(0.2) ? STOLEN : 'job';
     const options = this.#drawOptions(name);
-    const [number, calledAt] = [(this.#requests += 1), referee.time.now];
+    const number = (this.#requests += 1);
+    const calledAt = referee.time.now;
     const label = `${app.name}: request ${number} for ${name} {${Object.keys(options).join()}}`;
     const runs: (Lock | null)[] = [];
     referee.note('lock requested', label);
@@ -127,7 +128,8 @@ export class LockClient {
   /** Requests, aborts and releases a lock of its own. Queries and writes in between must see each step. */
   async #probeOrder(): Promise<void> {
     const { cluster, referee } = this.app;
-    const [name, calledAt] = [this.app.uniqueName(), referee.time.now];
+    const name = this.app.uniqueName();
+    const calledAt = referee.time.now;
     const patience = new AbortController();
     const counts = [this.#count(name)];
     const requests = [cluster.locks.request(name, () => Promise.all(counts))];

@@ -91,7 +91,9 @@ export class WatchClient {
     const onMissed = (revision: number, keys: readonly string[]): void => {
       this.#onMissed(isFirst);
       for (const key of this.#mirror.keys()) if (!keys.includes(key)) this.#mirror.delete(key);
-      [reached, stateAt, expected] = [revision, revision, []];
+      reached = revision;
+      stateAt = revision;
+      expected = [];
     };
     const options = { previous: true, signal: this.#end.signal, onMissed };
     for await (const change of cluster.watch({ ...this.#scope, from: reached + 1 }, options)) {

@@ -253,9 +253,16 @@ export class Log {
       throw error;
     }
     empty(old);
-    [this.current, this.spare, this.#generation] = [rewriting.target, old, rewriting.generation];
-    [this.#live, this.#end, this.headBytes] = [rewriting.live, rewriting.end, rewriting.headBytes];
-    [this.#version, this.#rewriting, this.#rewriteFrom, this.#lastChunks] = [version, null, 0, []];
+    this.current = rewriting.target;
+    this.spare = old;
+    this.#generation = rewriting.generation;
+    this.#live = rewriting.live;
+    this.#end = rewriting.end;
+    this.headBytes = rewriting.headBytes;
+    this.#version = version;
+    this.#rewriting = null;
+    this.#rewriteFrom = 0;
+    this.#lastChunks = [];
   }
 }
 

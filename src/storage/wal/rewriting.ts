@@ -99,7 +99,8 @@ function* liveContents(live: Live, source: FileReader): Generator<RecordContent>
   const { runs, snapshot, registers, hardState, replica } = live;
   for (const group of inGroups(runs, ({ place }) => place.length)) {
     const entries = group.flatMap((run) => entriesOf(run, source));
-    const [first, last] = [entries[0]?.index ?? 0, entries.at(-1)?.index ?? 0];
+    const first = entries[0]?.index ?? 0;
+    const last = entries.at(-1)?.index ?? 0;
     yield { ...NO_CONTENT, run: { first, last, bytes: encodeEntries(entries) } };
   }
   if (snapshot !== null) {
@@ -122,7 +123,8 @@ function* inGroups<T>(items: readonly T[], bytesOf: (item: T) => number): Genera
     bytes += bytesOf(item);
     if (bytes < REWRITTEN_BYTES) continue;
     yield group;
-    [group, bytes] = [[], 0];
+    group = [];
+    bytes = 0;
   }
   if (group.length > 0) yield group;
 }

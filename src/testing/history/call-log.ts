@@ -31,7 +31,8 @@ export class CallLog {
 
   add(tab: string, page: number, report: CallReport): void {
     const { id, cluster, atMs } = report;
-    const [name, at] = [`${page} ${id}`, { atMs, page, order: (this.#order += 1) }];
+    const name = `${page} ${id}`;
+    const at = { atMs, page, order: (this.#order += 1) };
     if (report.type === 'call') {
       const { call } = report;
       this.#calls.set(name, { tab, call, calledAt: at, clusters: [cluster], ending: null, releasedAt: null });

@@ -89,7 +89,9 @@ function expiry(client: string, condition: Condition & { key: string }, calledAt
 }
 
 function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): Transaction {
-  const [conditions, then, otherwise]: [Condition[], RequestedChange[], RequestedChange[]] = [[], [], []];
+  const conditions: Condition[] = [];
+  const then: RequestedChange[] = [];
+  const otherwise: RequestedChange[] = [];
   let changes = then;
   for (const instruction of instructions) {
     const { op, key } = instruction;

@@ -41,7 +41,8 @@ export class DirectBlocks {
   /** A page that is not introduced yet may belong to any tab. It is blocked until it is known not to be. */
   #isBlocked(self: string, page: string): boolean {
     const { blocks, pages } = this.#view;
-    const [own, theirs] = [pages[self], pages[page]];
+    const own = pages[self];
+    const theirs = pages[page];
     if (own !== undefined && own === theirs) return false;
     const found = blocks.filter((block) => joins(block, own, theirs) || joins(block, theirs, own));
     if (own !== undefined && theirs !== undefined) for (const { id } of found) this.#onHit(id);

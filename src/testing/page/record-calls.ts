@@ -12,7 +12,9 @@ export type BeginCall = (call: Call) => { answer(response: Answer): void; releas
  */
 export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
   const { calls, locks } = data;
-  const [write, items, request] = [calls.write.bind(calls), data.items.bind(data), locks.request.bind(locks)];
+  const write = calls.write.bind(calls);
+  const items = data.items.bind(data);
+  const request = locks.request.bind(locks);
 
   calls.write = (instructions, ...rest) => {
     const call = begin({ f: 'write', instructions });

@@ -123,7 +123,8 @@ export async function mergeFiles(
   const common = new CommonTime(offsets);
   const timeOf = (event: TraceEvent): number => common.of(event);
   const counts = { repeated: 0, misplaced: 0, contradictions: 0, messages: 0, merged: 0 };
-  const [gaps, invariants] = [new Gaps(), new TraceInvariants()];
+  const gaps = new Gaps();
+  const invariants = new TraceInvariants();
   const written = output.format(survey.names);
   const messages = output.withMessages
     ? inTime(logs.map((file) => readMessages(file, survey.onDamaged)))

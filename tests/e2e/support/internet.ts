@@ -44,7 +44,8 @@ export class Internet {
     ip('address', 'add', `${SERVER_ADDRESS}/24`, 'dev', 'backbone');
     const create = (): Promise<Namespace[]> =>
       Promise.all(Array.from({ length: count }, () => Namespace.create()));
-    const [devices, routers] = [await create(), await create()];
+    const devices = await create();
+    const routers = await create();
     for (const [at, router] of routers.entries()) {
       addSwitch(`wifi${at}`);
       router.addWire(`outer${at}`, 'wan', `198.51.100.${10 + at}/24`);

@@ -54,7 +54,8 @@ function firstLog(voters: string, learners: string, terms: readonly number[]): E
  * and learners, start with this disk. Without `voters`, the disk is empty.
  */
 export function addNodes(cluster: RecordedCluster, given: Arguments): readonly string[] {
-  const [voters, learners] = [given.optional('voters') ?? '', given.optional('learners') ?? ''];
+  const voters = given.optional('voters') ?? '';
+  const learners = given.optional('learners') ?? '';
   const terms = (given.optional('log') ?? '')
     .split(',')
     .filter((text) => text !== '')

@@ -28,7 +28,8 @@ function inputTo(cluster: RecordedCluster, given: Arguments, input: Input): read
 
 /** `hurry B A`: B hears that A has left. */
 function hurry(cluster: RecordedCluster, given: Arguments): readonly string[] {
-  const [name, gone] = [given.word('a node'), given.word('the node that has left')];
+  const name = given.word('a node');
+  const gone = given.word('the node that has left');
   given.finish();
   cluster.input(name, { type: 'hurry', member: id(gone) });
   return [];
@@ -95,7 +96,9 @@ function run(cluster: RecordedCluster, given: Arguments): readonly string[] {
 }
 
 function deliver(cluster: RecordedCluster, given: Arguments): readonly string[] {
-  const [from, to, type] = [given.optional('from'), given.optional('to'), given.optional('type')];
+  const from = given.optional('from');
+  const to = given.optional('to');
+  const type = given.optional('type');
   const isDropped = given.flag('drop');
   const isOne = given.flag('one');
   const skipped = given.count('skip') ?? 0;

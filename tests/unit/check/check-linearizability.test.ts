@@ -244,7 +244,8 @@ describe('limits', () => {
       const { keys } = checkOperations(hopeless(11), { timeLimitMs: 1e6, explainLimitMs, now });
       return { calls, longest: keys[0]?.failure?.longest[0]?.length };
     };
-    const [short, long] = [explained(0), explained(1e6)];
+    const short = explained(0);
+    const long = explained(1e6);
     expect(short.calls).toBeLessThan(long.calls);
     expect([short.longest, long.longest]).toEqual([11, 11]);
   });

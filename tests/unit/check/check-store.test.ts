@@ -132,7 +132,8 @@ const BOTH = `
   c1 ok transact - {"revision":3}`;
 const reads = (...items: string[]): string =>
   `\n c2 invoke entries a/\n c2 ok entries a/ {"value":[${items.join()}]}`;
-const [ONE, TWO] = ['{"key":"a/1","value":"1"}', '{"key":"a/2","value":"1"}'];
+const ONE = '{"key":"a/1","value":"1"}';
+const TWO = '{"key":"a/2","value":"1"}';
 const swap = (condition: string, response: string): string =>
   `\n c2 invoke transact - {"value":{"if":[${condition}],"then":[{"put":"a/1","value":"2"}]}}
    c2 ok transact - ${response}`;

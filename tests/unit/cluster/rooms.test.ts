@@ -15,7 +15,8 @@ describe('rooms', () => {
     'are separate, and listed with the most recent one first',
     inTabs(async (tabs) => {
       const tab = tabs.openTab();
-      const [first, second] = [await tab.createCluster(APP), await tab.createCluster(APP)];
+      const first = await tab.createCluster(APP);
+      const second = await tab.createCluster(APP);
       await first.put('k', 'v');
       expect(await second.get('k')).toBeNull();
       expect((await tab.listClusters(APP)).map(({ invitation }) => invitation)).toEqual([
@@ -67,7 +68,8 @@ describe('rooms', () => {
     inTabs(async (tabs) => {
       const [host] = await tabs.gather('a');
       host.tab.browser.isOffline = true;
-      const [guest, other] = [await tabs.open(), await tabs.open()];
+      const guest = await tabs.open();
+      const other = await tabs.open();
       const controller = new AbortController();
       const waits = [guest.cluster.ready(), guest.cluster.ready(controller), other.cluster.ready()];
       const ended = Promise.allSettled(waits);

@@ -583,13 +583,11 @@ describe('runs of entries that are stored and sent several times', () => {
   });
 
   it('two runs are told apart by their first and last entries', () => {
-    const [a1, a2, a3, b2, b3] = [
-      entryAt(1, 'a1'),
-      entryAt(2, 'a2'),
-      entryAt(3, 'a3'),
-      entryAt(2, 'b2'),
-      entryAt(3, 'b3'),
-    ];
+    const a1 = entryAt(1, 'a1');
+    const a2 = entryAt(2, 'a2');
+    const a3 = entryAt(3, 'a3');
+    const b2 = entryAt(2, 'b2');
+    const b3 = entryAt(3, 'b3');
     const runs = [[a1, a2, a3], [a1, a2], [a2, a3], [a1, b2, b3], [b2, b3], [], [a1], [a1, a2, a3]];
     // Encodes them one directly after the other: decoding one replaces the run that is kept.
     const encoded = runs.map((run) => encodeEntries(run));

@@ -22,7 +22,10 @@ import { batch, snapshotAt } from '../../contracts/storage-suite.ts';
 import { id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const [SNAPSHOT, UPGRADED, COMMITTED, LAST] = [10, 20, 400, 410];
+const SNAPSHOT = 10;
+const UPGRADED = 20;
+const COMMITTED = 400;
+const LAST = 410;
 
 const LOG = Array.from({ length: LAST }, (_, at): Entry => ({
   index: at + 1,
@@ -61,7 +64,9 @@ afterEach(() => {
 
 describe('a node that starts from a snapshot in pieces', () => {
   it('applies each committed entry after the snapshot once, and no other', async () => {
-    const [storage, clock, parsed] = [await filledStorage(), new ManualClock(), parseConfig({})];
+    const storage = await filledStorage();
+    const clock = new ManualClock();
+    const parsed = parseConfig({});
     if (!parsed.ok) throw new Error('the defaults are valid');
     const loaded = await loadState(storage);
     expect(loaded.ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: FIRST_CLUSTER_VERSION });

@@ -16,11 +16,15 @@ function browser(freeBytes: number, isSpent = false) {
       bytes: () => Promise.resolve(site.reserve),
       fill: (bytes) => {
         const fits = bytes <= site.freeBytes + site.reserve;
-        if (fits) [site.reserve, site.freeBytes] = [bytes, site.freeBytes + site.reserve - bytes];
+        if (fits) {
+          site.freeBytes = site.freeBytes + site.reserve - bytes;
+          site.reserve = bytes;
+        }
         return Promise.resolve(fits);
       },
       release: () => {
-        [site.reserve, site.freeBytes] = [0, site.freeBytes + site.reserve];
+        site.freeBytes = site.freeBytes + site.reserve;
+        site.reserve = 0;
         return Promise.resolve();
       },
     },

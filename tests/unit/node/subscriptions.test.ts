@@ -10,7 +10,8 @@ import { NOT_HANDED_OVER } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {
-  const [clock, values] = [new ManualClock(), new KeyValueMachine()];
+  const clock = new ManualClock();
+  const values = new KeyValueMachine();
   values.upgrade(FIRST_CLUSTER_VERSION, level, 1);
   const release = vi.fn<Release>();
   const replica = {
@@ -42,7 +43,8 @@ it('a lock’s news reach the page while the node runs, and a release is confirm
   notify(1);
   replica.raft.removed = true;
   notify(2);
-  [replica.raft.removed, replica.driver.stoppedReason] = [false, 'stopped'];
+  replica.raft.removed = false;
+  replica.driver.stoppedReason = 'stopped';
   notify(3);
   for (const id of [3, 3]) subscriptions.handle({ type: 'release', id });
   for (const [done] of release.mock.calls) done?.();

@@ -109,14 +109,16 @@ describe('the node’s end of a watch', () => {
   it('starts exactly at its revision, in the past or in the future', () => {
     const rig = new Rig();
     for (const key of ['a2', 'a3']) rig.set(key, '1');
-    const [past, future] = [rig.open({ prefix: 'a', from: 3 }), rig.open({ prefix: 'a', from: 5 })];
+    const past = rig.open({ prefix: 'a', from: 3 });
+    const future = rig.open({ prefix: 'a', from: 5 });
     expect([past.take(), future.take()]).toEqual([['changes 3 a3'], []]);
     for (const key of ['a4', 'a5']) rig.set(key, '1');
     expect(future.take()).toEqual(['changes 5 a5']);
   });
 
   it('continues through a snapshot with the changes that it has not sent', () => {
-    const [rig, leader] = [new Rig(), new Rig()];
+    const rig = new Rig();
+    const leader = new Rig();
     for (const each of [rig, leader]) each.set('a2', '1');
     const { take, answer } = rig.open({ prefix: 'a' });
     expect(take()).toEqual(['state 2 a2']);
@@ -144,7 +146,8 @@ describe('the node’s end of a watch', () => {
 
   it('closes its port and costs nothing once the reader or the node has ended', () => {
     const rig = new Rig();
-    const [left, stayed] = [rig.open({ key: 'a' }), rig.open({ key: 'b' })];
+    const left = rig.open({ key: 'a' });
+    const stayed = rig.open({ key: 'b' });
     left.take();
     rig.set('a', '1');
     left.answer('end');

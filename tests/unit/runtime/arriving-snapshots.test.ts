@@ -71,7 +71,8 @@ const responses = (effects: readonly Effect[]): unknown[] =>
 
 describe('a large snapshot that arrives', () => {
   it('is stored part by part, and a part is acknowledged once it is durable', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(9)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(9);
     const first = follower.part(snapshot, 0, 3).filter(({ type }) => type !== 'trace');
     expect(first).toMatchObject([{ type: 'stagePart', offset: 0, part: bytes(1, 2, 3) }]);
     expect(kinds(follower.part(snapshot, 3, 6))).toEqual(['stagePart']);
@@ -83,7 +84,8 @@ describe('a large snapshot that arrives', () => {
   });
 
   it('takes the place of the log once its state is loaded, and is acknowledged once that is durable', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(9)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 9);
     expect(kinds(follower.staged(snapshot, 9))).toEqual(['loadState', 'send']);
     expect(follower.raft.snapshot).toBeNull();
@@ -99,7 +101,8 @@ describe('a large snapshot that arrives', () => {
   });
 
   it('comes from the next leader where the one before has stopped', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(9)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 3);
     expect(responses(follower.part(snapshot, 0, 3, 'B', 3))).toEqual([0]);
     expect(responses(follower.staged(snapshot, 3))).toEqual([3]);
@@ -108,7 +111,8 @@ describe('a large snapshot that arrives', () => {
   });
 
   it('begins again if its parts do not fit together', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(9)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(9);
     const damaged = { ...snapshot, data: bytes(1, 2, 3, 0, 0, 0, 7, 8, 9) };
     follower.part(snapshot, 0, 3);
     follower.part(damaged, 3, 9);
@@ -119,7 +123,8 @@ describe('a large snapshot that arrives', () => {
   });
 
   it('is given up once entries have come instead, also if its state is loaded already', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(3)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(3);
     follower.part(snapshot, 0, 9);
     follower.staged(snapshot, 9);
     const entries = [2, 3].map((index) => ({ index, term: 2, payload: { kind: 'noop' as const } }));
@@ -132,7 +137,8 @@ describe('a large snapshot that arrives', () => {
   });
 
   it('stops a server that cannot read its level', () => {
-    const [follower, snapshot] = [new Follower(), snapshotAt(9)];
+    const follower = new Follower();
+    const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 9);
     follower.staged(snapshot, 9);
     expect(() => follower.loaded(snapshot, CLUSTER_VERSION + 1)).toThrow(/newer version/);
@@ -149,7 +155,8 @@ describe('the storage of a snapshot that arrives', () => {
   it('gets one part at a time, in order, and none for which nobody waits', async () => {
     const asked: number[] = [];
     const fed: Input[] = [];
-    let [isComing, store] = [true, (): void => undefined];
+    let isComing = true;
+    let store = (): void => undefined;
     const receiver = new SnapshotReceiver({
       machine,
       pieceBytes: 20,
@@ -190,7 +197,8 @@ describe('the storage of a snapshot that arrives', () => {
 
   it('gives the state back in pieces, and a level that is too high at once', async () => {
     for (const maxClusterVersion of [CLUSTER_VERSION, CLUSTER_VERSION - 1]) {
-      const [fed, read]: [Input[], number[]] = [[], []];
+      const fed: Input[] = [];
+      const read: number[] = [];
       const other = new SessionMachine(new KeyValueMachine());
       const receiver = new SnapshotReceiver({
         machine: other,

@@ -136,7 +136,8 @@ describe('batches merged into one', () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(6), fc.array(arbitraryChange, { maxLength: 8 }), async (stored, changes) => {
         const start = batch({ entries: run(1, ...Array<number>(stored).fill(1)) });
-        const [oneByOne, atOnce] = [new MemoryStorage(), new MemoryStorage()];
+        const oneByOne = new MemoryStorage();
+        const atOnce = new MemoryStorage();
         await Promise.all([oneByOne.write(start), atOnce.write(start)]);
         const batches: WriteBatch[] = [];
         for (const [position, change] of changes.entries()) {

@@ -361,7 +361,8 @@ describe('the single answer to an operation', () => {
 
   it('an operation gets the leader’s answer once, however often that arrives', async () => {
     const { driver, clock, sent } = await follower();
-    const [first, second] = [ask(driver, 1000), ask(driver, 1000)];
+    const first = ask(driver, 1000);
+    const second = ask(driver, 1000);
     clock.advance(0);
     const requests = sent.flatMap((message) => (message.type === 'forwardRequest' ? [message.request] : []));
     expect(requests).toEqual([1, 2]);

@@ -8,7 +8,8 @@ import type { OrderedCalls, WriteCall } from '../../../src/runtime/ordered-calls
 import { NOT_HANDED_OVER, type CommandResult, type OnResult } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const [OWN, OTHER] = [4, 5];
+const OWN = 4;
+const OTHER = 5;
 const PLAIN: Wish = { mode: 'exclusive', ifAvailable: false, steal: false };
 const failure = (code: string) => ({ outcome: 'unknown', code, reason: 'the reason' }) as CommandResult;
 const rejectedFor = (measure: 'session' | 'room') =>
@@ -205,7 +206,8 @@ describe('a lock request at its node', () => {
     [true, {}, 'not in touch'],
   ])('is lost when its entry is gone (lease expired: %s, %j)', (isLeaseExpired, wish, reason) => {
     const rig = new Rig();
-    const [{ log }, elsewhere] = [rig.request(wish), rig.request({}, 'other')];
+    const { log } = rig.request(wish);
+    const elsewhere = rig.request({}, 'other');
     rig.apply(0);
     rig.apply(1);
     rig.isLeaseExpired = isLeaseExpired;
@@ -247,7 +249,8 @@ describe('a release', () => {
 
   it('waits for the entry of a request in flight, and needs none for a request that has ended', () => {
     const rig = new Rig();
-    const [accepted, rejected] = [rig.request(), rig.request({}, 'other')];
+    const accepted = rig.request();
+    const rejected = rig.request({}, 'other');
     accepted.release();
     rejected.release();
     rig.clock.advance(4000);
@@ -261,7 +264,8 @@ describe('a release', () => {
   it('drops a request that is still unsent after its timeout', () => {
     const rig = new Rig();
     rig.hasLeader = false;
-    const [first, second] = [rig.request(), rig.request()];
+    const first = rig.request();
+    const second = rig.request();
     second.release();
     rig.clock.advance(2999);
     expect(second.log).toEqual([]);

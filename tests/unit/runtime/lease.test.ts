@@ -95,7 +95,8 @@ describe('the session of a tab’s keys and locks', () => {
 
   it('is asked for again while somebody has time to wait for it', () => {
     const rig = new Rig();
-    const [short, long] = [rig.open(1000), rig.open(20_000)];
+    const short = rig.open(1000);
+    const long = rig.open(20_000);
     rig.clock.advance(2500);
     expect(short).toMatchObject([{ outcome: 'failed', code: 'no-leader' }]);
     rig.answer(opened);

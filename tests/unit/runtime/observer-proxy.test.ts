@@ -27,7 +27,8 @@ let proxy: ObserverProxy;
 
 /** B supplies the observer X. */
 beforeEach(() => {
-  [asked, sent] = [[], []];
+  asked = [];
+  sent = [];
   const stored = { hardState: { term: 2, votedFor: null, commitIndex: 0 }, snapshot: null, entries: [] };
   const raft = createRaft(options('B'), stored, { ...RULES, whyUnreadable });
   const times = { heardAtTick: 0, retryAtTick: 0, suppliedAtTick: 0, proposedAtTick: 0 };

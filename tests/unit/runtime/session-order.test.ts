@@ -219,7 +219,8 @@ describe('the commands of a node', () => {
 
   it('all succeed with a linear number of entries if requests and replies are shuffled and duplicated', () => {
     for (const seed of upTo(20)) {
-      const [rig, random] = [new Rig(), createRandom(seed)];
+      const rig = new Rig();
+      const random = createRandom(seed);
       const replies: (() => void)[] = [];
       rig.put(200);
       while (rig.wire.length + replies.length > 0 && rig.entries < 200 * 12) {
@@ -239,7 +240,8 @@ describe('the commands of a node', () => {
 
   it('keep their order and have true outcomes under random faults, expiry and a rising level', () => {
     for (const seed of upTo(200)) {
-      const [rig, random] = [new Rig(3 + (seed % 2)), createRandom(seed)];
+      const rig = new Rig(3 + (seed % 2));
+      const random = createRandom(seed);
       const { machine } = rig.state;
       const copies: Sent[] = [];
       for (const step of upTo(300)) {

@@ -57,7 +57,8 @@ const kinds = (asked: readonly Asked[]): string[] => asked.map(({ envelope }) =>
 describe('a node’s session', () => {
   it('opens once, and numbers the commands that waited for it', () => {
     const { asked, put } = rig();
-    const [first, second] = [put(), put()];
+    const first = put();
+    const second = put();
     expect(kinds(asked)).toEqual(['open']);
     asked[0]?.answer(ok({ kind: 'opened', session: 4 }));
     expect(asked.slice(1).map(({ envelope }) => envelope)).toMatchObject([
@@ -98,7 +99,8 @@ describe('a node’s session', () => {
 
   it('opens again for commands with more time left; a refusal ends them all', () => {
     const { clock, asked, put } = rig();
-    const [short, long] = [put(100), put(5000)];
+    const short = put(100);
+    const long = put(5000);
     clock.advance(100);
     asked[0]?.answer({ outcome: 'unknown', code: 'timed-out', reason: 'nothing came' });
     expect(short).toMatchObject([{ outcome: 'failed', code: 'no-leader' }]);
@@ -128,7 +130,8 @@ describe('a node’s session', () => {
 
   it('sends a command in the next session if the expired one has never sent it', () => {
     const { session, asked } = rig();
-    const [sent, held]: [OperationResult[], OperationResult[]] = [[], []];
+    const sent: OperationResult[] = [];
+    const held: OperationResult[] = [];
     // This command fills the window, so the next one waits.
     session.command(new Uint8Array(2 * 1024 * 1024), 1000, (result) => sent.push(result));
     session.command(Uint8Array.of(7), 1000, (result) => held.push(result));

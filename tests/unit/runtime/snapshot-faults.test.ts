@@ -21,7 +21,8 @@ describe('the taker of a snapshot', () => {
     staging: Partial<StagingStorage> | null,
     more: Partial<SnapshotTakerDeps> = {},
   ) {
-    const [fed, failures]: [Input[], unknown[]] = [[], []];
+    const fed: Input[] = [];
+    const failures: unknown[] = [];
     const state = { isCapturing: false };
     function* capture(): Generator<Uint8Array<ArrayBuffer>, void> {
       state.isCapturing = true;
@@ -106,7 +107,8 @@ const METADATA = { index: 9, bytes: 30 } as SnapshotMetadata;
 
 describe('the receiver of a snapshot', () => {
   function rig(staging: Partial<StagingStorage> | null) {
-    const [fed, failures]: [Input[], unknown[]] = [[], []];
+    const fed: Input[] = [];
+    const failures: unknown[] = [];
     const restoring = { add: vi.fn(), finish: vi.fn() };
     const core = { isComing: true };
     const receiver = new SnapshotReceiver({
@@ -149,10 +151,8 @@ describe('the receiver of a snapshot', () => {
   });
 
   it('stops the node if a part cannot be stored or read, but not for want of a storage for pieces', async () => {
-    const [broken, without] = [
-      rig({ stage: () => Promise.reject(BROKEN), read: () => Promise.reject(BROKEN) }),
-      rig(null),
-    ];
+    const broken = rig({ stage: () => Promise.reject(BROKEN), read: () => Promise.reject(BROKEN) });
+    const without = rig(null);
     for (const { receiver } of [broken, without]) receiver.stage(METADATA, 0, new Uint8Array(5));
     broken.receiver.load(METADATA);
     await settled();

@@ -176,7 +176,8 @@ it('a checksum is the same for a text whole, in parts and from the checksums of 
   for (let from = 0; from < 9; from += 1)
     for (let to = from; to < 300; to += 7) {
       const whole = crc32(bytes.slice(from));
-      const [first, second] = [bytes.subarray(from, to), bytes.subarray(to)];
+      const first = bytes.subarray(from, to);
+      const second = bytes.subarray(to);
       expect(crc32(second, crc32(first))).toBe(whole);
       expect(joinedChecksum(crc32(first), crc32(second), second.length)).toBe(whole);
     }

@@ -56,7 +56,8 @@ test.each([
   ['twenty senders, each far below the rate', () => many(20, 4000, 5)],
   ['senders of large and of small frames', () => [...many(5, LARGE, 1), ...many(5, 2000, 1)]],
 ])('%s get the rate, in equal shares', (_name, make) => {
-  const [rate, senders] = [new ByteRate(RATE), make()];
+  const rate = new ByteRate(RATE);
+  const senders = make();
   run(3, rate, { room: senders });
   for (const sender of senders) sender.sentBytes = 0;
   run(10, rate, { room: senders });
@@ -66,7 +67,9 @@ test.each([
 });
 
 test('heavy senders pause neither a light one beside them nor those of another key', () => {
-  const [heavy, heartbeats, elsewhere] = [many(20, LARGE, 1), new Sender(600, 20), new Sender(LARGE, 20)];
+  const heavy = many(20, LARGE, 1);
+  const heartbeats = new Sender(600, 20);
+  const elsewhere = new Sender(LARGE, 20);
   run(10, new ByteRate(RATE), { room: [...heavy, heartbeats], other: [elsewhere] });
   expect(heavy.filter(({ pauses }) => pauses === 0)).toEqual([]);
   expect([heartbeats.pauses, elsewhere.pauses]).toEqual([0, 0]);

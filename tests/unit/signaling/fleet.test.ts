@@ -125,7 +125,8 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
 
   test('relay between the nodes of a Redis Cluster, and report no failure', async () => {
     const [first, second] = await startRedisCluster();
-    const [north, south] = [await start({}, first), await start({}, second)];
+    const north = await start({}, first);
+    const south = await start({}, second);
     await linked([north, south], 1);
     const alice = await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
@@ -281,7 +282,8 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
   test('keep the older of two peers that took the last place at the same time', async () => {
     await redis.stop();
     const limits = { peersPerRoom: 1, heartbeatMs: 300 };
-    const [north, south] = [await start(limits), await start(limits)];
+    const north = await start(limits);
+    const south = await start(limits);
     const alice = await join(north, ALICE);
     const bob = await join(south, BOB);
     await redis.start();

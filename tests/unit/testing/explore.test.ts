@@ -8,7 +8,9 @@ const KEYS = ['a/1', 'a/2', 'a/3', 'b/1'];
 /** One random call. Together they use every kind of read, condition, change and lock. */
 function randomCall(network: TestNetwork, cluster: Cluster<Json>): Promise<unknown> {
   const pick = <T>(list: readonly T[]) => list[Math.floor(network.random() * list.length)] as T;
-  const [key, other, number] = [pick(KEYS), pick(KEYS), pick([1, 2, 3])];
+  const key = pick(KEYS);
+  const other = pick(KEYS);
+  const number = pick([1, 2, 3]);
   const value = pick([
     { x: number, y: 0 },
     { y: 0, x: number },

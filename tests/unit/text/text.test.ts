@@ -12,7 +12,8 @@ describe('a text file', () => {
     const bytes = saved(TEXT, how);
     const lines = TEXT.split('\n');
     for (const size of [1, 2, 3, 5, 7, 1000]) {
-      const [decoder, splitter] = [new TextFileDecoder(), new LineSplitter()];
+      const decoder = new TextFileDecoder();
+      const splitter = new LineSplitter();
       const read: string[] = [];
       for (let at = 0; at < bytes.length; at += size)
         read.push(...splitter.split(decoder.decode(bytes.subarray(at, at + size), false), false));

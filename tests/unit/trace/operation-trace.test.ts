@@ -102,7 +102,8 @@ describe('the trace of clients’ operations', () => {
       expect(told[1]).toEqual(told[0]);
       return told.slice(0, 1);
     };
-    const [long, short] = ['x'.repeat(65), 'y'.repeat(64)];
+    const long = 'x'.repeat(65);
+    const short = 'y'.repeat(64);
     expect(named(Array.from('abcdefgh'))).toEqual([[8, Array.from('abcde')]]);
     expect(named([long, short, long, 'a'])).toEqual([[4, [long, short, 'a']]]);
     expect(named([null, 'a', null])).toEqual([[3, ['a']]]);

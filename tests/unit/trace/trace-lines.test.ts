@@ -132,7 +132,8 @@ describe('a block', () => {
   const events = Array.from({ length: 3 }, () => DETAILS)
     .flat()
     .map((detail, at): TraceEvent => {
-      const [seq, theirs] = [5 + at, 3 + Math.floor(at / 4)];
+      const seq = 5 + at;
+      const theirs = 3 + Math.floor(at / 4);
       return { ...eventOf(detail, seq), time: 1000 + at / 8, clock: { [A]: seq, [B]: theirs } };
     });
   const written = (): Uint8Array<ArrayBuffer> => {

@@ -72,7 +72,8 @@ describe('merging', () => {
   });
 
   it('goes on where clocks contradict each other, and says so', () => {
-    const [a, b] = [id('A'), id('B')];
+    const a = id('A');
+    const b = id('B');
     const event = (node: MemberId, time: number, clock: Record<string, number>): TraceEvent => ({
       seq: RUN_LENGTH + 1,
       node,
@@ -144,7 +145,8 @@ describe('clock offsets', () => {
   });
 
   it('are corrected, and what is within their uncertainty is left as it is', () => {
-    const [a, b] = [id('A'), id('B')];
+    const a = id('A');
+    const b = id('B');
     const at = (node: MemberId, time: number): TraceEvent => ({
       seq: RUN_LENGTH + 1,
       node,
@@ -182,7 +184,8 @@ describe('gaps', () => {
     const b = nodes.get(id('B')) ?? [];
     // In the middle of a run.
     const at = b.findIndex(({ seq }, place) => place > 10 && b[place + 3]?.seq === seq + 3);
-    const [lost, alsoLost] = [b[at + 1], b[at + 2]];
+    const lost = b[at + 1];
+    const alsoLost = b[at + 2];
     const left = b.filter((event) => event !== lost && event !== alsoLost);
     const numbers = `${runOf(lost?.seq ?? 0)}:${countOf(lost?.seq ?? 0)}-${countOf(alsoLost?.seq ?? 0)}`;
     expect(gapsIn(merged(new Map([...nodes, [id('B'), left]])))).toEqual([`B ${numbers}`]);

@@ -102,8 +102,10 @@ describe('vector clocks', () => {
 
   it('never go back for a message that comes late or twice, or that knows better than this node itself', () => {
     const scene = new Scene();
-    const [a, b] = [scene.tracer('A'), scene.tracer('B')];
-    const [old, recent] = [copyOf(a.sent(ping('A', 'B', 1))), copyOf(a.sent(ping('A', 'B', 2)))];
+    const a = scene.tracer('A');
+    const b = scene.tracer('B');
+    const old = copyOf(a.sent(ping('A', 'B', 1)));
+    const recent = copyOf(a.sent(ping('A', 'B', 2)));
     b.received(ping('A', 'B', 2), recent);
     b.received(ping('A', 'B', 1), old);
     const knowing = { nodes: [...old.clock.nodes, id('B')], counts: [...old.clock.counts, RUN_LENGTH * 99] };
@@ -177,7 +179,8 @@ describe('a sleep that the node’s clock has not counted', () => {
 describe('the log', () => {
   it('looks at events only after what the node does next, and tells them as they were', () => {
     const scene = new Scene();
-    const [a, b] = [scene.tracer('A'), scene.tracer('B')];
+    const a = scene.tracer('A');
+    const b = scene.tracer('B');
     const begun = scene.clock.now();
     let looks = 0;
     const campaign: TraceDetail = {
@@ -317,8 +320,10 @@ describe('a stamp', () => {
 
   it('says to a link what it has not said before, and all of it to one that may be overtaken', () => {
     const scene = new Scene();
-    const [a, b] = [scene.tracer('A'), scene.tracer('B')];
-    const [stamps, theirs] = [new StampWriter(), new StampReader()];
+    const a = scene.tracer('A');
+    const b = scene.tracer('B');
+    const stamps = new StampWriter();
+    const theirs = new StampReader();
     const sizes: number[] = [];
     const send = (isSent = true): Stamp | null => {
       const stamp = a.sent(ping('A', 'B'));
@@ -359,7 +364,8 @@ describe('a stamp', () => {
 describe('clients’ operations', () => {
   it('stand before whatever happens after they were asked for, and know no more', () => {
     const scene = new Scene();
-    const [a, b] = [scene.tracer('A'), scene.tracer('B')];
+    const a = scene.tracer('A');
+    const b = scene.tracer('B');
     const stamp = copyOf(b.sent(ping('B', 'A')));
     a.operations.follow('read', 'k', asIs, () => undefined);
     a.received(ping('B', 'A'), stamp);

@@ -51,7 +51,8 @@ export class LibraryWorkload {
   /** Call this after `stop`, once all faults have ended. Every lock must be free, and every mirror must catch up. */
   async finish(): Promise<void> {
     const { run } = this;
-    const [transfers, grants] = [this.#bank.applied.size, this.#grants];
+    const transfers = this.#bank.applied.size;
+    const grants = this.#grants;
     const caller = this.#caller('last caller');
     try {
       for (const name of this.#locks)
@@ -131,7 +132,8 @@ export class LibraryWorkload {
   /** Puts or deletes a key at one tab, and gets it at another. */
   async #useKey(caller: Caller): Promise<void> {
     const { run } = this;
-    const [key, value] = [run.key('single'), nextFraction(run.random) < 0.1 ? null : caller.uniqueName()];
+    const key = run.key('single');
+    const value = nextFraction(run.random) < 0.1 ? null : caller.uniqueName();
     await caller.recorded(
       { f: 'put', key, value },
       () => caller.call(run.pick(run.members), 'put', key, value),

@@ -103,7 +103,8 @@ class Sequence {
 
 /** 0, 1, 1, 2, 3, … */
 function fibonacci(place: number): string {
-  let [one, next] = [0n, 1n];
+  let one = 0n;
+  let next = 1n;
   for (let at = 0; at < place; at += 1) [one, next] = [next, one + next];
   return String(one);
 }

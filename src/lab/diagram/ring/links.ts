@@ -29,7 +29,8 @@ export function drawnLinks(
   const paths = new Map(states.map((node) => [node.name, node.paths]));
   return members.flatMap((one, at) =>
     members.slice(at + 1).flatMap((other, offset): DrawnLink[] => {
-      const [a, b] = [places[at], places[at + 1 + offset]];
+      const a = places[at];
+      const b = places[at + 1 + offset];
       const learners =
         members.length > MAX_FULLY_LINKED ? [one, other].filter(({ kind }) => kind !== 'voter').length : 0;
       if (a === undefined || b === undefined || learners === 2) return [];

@@ -193,7 +193,8 @@ export class LinkMatrix extends LitElement {
     const step = STEPS[event.key];
     if (step === undefined) return;
     event.preventDefault();
-    const [row, column] = [this.chosen[0] + step[0], this.chosen[1] + step[1]];
+    const row = this.chosen[0] + step[0];
+    const column = this.chosen[1] + step[1];
     // Skips the diagonal, which has no links.
     const place = row === column ? [row + step[0], column + step[1]] : [row, column];
     this.renderRoot.querySelector<HTMLElement>(`[data-place='${place.join()}']`)?.focus();

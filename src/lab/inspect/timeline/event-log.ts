@@ -120,14 +120,16 @@ export class EventLog extends LitElement {
     this.#isBehind = !this.#inSight.value && isRecent;
     if (this.#isBehind) return;
     this.#renewal ??= setTimeout(() => {
-      [this.#renewal, this.#isDue] = [null, true];
+      this.#renewal = null;
+      this.#isDue = true;
       this.requestUpdate();
     }, PERIOD_MS);
   }
 
   #catchUp(isInSight: boolean): void {
     if (!isInSight || !this.#isBehind) return;
-    [this.#isBehind, this.#isDue] = [false, true];
+    this.#isBehind = false;
+    this.#isDue = true;
     this.requestUpdate();
   }
 
@@ -148,8 +150,10 @@ export class EventLog extends LitElement {
   override updated(): void {
     const virtualizer = this.#virtual.getVirtualizer();
     for (const row of this.renderRoot.querySelectorAll<HTMLElement>('.row')) this.#measure(row);
-    const [wanted, firstSeen] = [this.#wanted, this.#firstSeen];
-    [this.#wanted, this.#firstSeen] = [null, null];
+    const wanted = this.#wanted;
+    const firstSeen = this.#firstSeen;
+    this.#wanted = null;
+    this.#firstSeen = null;
     // Scroll at once. The virtualizer's own way takes some frames, in which it would fight a reader who scrolls up.
     if (this.held === null) this.scroller?.scrollTo({ top: this.scroller.scrollHeight });
     else if (wanted !== null) virtualizer.scrollToIndex(placeOf(this.#rows, wanted));
@@ -257,7 +261,8 @@ export class EventLog extends LitElement {
   #showChosen(chosen: TraceEvent): void {
     this.#hold();
     if (placeOf(this.#source, chosen) < 0) this.held = this.events;
-    [this.active, this.#wanted] = [chosen, chosen];
+    this.active = chosen;
+    this.#wanted = chosen;
   }
 
   /** Stops following the newest events, without moving anything. */
@@ -266,7 +271,8 @@ export class EventLog extends LitElement {
   }
 
   readonly #follow = (): void => {
-    [this.held, this.active] = [null, null];
+    this.held = null;
+    this.active = null;
   };
 
   #topRow(): TraceEvent | null {
@@ -337,7 +343,10 @@ export class EventLog extends LitElement {
     const at = this.active === null ? -1 : placeOf(this.#rows, this.active);
     const start = Number.isFinite(rows) ? (this.#virtual.getVirtualizer().range?.endIndex ?? last) : rows;
     const target = this.#rows[Math.min(Math.max(at < 0 ? start : at + rows, 0), last)];
-    if (target !== undefined) [this.active, this.#wanted] = [target, target];
+    if (target !== undefined) {
+      this.active = target;
+      this.#wanted = target;
+    }
   }
 }
 

@@ -93,7 +93,8 @@ function laneOf(
   const become = (next: LaneRole, at: number): void => {
     if (next === role) return;
     if (at > since) roles.push({ from: since, to: at, role });
-    [since, role] = [at, next];
+    since = at;
+    role = next;
   };
   const open = new Map<FaultSpan['kind'], { readonly from: number; readonly label: string }>();
   const close = (kind: FaultSpan['kind'], to: number): void => {
@@ -128,14 +129,16 @@ function rulesText(ids: readonly string[]): string {
 
 function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Arrow | null {
   if (event.kind === 'receive') {
-    const [from, to] = [lanes.get(event.from), lanes.get(event.node)];
+    const from = lanes.get(event.from);
+    const to = lanes.get(event.node);
     if (from === undefined || to === undefined || event.sentAt === null) return null;
     const { sentAt, time } = event;
     return { event, group: groupOf(event), from, to, sentAt, arrivedAt: time, isHeld: false };
   }
   if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held' && event.act !== 'lost'))
     return null;
-  const [from, to] = [lanes.get(event.node), lanes.get(event.to)];
+  const from = lanes.get(event.node);
+  const to = lanes.get(event.to);
   if (from === undefined || to === undefined) return null;
   const isHeld = event.act === 'held';
   return { event, group: groupOf(event), from, to, sentAt: event.time, arrivedAt: null, isHeld };

@@ -107,7 +107,8 @@ export function paint(canvas: HTMLCanvasElement, layout: Layout, colour: ColourO
   if (context === null) return { arrows: 0, skipped: 0 };
   const scale = devicePixelRatio;
   const { width, height } = layout;
-  const [pixels, lines] = [Math.round(width * scale), Math.round(height * scale)];
+  const pixels = Math.round(width * scale);
+  const lines = Math.round(height * scale);
   if (canvas.width !== pixels) canvas.width = pixels;
   if (canvas.height !== lines) canvas.height = lines;
   context.setTransform(scale, 0, 0, scale, 0, 0);
@@ -133,7 +134,8 @@ export function paint(canvas: HTMLCanvasElement, layout: Layout, colour: ColourO
 function paintRange(context: CanvasRenderingContext2D, layout: Layout, colour: ColourOf): void {
   const { range } = layout.picture;
   if (range === null) return;
-  const [from, to] = [Math.max(NAMES_WIDTH, layout.x(range.from)), layout.x(range.to)];
+  const from = Math.max(NAMES_WIDTH, layout.x(range.from));
+  const to = layout.x(range.to);
   context.fillStyle = colour('--focus');
   context.globalAlpha = 0.16;
   context.fillRect(from, 0, Math.max(1, to - from), layout.height);
@@ -176,7 +178,8 @@ function paintLane(
   const y = layout.y(row);
   for (const { from, to, kind } of faults) {
     if (to < shown.from || from > shown.to) continue;
-    const [left, right] = [layout.left(from), layout.right(to)];
+    const left = layout.left(from);
+    const right = layout.right(to);
     context.fillStyle = colour(kind === 'rules' ? '--bad' : '--doubt');
     context.globalAlpha = 0.13;
     context.fillRect(left, y - LANE_HEIGHT / 2 + 3, Math.max(2, right - left), LANE_HEIGHT - 6);
@@ -208,7 +211,8 @@ function paintFaultLabels(
   context.lineWidth = 4;
   context.strokeStyle = colour('--surface');
   for (const { from, to, kind, label } of faults) {
-    const [left, right] = [layout.left(from), layout.right(to)];
+    const left = layout.left(from);
+    const right = layout.right(to);
     if (to < shown.from || from > shown.to || right - left < 48) continue;
     const text = fitting(context, label, right - left - 8);
     context.strokeText(text, left + 4, y);
@@ -247,7 +251,8 @@ function arrowsIn({ picture }: Layout): Arrow[] {
     const arrow = model.arrows[at];
     if (arrow === undefined || endOf(arrow) > shown.to + MAX_FLIGHT_MS) break;
     if (arrow.sentAt > shown.to || !groups.has(arrow.group)) continue;
-    const [one, other] = [model.lanes[arrow.from], model.lanes[arrow.to]];
+    const one = model.lanes[arrow.from];
+    const other = model.lanes[arrow.to];
     if (one !== undefined && other !== undefined && !hidden.has(one.node) && !hidden.has(other.node))
       found.push(arrow);
   }
@@ -257,7 +262,8 @@ function arrowsIn({ picture }: Layout): Arrow[] {
 function paintArrow(context: CanvasRenderingContext2D, layout: Layout, arrow: Arrow, colour: ColourOf): void {
   const { model, chosen } = layout.picture;
   const rows = [arrow.from, arrow.to].map((lane) => layout.rowOf(model.lanes[lane]?.node ?? '') ?? 0);
-  const [fromY, toY] = [layout.y(rows[0] ?? 0), layout.y(rows[1] ?? 0)];
+  const fromY = layout.y(rows[0] ?? 0);
+  const toY = layout.y(rows[1] ?? 0);
   const fromX = layout.x(arrow.sentAt);
   context.globalAlpha = chosen !== null && relationTo(chosen, arrow.event) === 'concurrent' ? 0.12 : 0.75;
   context.lineWidth = 1.25;
@@ -392,8 +398,10 @@ function cross(context: CanvasRenderingContext2D, x: number, y: number): void {
 function head(context: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number): void {
   const length = Math.hypot(x2 - x1, y2 - y1);
   if (length < 16) return;
-  const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
-  const [x, y] = [x2 - dx * 6, y2 - dy * 6];
+  const dx = (x2 - x1) / length;
+  const dy = (y2 - y1) / length;
+  const x = x2 - dx * 6;
+  const y = y2 - dy * 6;
   line(context, x, y, x - dx * 6 - dy * 3, y - dy * 6 + dx * 3);
   line(context, x, y, x - dx * 6 + dy * 3, y - dy * 6 - dx * 3);
 }

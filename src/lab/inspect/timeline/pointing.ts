@@ -43,7 +43,8 @@ export class Pointing {
     const other = this.#otherThan(event.pointerId);
     pointer.x = event.offsetX;
     if (other !== null) {
-      const [was, is] = [Math.abs(before - other.x), Math.abs(pointer.x - other.x)];
+      const was = Math.abs(before - other.x);
+      const is = Math.abs(pointer.x - other.x);
       if (was > 0 && is > 0) this.deps.onZoom(was / is, layout.timeAt((pointer.x + other.x) / 2));
     } else if (pointer.isRange) {
       const [from, to] = [pointer.startX, pointer.x].sort((a, b) => a - b);

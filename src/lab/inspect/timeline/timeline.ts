@@ -142,7 +142,9 @@ export class Timeline extends LitElement {
     const members = [...this.members].join();
     const isDue = this.events !== this.#modelled && now - this.#modelledAt >= MODEL_PERIOD_MS;
     if (!isDue && members === this.#modelledMembers) return;
-    [this.#modelled, this.#modelledAt, this.#modelledMembers] = [this.events, now, members];
+    this.#modelled = this.events;
+    this.#modelledAt = now;
+    this.#modelledMembers = members;
     for (const event of this.events) this.#names.add(event);
     this.#model = timelineModel(this.events, this.firstRoles, this.cursor ?? undefined, this.members);
   }

@@ -144,10 +144,8 @@ export class SimLinks {
       isReplaced: false,
     };
     this.#links.add(link);
-    const [first, second] = [
-      this.#openEnd(link, one, other, former),
-      this.#openEnd(link, other, one, former),
-    ];
+    const first = this.#openEnd(link, one, other, former);
+    const second = this.#openEnd(link, other, one, former);
     first.peer = second;
     second.peer = first;
     this.onOpen(path, former?.path ?? null);
@@ -157,7 +155,8 @@ export class SimLinks {
   }
 
   #openEnd(link: Link, from: SimMesh, to: SimMesh, former: Link | null): SimCarrier {
-    const [carrier, control] = [new SimCarrier(this.#createPipe(link)), this.#createPipe(link)];
+    const carrier = new SimCarrier(this.#createPipe(link));
+    const control = this.#createPipe(link);
     control.receiver = to.page;
     this.#carriers.set(`${link.id} ${from.self}`, carrier);
     from.page.after(0, () =>

@@ -57,7 +57,8 @@ export class SimMesh implements PageMesh {
 
   /** What the signaling server says. Null: this page cannot reach it. */
   setListed(members: readonly string[] | null): void {
-    const [isOnline, before] = [members !== null, this.#listed.join()];
+    const isOnline = members !== null;
+    const before = this.#listed.join();
     this.#listed = members ?? this.#listed;
     if (isOnline === this.#isOnline && before === this.#listed.join()) return;
     this.#isOnline = isOnline;

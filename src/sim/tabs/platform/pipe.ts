@@ -43,7 +43,8 @@ export class SimCarrier implements Carrier {
 
   send(frame: Uint8Array): boolean {
     if (this.#isClosed) return false;
-    const [copy, { peer }] = [frame.slice(), this];
+    const copy = frame.slice();
+    const { peer } = this;
     peer.incoming.send(() => {
       if (!peer.#isClosed) peer.onFrame(copy);
     });

@@ -64,7 +64,8 @@ export function createChannel(
   second: Thread,
   delayMs: (sender: Thread) => number,
 ): MessageChannel {
-  const [port1, port2] = [new SimPort(first, delayMs), new SimPort(second, delayMs)];
+  const port1 = new SimPort(first, delayMs);
+  const port2 = new SimPort(second, delayMs);
   port1.peer = port2;
   port2.peer = port1;
   return { port1, port2 } as unknown as MessageChannel;

@@ -47,7 +47,8 @@ export class SiteStorage {
 
   clear(): void {
     this.#disks.clear();
-    [this.#reserveBytes, this.#isReserveSpent] = [0, false];
+    this.#reserveBytes = 0;
+    this.#isReserveSpent = false;
     this.close();
   }
 
@@ -151,11 +152,15 @@ export class SiteStorage {
         bytes: () => Promise.resolve(this.#reserveBytes),
         fill: (bytes) => {
           const fits = this.#fits(bytes - this.#reserveBytes);
-          if (fits) [this.#reserveBytes, this.#isReserveSpent] = [bytes, false];
+          if (fits) {
+            this.#reserveBytes = bytes;
+            this.#isReserveSpent = false;
+          }
           return Promise.resolve(fits);
         },
         release: () => {
-          [this.#reserveBytes, this.#isReserveSpent] = [0, true];
+          this.#reserveBytes = 0;
+          this.#isReserveSpent = true;
           return Promise.resolve();
         },
       },

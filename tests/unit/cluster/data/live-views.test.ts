@@ -107,7 +107,8 @@ describe('the listeners of a view', () => {
       await cluster.put('k', 'first');
       const seen: (string | undefined)[] = [];
       const listener = ({ entries }: Snapshot<string>): number => seen.push(entries[0]?.value);
-      const [one, other] = [view.subscribe(listener), view.subscribe(listener)];
+      const one = view.subscribe(listener);
+      const other = view.subscribe(listener);
       await cluster.put('k', 'both');
       one();
       await cluster.put('k', 'one');

@@ -61,11 +61,9 @@ describe('a holder', () => {
     'sees the abort with its first look after a sleep, or by the event',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
-      const [polling, throwing, listening] = [
-        hold(follower),
-        hold(follower, {}, 'b'),
-        hold(follower, {}, 'c'),
-      ];
+      const polling = hold(follower);
+      const throwing = hold(follower, {}, 'b');
+      const listening = hold(follower, {}, 'c');
       const [first, second] = await Promise.all([polling.granted, throwing.granted, listening.granted]);
       second.signal.throwIfAborted();
       follower.tab.browser.sleep();
@@ -122,7 +120,8 @@ describe('a holder', () => {
     'is aborted by close, and the next one need not wait for its lease',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
-      const [holder, waiting] = [hold(leader), hold(leader)];
+      const holder = hold(leader);
+      const waiting = hold(leader);
       await holder.granted;
       const next = hold(follower);
       await follower.cluster.locks.query();
@@ -244,10 +243,12 @@ describe('a request', () => {
   it(
     'waits without a leader, while one with ifAvailable fails',
     inTabs(async (tabs) => {
-      const [host, guest] = [await tabs.open(), await tabs.open()];
+      const host = await tabs.open();
+      const guest = await tabs.open();
       await guest.cluster.get('ready');
       host.tab.reload();
-      const [waiting, impatient] = [hold(guest), hold(guest, { ifAvailable: true }, 'other')];
+      const waiting = hold(guest);
+      const impatient = hold(guest, { ifAvailable: true }, 'other');
       expect(await impatient.ended).toMatchObject({ code: 'no-leader', outcome: 'failed' });
       await expect(guest.cluster.locks.query()).rejects.toMatchObject({
         code: 'no-leader',

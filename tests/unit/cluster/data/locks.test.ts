@@ -124,11 +124,9 @@ describe('a lock request in the page', () => {
 
   it('with ifAvailable waits seven seconds for a silent node, but not once it holds the lock', async () => {
     const rig = new Rig();
-    const [silent, granted, plain] = [
-      rig.hold({ ifAvailable: true }),
-      rig.hold({ ifAvailable: true }),
-      rig.hold(),
-    ];
+    const silent = rig.hold({ ifAvailable: true });
+    const granted = rig.hold({ ifAvailable: true });
+    const plain = rig.hold();
     rig.grant(2);
     rig.clock.advance(6999);
     expect(await hasSettled(silent.ended)).toBe(false);
@@ -154,7 +152,8 @@ describe('a lock request in the page', () => {
   it('goes to the next node if it waits, and is aborted if it holds', async () => {
     const rig = new Rig();
     const abort = new AbortController();
-    const [holder, waiting] = [rig.hold(), rig.hold()];
+    const holder = rig.hold();
+    const waiting = rig.hold();
     rig.grant(1);
     rig.take();
     rig.endNode();
@@ -193,7 +192,9 @@ describe('a lock request in the page', () => {
 
   it('rejects at the end of the cluster, and so do later ones', async () => {
     const rig = new Rig();
-    const [holder, waiting, error] = [rig.hold(), rig.hold(), new Error('the end')];
+    const holder = rig.hold();
+    const waiting = rig.hold();
+    const error = new Error('the end');
     rig.grant(1);
     rig.calls.setNode(null, TROUBLE);
     rig.locks.end(error);
@@ -204,7 +205,8 @@ describe('a lock request in the page', () => {
   it('removes its listener from the caller’s signal', () => {
     const rig = new Rig();
     const { signal } = new AbortController();
-    const [add, remove] = [vi.spyOn(signal, 'addEventListener'), vi.spyOn(signal, 'removeEventListener')];
+    const add = vi.spyOn(signal, 'addEventListener');
+    const remove = vi.spyOn(signal, 'removeEventListener');
     rig.hold({ signal });
     rig.grant(1);
     expect(remove.mock.calls).toEqual(add.mock.calls);

@@ -205,7 +205,8 @@ describe.each([
     'lasts until its last holder has closed it',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
-      const [header, panel] = [all[at].cluster.presence('people'), all[at].cluster.presence('people')];
+      const header = all[at].cluster.presence('people');
+      const panel = all[at].cluster.presence('people');
       const other = all[2].cluster.presence('people');
       void header.set('Ada');
       panel.close();

@@ -106,10 +106,8 @@ describe('the page’s end of a watch', () => {
   it('ends its port once, forgets its signal, and does not follow the next node', async () => {
     const rig = new Rig();
     const abort = new AbortController();
-    const [add, remove] = [
-      vi.spyOn(abort.signal, 'addEventListener'),
-      vi.spyOn(abort.signal, 'removeEventListener'),
-    ];
+    const add = vi.spyOn(abort.signal, 'addEventListener');
+    const remove = vi.spyOn(abort.signal, 'removeEventListener');
     const watch = rig.data.watch({ prefix: '' }, { signal: abort.signal });
     rig.state(3, { a: '1' });
     expect(await watch.return?.()).toEqual({ done: true, value: undefined });

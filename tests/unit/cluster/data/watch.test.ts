@@ -158,7 +158,8 @@ describe('a watch', () => {
   it('goes on with another node, and tells only what is different there', async () => {
     const former = new WatchedNode({ same: '1', changed: '2', gone: '3' });
     const next = new WatchedNode({ same: '1', changed: '5' }, 1000);
-    const [all, one] = [watchOf(former), watchOf(former, { key: 'none' })];
+    const all = watchOf(former);
+    const one = watchOf(former, { key: 'none' });
     await Promise.all([take(all, 3), take(one, 1)]);
     const waiting = all.next();
     await nextTask();
@@ -272,7 +273,8 @@ describe('the end of a watch', () => {
   it('comes when the reader leaves the loop: the node stops telling, and others read on', async () => {
     const node = new WatchedNode({ a: '1', b: '2' });
     const onEnd = vi.fn();
-    const [left, other] = [watchOf(node, undefined, onEnd), watchOf(node)];
+    const left = watchOf(node, undefined, onEnd);
+    const other = watchOf(node);
     for await (const { key } of left) if (key === 'a') break;
     expect(await left.next()).toEqual(DONE);
     expect(onEnd).toHaveBeenCalledTimes(1);

@@ -23,7 +23,8 @@ const numbersAt = ({ messages }: MeshPage): unknown[] =>
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, number) => number);
 
 async function relayed(): Promise<[MeshPage, MeshPage]> {
-  const [a, b] = [web.open('a'), web.open('b')];
+  const a = web.open('a');
+  const b = web.open('b');
   await web.pass(1400);
   expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
   return [a, b];
@@ -47,7 +48,8 @@ describe('WebRTC comes first', () => {
   });
 
   it('and has a head start, after which a circuit carries greetings, messages and frames', async () => {
-    const [a, b] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    const b = web.open('b');
     await web.pass(1100);
     expect([b.peers, web.payloads]).toEqual([{ a: 'connecting' }, []]);
     await web.pass(300);
@@ -56,10 +58,8 @@ describe('WebRTC comes first', () => {
       ['b connects', 'b runs member-b'],
       OWN_CAPABILITIES,
     ]);
-    const [large, frame] = [
-      { type: 'note', text: '€'.repeat(100_000) },
-      new Uint8Array(randomBytes(64 * KIB)),
-    ];
+    const large = { type: 'note', text: '€'.repeat(100_000) };
+    const frame = new Uint8Array(randomBytes(64 * KIB));
     expect([a.mesh.send(pageOf('b'), large), sendFrame(a, b, frame)]).toEqual([true, true]);
     await web.pass(200);
     expect([b.messages, b.frames]).toEqual([[{ from: 'a', message: large, link: b.linkTo(a) }], [frame]]);
@@ -98,7 +98,8 @@ describe('WebRTC comes first', () => {
 
   it('and stays if it opens while a circuit is opening', async () => {
     delayRelay(300);
-    const [a, b] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    const b = web.open('b');
     await web.pass(1900);
     web.hasPath = () => true;
     b.endTo(a).connect();
@@ -161,7 +162,9 @@ describe('a circuit opens', () => {
 
   it('while a test blocks the direct path, and closes when it is restored', async () => {
     web.hasPath = () => true;
-    const [a, b, c] = [web.open('a'), web.open('b'), web.open('c')];
+    const a = web.open('a');
+    const b = web.open('b');
+    const c = web.open('c');
     await web.pass(200);
     a.mesh.blockDirect((page) => page === pageOf('c'));
     c.mesh.blockDirect((page) => page === pageOf('a'));
@@ -177,7 +180,8 @@ describe('a circuit opens', () => {
 
   it('and closes soon if the page that dials is restored first', async () => {
     web.hasPath = () => true;
-    const [a, b] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    const b = web.open('b');
     for (const { mesh } of [a, b]) mesh.blockDirect(() => true);
     await web.pass(1000);
     for (const { mesh } of [b, a]) {
@@ -271,7 +275,8 @@ describe('a circuit opens', () => {
     ['the other page has none', true, false, true],
   ])('never if %s', async (_, ofServer, ofA, ofB) => {
     web.hasRelay = ofServer;
-    const [a, b] = [web.open('a', { relay: ofA }), web.open('b', { relay: ofB })];
+    const a = web.open('a', { relay: ofA });
+    const b = web.open('b', { relay: ofB });
     await web.pass(40_000);
     expect([a.greetings, b.greetings, a.refused, b.refused]).toEqual([[], [], [], []]);
     expect(web.payloads.filter(({ from }) => from === pageOf('a'))).toEqual([]);
@@ -426,7 +431,8 @@ describe('the credit window', () => {
 
   it('grows on a long path, up to 512 KiB in flight', async () => {
     delayRelay(100);
-    const [a, b] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    const b = web.open('b');
     await web.pass(3000);
     for (const frame of frames) sendFrame(a, b, frame);
     let mostKib = 0;
@@ -439,7 +445,9 @@ describe('the credit window', () => {
   });
 
   it('keeps the queue of a slow uplink short, so that messages to other pages pass', async () => {
-    const [a, b, c] = [web.open('a'), web.open('b'), web.open('c')];
+    const a = web.open('a');
+    const b = web.open('b');
+    const c = web.open('c');
     await web.pass(1500);
     // 2 Mbit/s
     let freeAt = 0;
@@ -505,7 +513,8 @@ describe('the ICE servers of the signaling server', () => {
 
   it('are used, with its own STUN port, and are renewed', async () => {
     web.ice = { servers: [TURN], stunPort: 3479 };
-    const [a, b] = [open('a', null), open('b', null)];
+    const a = open('a', null);
+    const b = open('b', null);
     await web.pass(200);
     expect([usedBy(a), usedBy(b)]).toEqual([a, b].map(() => [{ urls: 'stun:signaling.test:3479' }, TURN]));
     web.ice = { servers: [{ ...TURN, credential: 'second' }] };
@@ -515,7 +524,8 @@ describe('the ICE servers of the signaling server', () => {
 
   it('give way to those of the page, even to none', async () => {
     web.ice = { servers: [TURN] };
-    const [a, b] = [open('a', []), open('b', [{ urls: 'stun:own.test' }])];
+    const a = open('a', []);
+    const b = open('b', [{ urls: 'stun:own.test' }]);
     await web.pass(200);
     expect([usedBy(a), usedBy(b)]).toEqual([[], [{ urls: 'stun:own.test' }]]);
   });
@@ -533,7 +543,8 @@ describe('the ICE servers of the signaling server', () => {
 });
 
 describe('a page tells why WebRTC does not open', () => {
-  const [STUN, TURN] = [{ urls: 'stun:ice.test' }, { urls: ['stun:ice.test', 'turn:ice.test'] }];
+  const STUN = { urls: 'stun:ice.test' };
+  const TURN = { urls: ['stun:ice.test', 'turn:ice.test'] };
   const errorOf = (errorCode: number) => ({ url: 'turn:ice.test', errorCode, errorText: 'text' });
 
   it.each<[string, RTCIceServer[], string[], number[]]>([

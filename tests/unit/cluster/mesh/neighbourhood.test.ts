@@ -50,7 +50,8 @@ let neighbourhood: Neighbourhood;
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [reached, told] = [[], []];
+  reached = [];
+  told = [];
   others = MEMBERS.slice(0, -1).map(({ id }) => new Other(id));
   neighbourhood = new Neighbourhood(
     SELF,

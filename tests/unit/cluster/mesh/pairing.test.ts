@@ -79,7 +79,8 @@ const rejected = (problem: string): object => ({ kind: 'refused', problem });
 
 describe('two devices', () => {
   async function exchanged() {
-    const [one, other] = [device(), device()];
+    const one = device();
+    const other = device();
     const offer = await offerOf(one);
     const answer = await answerTo(offer, other);
     const entering: Promise<Entered> = one.pairing.enter(answer.text);

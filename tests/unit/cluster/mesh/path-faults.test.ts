@@ -18,7 +18,8 @@ it.each(Array.from({ length: SEEDS }, (_, at) => at + 1))(
     const pick = <T>(list: readonly T[]): T => list[nextInteger(random, 0, list.length - 1)] as T;
     const web = await MeshPages.create();
     web.hasRelay = true;
-    const [a, b] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    const b = web.open('b');
     const pairs = [
       [a, b],
       [b, a],

@@ -5,7 +5,8 @@ import { Survivors } from '../../../../src/cluster/successors/survivors.ts';
 type Message = Parameters<Survivors['onMessage']>[1];
 
 const PAGES = ['a', 'b', 'c'];
-const [FIRST, SECOND] = ['1'.repeat(22), '2'.repeat(22)];
+const FIRST = '1'.repeat(22);
+const SECOND = '2'.repeat(22);
 
 /** Three tabs with a quorum. `spread` gives messages to the first one, and returns how many the tabs then send. */
 function createTabs() {

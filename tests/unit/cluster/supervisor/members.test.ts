@@ -23,7 +23,8 @@ describe('a learner', () => {
       const lost = (await tabs.openThree())[at];
       const fourth = await tabs.open();
       await tabs.until(() => fourth.cluster.status.role === 'learner');
-      const [id, { name }] = [idOf(lost), lost.cluster.status];
+      const id = idOf(lost);
+      const { name } = lost.cluster.status;
       await lost.cluster.put('before', '1');
       lost.tab.reload();
       const expected = ['A', 'B', 'C', 'D'].map((each) => `${each} ${each === name ? 'learner' : 'voter'}`);

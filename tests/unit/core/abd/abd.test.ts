@@ -125,7 +125,8 @@ describe('reads and writes', () => {
   it('replicas keep the later of two writes, in whatever order these arrive', () => {
     const cluster = three();
     cluster.isLost = ({ type }) => type === 'registerStore';
-    const [first, second] = [cluster.write('A', 'a'), cluster.write('B', 'b')];
+    const first = cluster.write('A', 'a');
+    const second = cluster.write('B', 'b');
     cluster.settle();
     cluster.isLost = () => false;
     // Both chose the counter 1; the writer decides.

@@ -134,7 +134,8 @@ describe('revisions', () => {
   });
 
   it('are the same for all nodes once the level has risen', () => {
-    const [old, restored] = [new KeyValueMachine(), new KeyValueMachine()];
+    const old = new KeyValueMachine();
+    const restored = new KeyValueMachine();
     old.transact([{ op: 'SET', key: 'a', val: '1' }], entryAt(3, 1));
     old.transact([{ op: 'SET', key: 'a', val: '2' }], entryAt(4, 1));
     restore(restored, captured(old, 1), 1);

@@ -49,7 +49,8 @@ describe('the table of items', () => {
   it('behaves like a Map, and each view keeps what the table had then', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 16 }), (steps) => {
-        const [table, model] = [new ItemTable(), new Map<string, Item>()];
+        const table = new ItemTable();
+        const model = new Map<string, Item>();
         const views: [TableView, Uint8Array][] = [];
         let revision = 0;
         for (const { from, count, spared, length, letter, isViewed } of steps) {

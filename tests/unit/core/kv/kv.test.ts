@@ -133,7 +133,8 @@ describe('a command that cannot be decoded', () => {
   it('never throws, and the same bytes give the same answer on every node', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 }), (commands) => {
-        const [here, there] = [machineWith('SET a=1'), machineWith('SET a=1')];
+        const here = machineWith('SET a=1');
+        const there = machineWith('SET a=1');
         for (const command of commands) expect(here.apply(command, AT)).toEqual(there.apply(command, AT));
         expect(contents(here)).toEqual(contents(there));
       }),

@@ -72,7 +72,8 @@ describe('a leader whose followers have everything', () => {
   });
 
   it('keeps the usual rate while a learner will be promoted, but not for one that stays a learner', () => {
-    const [short, full] = [clusterOf('AB', 'C'), clusterOf('ABC', 'D')];
+    const short = clusterOf('AB', 'C');
+    const full = clusterOf('ABC', 'D');
     short.elect('A');
     full.elect('A');
     expect(uneventfulTicks(short.raft('A'))).toBe(0);
@@ -86,7 +87,8 @@ describe('ticks that change nothing', () => {
     const cluster = clusterOf('ABC');
     cluster.elect('A');
     cluster.tick(4);
-    const [leader, follower] = [cluster.raft('A'), cluster.raft('B')];
+    const leader = cluster.raft('A');
+    const follower = cluster.raft('B');
     expect(uneventfulTicks(leader)).toBe(3);
     expect(uneventfulTicks(follower)).toBe(follower.electionTimeoutTicks - follower.electionElapsedTicks - 1);
     cluster.tick(2);

@@ -8,7 +8,9 @@ import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
 import { bytes, command, configuration, id, logOf, options } from '../../../support/core-cluster.ts';
 
 /** Whole turns of one server, A of A, B and C: every effect, in its order and with its condition. */
-const [A, B, C] = [id('A'), id('B'), id('C')];
+const A = id('A');
+const B = id('B');
+const C = id('C');
 const TICK: Input = { type: 'tick' };
 
 function server(stored: Partial<{ hardState: HardState; entries: Entry[] }> = {}): Raft {

@@ -31,7 +31,8 @@ it('a member gets smaller messages, and fewer bytes in flight, until it is caugh
   expect(messageBytes(progress, MAX_MESSAGE_BYTES)).toBe(MAX_MESSAGE_BYTES);
   expect(fill()).toBe(WINDOW.maxInflightBytes);
 
-  const [index, term] = [progress.matchIndex + 10, 1];
+  const index = progress.matchIndex + 10;
+  const term = 1;
   const metadata = { index, term, timeMs: 0, configuration: configuration('AB'), configurationIndex: 1 };
   beginSnapshot(progress, { metadata: { ...metadata, bytes: 1, checksum: 0 }, data: new Uint8Array(1) });
   expect(messageBytes(progress, MAX_MESSAGE_BYTES)).toBe(131_072);

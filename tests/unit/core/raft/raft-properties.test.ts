@@ -124,7 +124,8 @@ describe('quorums', () => {
         expect(new Map(changed.configuration.members.map((member) => [member.id, member.kind]))).toEqual(
           model,
         );
-        const [was, is] = [new Set(voters(before)), new Set(voters(changed.configuration))];
+        const was = new Set(voters(before));
+        const is = new Set(voters(changed.configuration));
         const moved = IDS.filter((member) => was.has(member) !== is.has(member)).length;
         expect(changed.configuration.outgoing !== null).toBe(moved > 1);
       }),
@@ -160,7 +161,8 @@ describe('the log', () => {
         let term = 1;
         const lastIndex = (): number => base.index + model.length;
         for (const one of steps) {
-          const [copy, copied] = [log.copy(), model];
+          const copy = log.copy();
+          const copied = model;
           if (one.do === 'pack') {
             committed = Math.max(committed, Math.min(one.at, lastIndex()));
             log.pack(committed, 3, 2);

@@ -79,7 +79,8 @@ describe('a state at its limit', () => {
     cluster.isolate('A');
     const command = new Uint8Array(length);
     const add = (): number => cluster.request('A', { kind: 'command', command, repeatable: false });
-    const [first, second] = [add(), add()];
+    const first = add();
+    const second = add();
     expect(cluster.node('A').replies.has(first)).toBe(false);
     expect(cluster.node('A').replies.get(second)).toMatchObject({ outcome: 'failed', code: 'too-large' });
   });
@@ -191,13 +192,15 @@ describe('the size of the key-value state', () => {
         for (const [at, instructions] of transactions.entries()) {
           const command = encodeTransaction(instructions);
           const envelope = encodeEnvelope({ kind: 'plain', command });
-          const [before, growth] = [machine.bytes, machine.growthBy(envelope)];
+          const before = machine.bytes;
+          const growth = machine.growthBy(envelope);
           const keys = [...values.entries()].join();
           machine.apply(envelope, at + 1, 0);
           const isRejected = [...values.entries()].join() === keys && machine.bytes === before;
           if (!isRejected) expect(machine.bytes).toBe(before + growth);
         }
-        const [snapshot, copy] = [captured(values, FIRST_CLUSTER_VERSION), new KeyValueMachine()];
+        const snapshot = captured(values, FIRST_CLUSTER_VERSION);
+        const copy = new KeyValueMachine();
         restore(copy, snapshot, FIRST_CLUSTER_VERSION);
         expect(copy.bytes).toBe(values.bytes);
         expect(snapshot.length).toBeLessThanOrEqual(values.bytes + 8);
@@ -208,7 +211,8 @@ describe('the size of the key-value state', () => {
   it('counts locks and owned keys, and grows by no more than was foretold', () => {
     const key = fc.constantFrom('a', 'b', 'ü');
     const id = fc.integer({ min: 2, max: 12 });
-    const [owner, mode] = [1, fc.constantFrom('exclusive' as const, 'shared' as const)];
+    const owner = 1;
+    const mode = fc.constantFrom('exclusive' as const, 'shared' as const);
     const any: fc.Arbitrary<Instruction> = fc.oneof(
       instruction,
       fc.record({ op: fc.constant('OWN' as const), key, val: text, owner: fc.constant(owner) }),

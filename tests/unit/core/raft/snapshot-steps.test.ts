@@ -262,7 +262,8 @@ describe('the sender of a snapshot', () => {
   });
 
   it('tells an observer its route', () => {
-    const [raft, route] = [raftOf(9), { leader: id('A'), depth: 1 }];
+    const raft = raftOf(9);
+    const route = { leader: id('A'), depth: 1 };
     sender.sendChunk(raft, id('F'), { metadata: metadataOf(9), data: DATA }, 0, 3, route as never);
     expect(raft.outbox).toMatchObject([{ message: { from: raft.id, to: id('F'), term: 2, route } }]);
   });
@@ -400,7 +401,8 @@ describe('the receiver of a snapshot', () => {
   });
 
   it('gives up a corrupt staged one silently if it knows no leader', () => {
-    const [raft, metadata] = [raftOf(3, { pieceBytes: 4 }), { ...metadataOf(15), checksum: 1 }];
+    const raft = raftOf(3, { pieceBytes: 4 });
+    const metadata = { ...metadataOf(15), checksum: 1 };
     chunk(raft, 0, 20, metadata);
     receiver.handleChunkStaged(Object.assign(raft, { leader: null }), metadata, 20);
     expect([raft.incoming, effectsOf(raft)]).toEqual([null, []]);

@@ -40,7 +40,8 @@ it.each(['start', 'end'])(
   'restoring reads a linear number of bytes if the %s of a snapshot spans many chunks',
   (part) => {
     const data = encoded((writer) => writer.bytes(new Uint8Array(100_000)));
-    let [offered, restored] = [0, 0];
+    let offered = 0;
+    let restored = 0;
     const restoring = new ChunkedRestoring((start) => {
       offered += start.rest.length;
       if (part === 'start') restored = start.skipBytes(data.length);

@@ -27,7 +27,8 @@ function nodeOf(name: string, asked: string[]) {
 /** `known`: of this time and later the page has seen what the nodes did. */
 function setup(known: number) {
   const asked: string[] = [];
-  const [own, other] = [nodeOf('A', asked), nodeOf('B', asked)];
+  const own = nodeOf('A', asked);
+  const other = nodeOf('B', asked);
   const deps: TraceDeps = {
     node: () => ({ tracePage: (after: number) => Promise.resolve(own(after)) }) as never,
     self: () => id('A'),

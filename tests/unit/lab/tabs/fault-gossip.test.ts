@@ -99,7 +99,9 @@ afterEach(() => {
 describe('rules in several tabs', () => {
   it('set in one tab are in force in all before the call ends', async () => {
     const tabs = new Tabs();
-    const [a, b, c] = [tabs.open('A'), tabs.open('B'), tabs.open('C')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
+    const c = tabs.open('C');
     const call = watch(a.gossip.set([drop('x'), drop('y')]));
     expect(a.inForce).toEqual([['x', 'y']]);
     await tabs.settle();
@@ -116,7 +118,8 @@ describe('rules in several tabs', () => {
 
   it('the call waits for every tab, and for the tab’s node', async () => {
     const tabs = new Tabs();
-    const [a, b] = [tabs.open('A'), tabs.open('B')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
     tabs.appliesAtOnce = false;
     const call = watch(a.gossip.set([drop('x')]));
     for (const finish of a.finish) finish();
@@ -130,7 +133,9 @@ describe('rules in several tabs', () => {
 
   it('heard a second time are confirmed no earlier than they are in force', async () => {
     const tabs = new Tabs();
-    const [a, b, c] = [tabs.open('A'), tabs.open('B'), tabs.open('C')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
+    const c = tabs.open('C');
     tabs.appliesAtOnce = false;
     const confirmed = vi.spyOn(a.gossip, 'onConfirmed');
     await c.gossip.receive(page('none'), [], 0);
@@ -146,7 +151,8 @@ describe('rules in several tabs', () => {
 
   it('a tab that does not answer is named after 3 s, and the call ends', async () => {
     const tabs = new Tabs();
-    const [a, b] = [tabs.open('A'), tabs.open('B')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
     tabs.connected.push('frozen', 'gone');
     const call = watch(a.gossip.set([drop('x')]));
     await tabs.settle();
@@ -187,7 +193,10 @@ describe('rules in several tabs', () => {
 describe('passing on', () => {
   it('rules reach a tab by others, where the one that set them cannot reach it', async () => {
     const tabs = new Tabs();
-    const [a, b, c, d] = [tabs.open('A'), tabs.open('B'), tabs.open('C'), tabs.open('D')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
+    const c = tabs.open('C');
+    const d = tabs.open('D');
     for (const pair of ['AC', 'AD', 'BD']) tabs.apart.add(pair);
     const call = watch(a.gossip.set([drop('x')]));
     await tabs.settle();
@@ -222,7 +231,8 @@ describe('clearing', () => {
 
   it('wins over a tab that still knows the rule, whichever greets first', async () => {
     const tabs = new Tabs();
-    const [a, b] = [tabs.open('A'), tabs.open('B')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
     await Promise.all([a.gossip.set([drop('x')]), tabs.settle()]);
     tabs.connected = [];
     await a.gossip.clear();
@@ -237,7 +247,8 @@ describe('clearing', () => {
 
   it('does not keep the rule from being set again, in any tab', async () => {
     const tabs = new Tabs();
-    const [a, b] = [tabs.open('A'), tabs.open('B')];
+    const a = tabs.open('A');
+    const b = tabs.open('B');
     await Promise.all([a.gossip.set([drop('x')]), tabs.settle()]);
     await Promise.all([a.gossip.clear(), tabs.settle()]);
     await Promise.all([b.gossip.set([drop('x', 'B')]), tabs.settle()]);
@@ -267,7 +278,8 @@ describe('the replicated set', () => {
     });
     await fc.assert(
       fc.asyncProperty(heardTwice, async ([heard, again]) => {
-        const [left, right] = [new Tabs().open('A'), new Tabs().open('B')];
+        const left = new Tabs().open('A');
+        const right = new Tabs().open('B');
         for (const entries of heard) await left.gossip.receive(page('C'), entries, 1);
         for (const item of again) await right.gossip.receive(page('C'), [item], 1);
         expect(sorted(right)).toEqual(sorted(left));
@@ -279,7 +291,8 @@ describe('the replicated set', () => {
     await fc.assert(
       fc.asyncProperty(initial, initial, async (first, second) => {
         const tabs = new Tabs();
-        const [a, b] = [tabs.open('A', first), tabs.open('B', second)];
+        const a = tabs.open('A', first);
+        const b = tabs.open('B', second);
         a.gossip.greet(page('B'));
         b.gossip.greet(page('A'));
         await tabs.settle();
@@ -345,7 +358,9 @@ describe('rules on the control channel', () => {
 describe('transient rules', () => {
   it('go with the tab that set them, and other rules stay', async () => {
     const tabs = new Tabs();
-    const [a, b, c] = [tabs.open('a'), tabs.open('b'), tabs.open('c')];
+    const a = tabs.open('a');
+    const b = tabs.open('b');
+    const c = tabs.open('c');
     tabs.open('d');
     const leave = async (name: string): Promise<string[][]> => {
       tabs.connected = tabs.connected.filter((other) => other !== name);

@@ -170,7 +170,8 @@ describe('nodes of other tabs', () => {
 
   it('an action is done when its tab says so, or says why not', async () => {
     const { nodes } = rig();
-    const [pausing, campaigning] = [outcome(nodes.act(B, 'pause')), outcome(nodes.act(B, 'campaign'))];
+    const pausing = outcome(nodes.act(B, 'pause'));
+    const campaigning = outcome(nodes.act(B, 'campaign'));
     nodes.onResponse({ type: 'answer', token: 1, answer: null, problem: null });
     nodes.onResponse({ type: 'answer', token: 2, answer: null, problem: 'Only a voter can be elected.' });
     expect([await pausing, await campaigning]).toEqual(['done', 'Only a voter can be elected.']);

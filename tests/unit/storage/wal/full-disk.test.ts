@@ -12,7 +12,8 @@ const options: LogOptions = { identity, mustExist: false, maxDeadBytes: Number.P
 function filesOn(disk: { freeBytes: number }): readonly [FakeFile, FakeFile] {
   const files = fakeFiles();
   for (const file of files) {
-    const [write, truncate] = [file.write.bind(file), file.truncate.bind(file)];
+    const write = file.write.bind(file);
+    const truncate = file.truncate.bind(file);
     file.write = (buffer, options) => {
       const at = options?.at ?? 0;
       const before = file.getSize();

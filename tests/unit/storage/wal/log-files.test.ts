@@ -385,10 +385,8 @@ describe('a log with snapshots in pieces', () => {
     let most = 0;
     let moved = 0;
     for (let index = 3; index < 400; index += 1) {
-      const [before, sizes] = [
-        files[0].bytesWritten + files[1].bytesWritten,
-        files.map((file) => file.getSize()),
-      ];
+      const before = files[0].bytesWritten + files[1].bytesWritten;
+      const sizes = files.map((file) => file.getSize());
       log.append(batch({ entries: entries(index, index), snapshot: null }));
       if (index % 20 === 0) {
         staged(index, letters)(log);

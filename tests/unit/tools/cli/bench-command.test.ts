@@ -192,7 +192,8 @@ describe('what is saved', () => {
   });
 
   it('the page states its run once, and flags the sections and headlines of other runs', async () => {
-    const [first, second] = [row('commit', 3, 'library: p50'), row('failover', 4, 'without a commit')];
+    const first = row('commit', 3, 'library: p50');
+    const second = row('failover', 4, 'without a commit');
     const main = resultsOf('this', first, row('read', 1));
     await save(directory, { ...main, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
     await save(

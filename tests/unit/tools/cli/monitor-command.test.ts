@@ -144,7 +144,8 @@ describe('npm run monitor', () => {
       const own = byNode(events).get(id(name)) ?? [];
       const before = own.at(-1);
       if (before === undefined) throw new Error('each node has events');
-      const [seq, clock] = [before.seq + 1, { ...before.clock, [id(name)]: before.seq + 1 }];
+      const seq = before.seq + 1;
+      const clock = { ...before.clock, [id(name)]: before.seq + 1 };
       const { node, time } = before;
       const lead: TraceEvent = { seq, node, name, time, clock, kind: 'role', role: 'leader', term: 7 };
       appendFileSync(join(directory, `${name}.trace.jsonl`), `${formatEvent(lead)}\n`);

@@ -54,7 +54,8 @@ function pathsOf(
 ): Map<Look, Path2D> {
   const paths = new Map<Look, Path2D>();
   for (const { progress, end, kind, ...flight } of flights) {
-    const [from, to] = [places.get(flight.from), places.get(flight.to)];
+    const from = places.get(flight.from);
+    const to = places.get(flight.to);
     if (from === undefined || to === undefined) continue;
     const isLost = end !== 'arrives' && progress >= DROPPED_AT;
     const at = isLost ? DROPPED_AT : progress;

@@ -26,7 +26,8 @@ export function withPath(link: string, path: keyof typeof WAYS): string {
 
 /** What the rules do to a link, in one sentence for both directions. */
 export function linkText(rules: readonly FaultRule[], one: string, other: string): string {
-  const [there, back] = [linkState(rules, one, other).state, linkState(rules, other, one).state];
+  const there = linkState(rules, one, other).state;
+  const back = linkState(rules, other, one).state;
   if (there === back) return `The link between ${one} and ${other} ${STATES[there]}`;
   return `From ${one} to ${other} the link ${STATES[there]}, and back it ${STATES[back]}`;
 }

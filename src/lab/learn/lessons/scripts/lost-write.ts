@@ -110,7 +110,8 @@ async function comeBack({ stage }: LessonRun, index: number): Promise<After> {
     const follows = actor?.role === 'follower' && actor.leader !== null && actor.term >= elected.term;
     return follows && actor.log.commitIndex >= index ? termAt(actor.log, index) : null;
   });
-  const [first, second] = [await stage.get(self, KEPT), await stage.get(self, LOST)];
+  const first = await stage.get(self, KEPT);
+  const second = await stage.get(self, LOST);
   expectOk(first, text.readFirst);
   expectOk(second, text.readSecond);
   return { leader: elected.name, term: elected.term, there, first, second };

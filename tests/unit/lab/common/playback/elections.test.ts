@@ -15,7 +15,8 @@ it('an election goes from the first candidate until the winner has told the othe
     became(4010, 'B', 'leader'),
     became(4012, 'C', 'follower'),
   ];
-  const [from, to] = [3990, 4070];
+  const from = 3990;
+  const to = 4070;
   expect(electionIn(events, { from: 0, to: 9000 })).toEqual({ from, to });
   expect(electionIn(events, { from: 3000, to: 4011 })).toEqual({ from, to });
   // Nobody has won by then, and the one before is not in this part.
