@@ -2,6 +2,23 @@ import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 import { textsApart } from './scripts/texts-apart.mjs';
 
+/** These idioms only shape lines. A true swap needs a comment that disables the rule. */
+const ONE_STATEMENT_A_LINE = [
+  {
+    selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+    message: 'Write the items of the literal in place of the spread.',
+  },
+  {
+    selector: [
+      "VariableDeclarator[id.type='ArrayPattern'] > ArrayExpression.init",
+      "AssignmentExpression[left.type='ArrayPattern'] > ArrayExpression.right",
+    ]
+      .map((tuple) => `${tuple}:not(:has(> SpreadElement))`)
+      .join(', '),
+    message: 'Write one assignment a line.',
+  },
+];
+
 export default tseslint.config(
   {
     ignores: [
@@ -36,6 +53,7 @@ export default tseslint.config(
       '@typescript-eslint/no-non-null-assertion': 'error',
       // The compiler has the same rule. An overridable method may not need all its parameters.
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }],
+      'no-restricted-syntax': ['error', ...ONE_STATEMENT_A_LINE],
       'no-console': 'error',
       eqeqeq: 'error',
       'max-lines-per-function': ['error', { max: 80, skipBlankLines: true, skipComments: true }],
@@ -55,7 +73,11 @@ export default tseslint.config(
         'Promise',
       ],
       'no-restricted-properties': ['error', { object: 'Math', property: 'random' }],
-      'no-restricted-syntax': ['error', { selector: 'AwaitExpression', message: 'The core is synchronous.' }],
+      'no-restricted-syntax': [
+        'error',
+        ...ONE_STATEMENT_A_LINE,
+        { selector: 'AwaitExpression', message: 'The core is synchronous.' },
+      ],
     },
   },
   {
