@@ -29,11 +29,12 @@ export function takeBootstrapState({
   machine: current,
   registers,
 }: Pick<Replica, 'raft' | 'machine' | 'registers'>): BootstrapState | null {
-  const { log, deliveredIndex } = raft;
+  const { log } = raft;
+  const deliveredIndex = raft.delivered.index;
   if (log.lastIndex === 0) return null;
   const machine = new SessionMachine(new KeyValueMachine());
   machine.restore(current.snapshot());
-  let timeMs = raft.deliveredTimeMs;
+  let timeMs = raft.delivered.timeMs;
   for (const entry of log.range(deliveredIndex + 1, log.lastIndex)) {
     applyEntry(machine, entry);
     if (entry.payload.kind === 'command') ({ timeMs } = entry.payload);

@@ -108,7 +108,7 @@ export class Departures {
       lastTerm: raft.log.lastTerm,
       idleIndex: driver.idleIndex,
       ballot: ballotOf(raft),
-      electionTimeoutMs: raft.timeoutTicks[0] * raft.options.tickMs,
+      electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
       origin: originOf(raft),
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),

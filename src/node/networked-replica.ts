@@ -179,7 +179,9 @@ export class NetworkedReplica<S = never> {
    */
   get urgentStatusKey(): string {
     const { raft, driver } = this.core;
-    const { role, leader, parent, removed } = raft;
+    const { role, leader } = raft;
+    const removed = raft.membership.isRemoved;
+    const { parent } = raft.observers;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
     return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}`;
@@ -207,15 +209,15 @@ export class NetworkedReplica<S = never> {
       })),
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
-      removed: raft.removed,
+      removed: raft.membership.isRemoved,
       // Where the cluster places its votes, no person removes a member.
-      removedWhileAway: raft.removed && (this.#wasAway || this.#departures !== null),
+      removedWhileAway: raft.membership.isRemoved && (this.#wasAway || this.#departures !== null),
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),
       isFull: isFull(raft),
-      parent: raft.parent?.id ?? null,
-      stoppedReason: driver.stoppedReason ?? (raft.removed ? REMOVED : null),
-      canRestart: driver.canRestart && !raft.removed,
+      parent: raft.observers.parent?.id ?? null,
+      stoppedReason: driver.stoppedReason ?? (raft.membership.isRemoved ? REMOVED : null),
+      canRestart: driver.canRestart && !raft.membership.isRemoved,
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
@@ -301,7 +303,7 @@ export class NetworkedReplica<S = never> {
       ...(raft.leader === null ? [] : [raft.leader]),
     ];
     const ms = Math.round(Math.max(0, ...peers.map((id) => this.pinger.typicalMs(id))));
-    if (timeoutsFor(raft.options, ms)[0] !== raft.timeoutTicks[0]) driver.setRoundTrip(ms);
+    if (timeoutsFor(raft.options, ms)[0] !== raft.election.timeoutRange[0]) driver.setRoundTrip(ms);
   }
 
   /**
@@ -311,7 +313,7 @@ export class NetworkedReplica<S = never> {
   #noteAbsence({ type }: Message): void {
     const now = this.parts.platform.clock.deviceNow();
     const { removeLearnerMs } = this.parts.config.timing;
-    if (type === 'removedNotice' && !this.core.raft.removed)
+    if (type === 'removedNotice' && !this.core.raft.membership.isRemoved)
       this.#wasAway = removeLearnerMs !== null && now - this.#ledAt >= removeLearnerMs;
     else if (type === 'heartbeat' || type === 'appendRequest') this.#ledAt = now;
   }
@@ -354,13 +356,15 @@ export class NetworkedReplica<S = never> {
 
   /** An observer hands its operations to its parent, which has told it who leads. */
   #leader(): string | null {
-    const { leader, parent } = this.core.raft;
+    const { leader } = this.core.raft;
+    const { parent } = this.core.raft.observers;
     const id = parent === null ? leader : parent.route.leader;
     return id === null ? null : this.nameOf(id);
   }
 
   #arrival(): Pick<NodeStatus, 'arriving'> {
-    const { leader, incoming } = this.core.raft;
+    const { leader } = this.core.raft;
+    const { incoming } = this.core.raft.snapshots;
     if (this.#role() !== 'joining' || leader === null || !this.pinger.isReachable(leader)) return {};
     if (incoming === null) return { arriving: 'entries' };
     const { bytes } = incoming.metadata;
@@ -370,11 +374,11 @@ export class NetworkedReplica<S = never> {
 
   #role(): Role {
     const { raft, driver } = this.core;
-    if (driver.stoppedReason !== null || raft.removed) return 'stopped';
+    if (driver.stoppedReason !== null || raft.membership.isRemoved) return 'stopped';
     if (raft.role === 'leader') return 'leader';
     if (raft.role !== 'follower') return 'candidate';
     const kind = findMember(configurationInForce(raft).configuration, raft.id)?.kind;
-    if (raft.parent !== null)
+    if (raft.observers.parent !== null)
       return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';
     if (kind === undefined) return 'joining';
     return kind === 'voter' ? 'follower' : 'learner';

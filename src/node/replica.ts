@@ -108,9 +108,9 @@ export function createState(createMachine?: CreateMachine): NodeState {
 
 export function createReplica(parts: NodeParts): Replica {
   const { clock, random, maxPausedMessages, storage } = parts;
-  const { pieceBytes, ...others } = parts.options;
+  const { chunkBytes, ...others } = parts.options;
   const options =
-    storage.staging === undefined || pieceBytes === undefined ? others : { ...others, pieceBytes };
+    storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
   const { appliedIndex, snapshotVersion } = parts.ahead ?? {

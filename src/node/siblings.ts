@@ -71,7 +71,7 @@ export class Siblings {
     }
     this.#isChecking = false;
     const areAllLinked = this.list?.stored.every(
-      (id) => id === raft.id || raft.linked.includes(id as MemberId),
+      (id) => id === raft.id || raft.membership.linked.includes(id as MemberId),
     );
     if (areAllLinked !== true || this.#pauseMs < pauseMs) this.#plan();
   }

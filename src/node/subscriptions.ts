@@ -52,7 +52,7 @@ export class Subscriptions {
   #onLock(id: number, message: LockMessage): void {
     const { driver, raft } = this.replica;
     // The page learns of the stop by a report, and passes its requests to the next node.
-    if (driver.stoppedReason === null && !raft.removed) this.post({ ...message, id });
+    if (driver.stoppedReason === null && !raft.membership.isRemoved) this.post({ ...message, id });
   }
 
   /**

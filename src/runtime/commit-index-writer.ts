@@ -18,18 +18,18 @@ export class CommitIndexWriter {
 
   constructor(
     private readonly clock: Pick<Clock, 'after'>,
-    private readonly raft: Pick<Raft, 'options' | 'commitIndex' | 'writtenHardState' | 'lastSequence'>,
+    private readonly raft: Pick<Raft, 'options' | 'commitIndex' | 'disk'>,
     private readonly disk: Pick<Disk, 'write'>,
     private readonly onStored: () => void,
   ) {}
 
   onTurn(): void {
     // A further write in the lab's nodes would change each simulated run, and so every link to one.
-    if (this.raft.options.isPlacedByDriver !== true || this.#cancelTimer !== null || !this.#isBehind) return;
-    const { lastSequence } = this.raft;
+    if (this.raft.options.driverPlacesVotes !== true || this.#cancelTimer !== null || !this.#isBehind) return;
+    const { lastSequence } = this.raft.disk;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {
       this.#cancelTimer = null;
-      if (this.raft.lastSequence === lastSequence) this.store();
+      if (this.raft.disk.lastSequence === lastSequence) this.store();
       else this.onTurn();
     });
   }
@@ -37,7 +37,8 @@ export class CommitIndexWriter {
   /** Call it between turns. The disk then has the committed entries, or writes them first. */
   store(): void {
     if (!this.#isBehind) return;
-    const { commitIndex, writtenHardState } = this.raft;
+    const { commitIndex } = this.raft;
+    const { writtenHardState } = this.raft.disk;
     this.#writtenIndex = commitIndex;
     const hardState = { ...writtenHardState, commitIndex };
     this.disk.write({ hardState, snapshot: null, compactTo: null, truncateFrom: null, entries: [] }, () => {
@@ -53,7 +54,8 @@ export class CommitIndexWriter {
   }
 
   get #isBehind(): boolean {
-    const { commitIndex, writtenHardState } = this.raft;
+    const { commitIndex } = this.raft;
+    const { writtenHardState } = this.raft.disk;
     return commitIndex > Math.max(this.#writtenIndex, writtenHardState.commitIndex);
   }
 }

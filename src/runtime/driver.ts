@@ -85,20 +85,22 @@ export class Driver {
     const snapshotDeps = {
       machine: deps.machine,
       staging: deps.storage.staging ?? null,
-      pieceBytes: raft.options.pieceBytes ?? Number.POSITIVE_INFINITY,
+      chunkBytes: raft.options.chunkBytes ?? Number.POSITIVE_INFINITY,
       feed: (input: Input) => this.#feed(input),
       fail: (error: unknown) => this.fail(error),
     };
     this.#snapshots = new SnapshotTaker({
       ...snapshotDeps,
-      logBytes: () => raft.deliveredBytes,
+      logBytes: () => raft.delivered.bytes,
       settled: () => this.#receiver.settled(),
     });
     this.#receiver = new SnapshotReceiver({
       ...snapshotDeps,
       maxClusterVersion: raft.options.level,
       isComing: (metadata) =>
-        this.#stopped === null && raft.incoming !== null && isSameSnapshot(raft.incoming.metadata, metadata),
+        this.#stopped === null &&
+        raft.snapshots.incoming !== null &&
+        isSameSnapshot(raft.snapshots.incoming.metadata, metadata),
     });
     this.#ticker = new Ticker(deps.clock, options.tickMs, {
       uneventful: () => (this.#requests.size > 0 ? 0 : uneventfulTicks(raft)),
@@ -183,7 +185,7 @@ export class Driver {
 
   /** Sends a message that is not the core's. As for all others, its term must be durable first. */
   send(message: RaftMessage): void {
-    const { termSequence, durableSequence } = this.raft;
+    const { termSequence, durableSequence } = this.raft.disk;
     this.#outbox.send(message, termSequence > durableSequence ? termSequence : 0);
   }
 
@@ -303,7 +305,7 @@ export class Driver {
           if (this.stoppedReason !== null) break; // an earlier effect of this turn stopped the node
           this.#carryOut(effect);
         }
-        if (this.raft.incoming === null) this.#receiver.forget();
+        if (this.raft.snapshots.incoming === null) this.#receiver.forget();
       } while (this.#inputs.length > 0 && this.stoppedReason === null);
     } catch (error) {
       this.stop(messageOf(error));

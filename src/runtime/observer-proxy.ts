@@ -27,7 +27,7 @@ export class ObserverProxy {
 
   /** False: the message is not for the relay. */
   receive(message: RaftMessage): boolean {
-    if (!this.raft.children.has(message.from)) return false;
+    if (!this.raft.observers.children.has(message.from)) return false;
     if (message.type === 'forwardRequest') this.#passOn(message);
     else if (message.type === 'readIndexRequest') this.#ask(message);
     else return false;

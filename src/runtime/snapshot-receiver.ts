@@ -11,7 +11,7 @@ export interface SnapshotReceiverDeps {
   /** Null: the storage has no pieces, so all snapshots are received whole. */
   readonly staging: StagingStorage | null;
   /** How much is read at once. */
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   /** The highest level that this node reads. */
   readonly maxClusterVersion: number;
   /** Whether the core still waits for this snapshot. */
@@ -76,12 +76,12 @@ export class SnapshotReceiver {
   }
 
   async #load(metadata: SnapshotMetadata): Promise<void> {
-    const { staging, machine, pieceBytes, maxClusterVersion, isComing, feed } = this.deps;
+    const { staging, machine, chunkBytes, maxClusterVersion, isComing, feed } = this.deps;
     const restoring = machine.restoring();
     // The core stops a node that cannot read the level.
     const isWanted = (found: number): boolean => found <= maxClusterVersion && isComing(metadata);
     const add = (chunks: readonly Uint8Array[]): void => chunks.forEach((chunk) => restoring.add(chunk));
-    const clusterVersion = await readState(staging, metadata, pieceBytes, add, isWanted);
+    const clusterVersion = await readState(staging, metadata, chunkBytes, add, isWanted);
     if (!isComing(metadata)) return;
     this.#loaded = restoring;
     feed({ type: 'stateLoaded', metadata, level: clusterVersion });

@@ -17,7 +17,7 @@ export interface SnapshotTakerDeps {
   /** Null: the storage has no pieces, so all snapshots are taken at once. */
   readonly staging: StagingStorage | null;
   /** The size of a piece. A snapshot that is no larger is taken at once. */
-  readonly pieceBytes: number;
+  readonly chunkBytes: number;
   /** The size of the entries that were applied since the snapshot began. */
   readonly logBytes: () => number;
   /** Resolves once nothing else stores pieces. */
@@ -37,15 +37,15 @@ export class SnapshotTaker {
   constructor(private readonly deps: SnapshotTakerDeps) {}
 
   take(index: number): void {
-    const { machine, staging, pieceBytes, feed } = this.deps;
+    const { machine, staging, chunkBytes, feed } = this.deps;
     if (staging === null) {
       feed({ type: 'snapshotTaken', index, data: machine.snapshot() });
       return;
     }
-    const capture = machine.capture(pieceBytes);
+    const capture = machine.capture(chunkBytes);
     const first: Uint8Array<ArrayBuffer>[] = [];
     let bytes = 0;
-    while (bytes <= pieceBytes) {
+    while (bytes <= chunkBytes) {
       const { value: chunk } = capture.next();
       if (chunk === undefined) {
         feed({ type: 'snapshotTaken', index, data: concatenate(first, bytes) });

@@ -18,10 +18,10 @@ export interface StateMachine {
   /** The whole state, never empty. Equal states give equal bytes. */
   snapshot(): Uint8Array;
   /**
-   * A snapshot of the state as it is now, in pieces of about `pieceBytes`. The machine may change while they are taken.
+   * A snapshot of the state as it is now, in pieces of about `chunkBytes`. The machine may change while they are taken.
    * The caller takes at least one.
    */
-  capture(pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
+  capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
   /** Throws if `data` is not a snapshot of such a machine. */
   restore(data: Uint8Array): void;
   /** Reads a snapshot that comes in pieces. The machine keeps its state until the end. */

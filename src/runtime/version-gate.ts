@@ -9,7 +9,7 @@ import type { Failure } from './results.ts';
  * Refuses a transaction that needs a higher level than the cluster has. Null: it does not. A node asks this before it
  * hands the command over, so it is certain that nothing will happen.
  */
-export function rejectTooNew(raft: Pick<Raft, 'levels'>, command: Uint8Array): Failure | null {
+export function rejectTooNew(raft: Pick<Raft, 'versions'>, command: Uint8Array): Failure | null {
   const clusterVersion = versionInForce(raft);
   if (clusterVersion >= CLUSTER_VERSION) return null;
   try {

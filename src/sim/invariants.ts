@@ -189,7 +189,8 @@ export class Invariants {
 
   /** What a server takes for durable in its own log is on its disk. A leader counts itself by that. */
   #checkOwnLog({ id, raft, disk }: SimNode): void {
-    const { durableIndex: index, log } = raft;
+    const { log } = raft;
+    const index = raft.disk.durableIndex;
     const term = log.termAt(index);
     const isDurable = index <= log.lastIndex && (term === null || disk.holds(index, term));
     if (!isDurable)

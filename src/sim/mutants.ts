@@ -96,10 +96,10 @@ function reportWaiting(disk: Disk): void {
 
 /** Gives snapshots the server's current term. */
 function stampWithOwnTerm(raft: Raft): void {
-  let inFlight = raft.snapshotUnderWay;
-  Object.defineProperty(raft, 'snapshotUnderWay', {
+  let inFlight = raft.snapshots.inFlight;
+  Object.defineProperty(raft.snapshots, 'inFlight', {
     get: () => inFlight,
-    set: (value: Raft['snapshotUnderWay']) => {
+    set: (value: typeof inFlight) => {
       inFlight = value && { ...value, term: raft.term };
     },
   });
@@ -108,12 +108,12 @@ function stampWithOwnTerm(raft: Raft): void {
 /** Confirms the reads of an observer by its own commit index, without a question to its parent. */
 function readAsObserver(raft: Raft): void {
   const { reads } = raft;
-  let { underWay } = reads;
-  Object.defineProperty(reads, 'underWay', {
-    get: () => underWay,
-    set: (batch: typeof underWay) => {
-      const isOwn = batch !== null && raft.parent !== null;
-      underWay = isOwn ? null : batch;
+  let { inFlight } = reads;
+  Object.defineProperty(reads, 'inFlight', {
+    get: () => inFlight,
+    set: (batch: typeof inFlight) => {
+      const isOwn = batch !== null && raft.observers.parent !== null;
+      inFlight = isOwn ? null : batch;
       if (isOwn) reads.confirmed.push({ readIndex: raft.commitIndex, requests: batch.requests });
     },
   });
@@ -196,9 +196,9 @@ class ForgetfulOfVersion extends SessionMachine {
 
 /** Encodes each piece from the state of that moment. */
 class ChangesInFlight extends SessionMachine {
-  override *capture(pieceBytes: number): ReturnType<SessionMachine['capture']> {
+  override *capture(chunkBytes: number): ReturnType<SessionMachine['capture']> {
     for (let at = 0; ; at += 1) {
-      const chunk = [...super.capture(pieceBytes)][at];
+      const chunk = [...super.capture(chunkBytes)][at];
       if (chunk === undefined) return;
       yield chunk;
     }

@@ -333,7 +333,7 @@ export class SimNode {
       growthBy: (command) => machine.growthBy(command),
       upgrade: (clusterVersion, index) => machine.upgrade(clusterVersion, index),
       snapshot: () => machine.snapshot(),
-      capture: (pieceBytes) => machine.capture(pieceBytes),
+      capture: (chunkBytes) => machine.capture(chunkBytes),
       restore: (data) => machine.restore(data),
       restoring: () => machine.restoring(),
     };

@@ -15,10 +15,10 @@ export class ObserverInvariants {
   ) {}
 
   onTurn({ id, raft }: SimNode): void {
-    const parent = raft.parent?.id ?? null;
+    const parent = raft.observers.parent?.id ?? null;
     if (parent !== null && parent !== this.#parents.get(id)) this.onParent();
     this.#parents.set(id, parent);
-    if (raft.parent === null) this.#committed = Math.max(this.#committed, raft.commitIndex);
+    if (raft.observers.parent === null) this.#committed = Math.max(this.#committed, raft.commitIndex);
     else if (raft.commitIndex > this.#committed)
       this.violate(
         'observers have committed entries only',

@@ -120,7 +120,7 @@ export interface Mix {
   /** The largest state. In some runs it is so small that the cluster refuses writes. */
   readonly maxStateBytes: number;
   /** The size of the pieces in which snapshots are taken and stored. Null: they are taken at once. */
-  readonly pieceBytes: number | null;
+  readonly chunkBytes: number | null;
   /** Messages cross the network as bytes, encoded by the production codec. */
   readonly codec: boolean;
   /** The nodes keep their logs in private files, as with `storage.kind: "opfs"`. */
@@ -325,7 +325,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
     levels: versionsOf(seed, algorithm),
-    pieceBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
+    chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),
   };

@@ -151,7 +151,7 @@ function hasConverged(nodes: readonly SimNode[]): boolean {
   return nodes.every(
     ({ raft }) =>
       raft.appliedIndex === leader.raft.commitIndex &&
-      (raft.parent === null ? raft.leader === leader.id : raft.leader !== null),
+      (raft.observers.parent === null ? raft.leader === leader.id : raft.leader !== null),
   );
 }
 

@@ -350,7 +350,7 @@ export class World {
 
   #moveRegisters(pick: number): void {
     const ids = this.members()
-      .filter((node) => this.isMember(node) && !node.raft.removed)
+      .filter((node) => this.isMember(node) && !node.raft.membership.isRemoved)
       .map(({ id }) => id);
     const size = Math.min(ids.length, 2 + (pick % 3));
     this.#replicas = Array.from(
@@ -528,7 +528,7 @@ export class World {
     this.#rejoining.add(node.id);
     this.scheduler.at(this.scheduler.now + REJOIN_MS, () => {
       this.#rejoining.delete(node.id);
-      if (!this.#nodes.has(node.id) || !node.raft.removed) return;
+      if (!this.#nodes.has(node.id) || !node.raft.membership.isRemoved) return;
       this.#count(this.coverage, 'removed member rejoins');
       this.wipe(node);
     });
@@ -620,11 +620,11 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level: clusterVersion,
-    commitsOnAnswers: true,
+    commitsOnResponses: true,
     offersCommit: true,
     memberNames: [],
     // What only large states have in a browser.
-    ...(mix.pieceBytes !== null && { pieceBytes: mix.pieceBytes, runEntries: 4 }),
+    ...(mix.chunkBytes !== null && { chunkBytes: mix.chunkBytes, runEntries: 4 }),
     ...mix.limits,
   };
 }

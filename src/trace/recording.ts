@@ -286,7 +286,7 @@ function ofRaft(raft: Raft): State {
   const rest = imageWithoutLog(raft);
   const log = raft.log.copy();
   log.pack(raft.commitIndex, Number.POSITIVE_INFINITY);
-  const bytes = log.bytesAfter(log.firstIndex - 1) + (rest.snapshot?.data?.length ?? 0);
+  const bytes = log.bytesAfter(log.firstIndex - 1) + (raft.snapshot?.data?.length ?? 0);
   return { image: () => ({ ...rest, log: log.image() }), bytes };
 }
 

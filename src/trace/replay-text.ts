@@ -1,6 +1,8 @@
 import type { RegisterEffect, RegisterInput } from '../core/abd/interface.ts';
 import type { MemberId } from '../core/ids.ts';
 import type { Message } from '../core/message.ts';
+import { raftOf } from '../core/raft/image.ts';
+import { RULES } from '../core/raft/rules.ts';
 import { configurationInForce } from '../core/raft/state.ts';
 import { allMembers } from '../core/raft/configuration.ts';
 import type { Effect, Input } from '../core/raft/interface.ts';
@@ -106,12 +108,13 @@ function entriesText(entries: readonly Entry[]): string {
 
 /** Describes the state of a node. */
 export function describeState(
-  { raft, registers }: Pick<ParsedRecording, 'raft' | 'registers'>,
+  { raft: image, registers }: Pick<ParsedRecording, 'raft' | 'registers'>,
   nameOf: NameOf,
 ): string {
-  const { entries, base } = raft.log;
+  const raft = raftOf(image, RULES);
+  const { entries, base } = image.log;
   const shown = entries.slice(-SHOWN_ENTRIES).map(({ index, term, payload }) => {
-    const marks = [index <= raft.commitIndex && 'committed', index <= raft.durableIndex && 'durable'];
+    const marks = [index <= raft.commitIndex && 'committed', index <= raft.disk.durableIndex && 'durable'];
     return `    ${index}  term ${term}  ${payload.kind}  ${marks.filter((mark) => mark !== false).join(', ')}`;
   });
   const progress = [...(raft.leadership?.progress ?? [])].map(
@@ -120,11 +123,11 @@ export function describeState(
   );
   return [
     `  ${nameOf(raft.id)} is ${raft.role} in term ${raft.term}; leader ${raft.leader === null ? 'unknown' : nameOf(raft.leader)}, voted for ${raft.votedFor === null ? 'nobody' : nameOf(raft.votedFor)}`,
-    `  committed ${raft.commitIndex}, applied ${raft.appliedIndex}, durable ${raft.durableIndex}, compacted up to ${base.index}`,
+    `  committed ${raft.commitIndex}, applied ${raft.appliedIndex}, durable ${raft.disk.durableIndex}, compacted up to ${base.index}`,
     `  members ${allMembers(configurationInForce(raft).configuration)
       .map(({ name, kind }) => (kind === 'voter' ? name : `${name} (learner)`))
       .join(', ')}`,
-    `  election timer ${raft.electionElapsedTicks} of ${raft.electionTimeoutTicks} ticks; ${raft.requests.size} requests in progress`,
+    `  election timer ${raft.election.elapsedTicks} of ${raft.election.timeoutTicks} ticks; ${raft.requests.size} requests in progress`,
     `  log, the last ${shown.length} of ${entries.length} entries:`,
     ...shown,
     ...(progress.length > 0 ? ['  progress:', ...progress] : []),

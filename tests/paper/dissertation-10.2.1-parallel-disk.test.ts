@@ -59,7 +59,7 @@ describe('§10.2.1 writing in parallel', () => {
     const { cluster, request } = slow();
     cluster.settle();
     persist(cluster, 'BC');
-    expect(cluster.raft('A')).toMatchObject({ commitIndex: 3, durableIndex: 2, appliedIndex: 3 });
+    expect(cluster.raft('A')).toMatchObject({ commitIndex: 3, appliedIndex: 3, disk: { durableIndex: 2 } });
     expect(cluster.node('A').writes).not.toEqual([]);
     expect(outcome(cluster, 'A', request)).toBe('ok');
   });
@@ -207,9 +207,9 @@ describe('§10.2.1 what still has to wait', () => {
     receive(cluster, appendRequest('BA', 2, [1, 1], [entryOf(2, 2)]));
     receive(cluster, appendRequest('BA', 3, [1, 1], [entryOf(2, 3)]));
     cluster.persistOne('A');
-    expect(cluster.raft('A').durableIndex).toBe(1);
+    expect(cluster.raft('A').disk.durableIndex).toBe(1);
     cluster.persistOne('A');
-    expect(cluster.raft('A').durableIndex).toBe(2);
+    expect(cluster.raft('A').disk.durableIndex).toBe(2);
     expect(cluster.node('A').disk.entries.map(({ term }) => term)).toEqual([1, 3]);
   });
 });

@@ -354,7 +354,7 @@ describe('§4.2.2 removing the leader', () => {
     cluster.heal();
     cluster.tick(3, 'A');
     expect([leaders(cluster), outcome(cluster, 'A', request)]).toEqual([[], 'ok']);
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
   });
 
   it('§4.2.2: a leader that removes itself does not count itself for a majority', () => {
@@ -388,7 +388,7 @@ describe('§4.2.2 removing the leader', () => {
     cluster.tick(100);
     expect(leaders(cluster)).toEqual(['B']);
     expect(votersAt(cluster, 'B')).toBe('B');
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
   });
 
   it('§4.2.2: a removed server no longer campaigns once its removal is committed', () => {
@@ -413,7 +413,7 @@ describe('§4.2.2 removing the leader', () => {
     const cluster = withLearner();
     cluster.request('A', change(['demote', 'A']));
     cluster.settle();
-    expect(cluster.raft('A')).toMatchObject({ role: 'follower', removed: false });
+    expect(cluster.raft('A')).toMatchObject({ role: 'follower', membership: { isRemoved: false } });
     cluster.tick(60);
     expect(leaders(cluster)).not.toContain('A');
     expect(leaders(cluster)).toHaveLength(1);
@@ -513,7 +513,7 @@ describe('§4.2.3 disruptive servers', () => {
     const uncommitted = configurationInForce(cluster.raft('A')).index;
     const notice = { type: 'removedNotice', from: id('B'), to: id('A'), term: 3 } as const;
     receive(cluster, { ...notice, configurationIndex: uncommitted - 2 });
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
   });
 
   /** Links `name` to all other members, as its worker reports it to its core. */
@@ -549,7 +549,7 @@ describe('§4.2.3 disruptive servers', () => {
       cluster.heal();
       link(cluster, 'D');
       cluster.settle();
-      expect(cluster.raft('D').removed).toBe(true);
+      expect(cluster.raft('D').membership.isRemoved).toBe(true);
       cluster.tick(40);
       expect(kindAt(cluster, 'A', 'D')).toBeUndefined();
     },
@@ -573,7 +573,7 @@ describe('§4.2.3 disruptive servers', () => {
     );
     cluster.isLost = onlyAmong('BCD');
     cluster.tick(40);
-    expect(cluster.raft('D')).toMatchObject({ removed: false, leader: id('B') });
+    expect(cluster.raft('D')).toMatchObject({ leader: id('B'), membership: { isRemoved: false } });
     expect(kindAt(cluster, 'B', 'D')).toBe('learner');
   });
 
@@ -617,7 +617,7 @@ describe('§4.2.3 disruptive servers', () => {
     cluster.request('A', change(['remove', 'D']));
     cluster.settle();
     const configurationIndex = configurationInForce(cluster.raft('A')).index;
-    cluster.raft('D').removed = false; // as if it had not heard of its removal
+    cluster.raft('D').membership.isRemoved = false; // as if it had not heard of its removal
     cluster.isLost = onlyAmong('AD');
     cluster.request('A', change(['add-learner', 'D']));
     cluster.settle();
@@ -625,10 +625,10 @@ describe('§4.2.3 disruptive servers', () => {
     expect(cluster.raft('D').commitIndex).toBeLessThan(configurationInForce(cluster.raft('D')).index);
     const notice = { type: 'removedNotice', from: id('A'), to: id('D'), configurationIndex } as const;
     receive(cluster, { ...notice, term: 2 });
-    expect(cluster.raft('D').removed).toBe(false);
+    expect(cluster.raft('D').membership.isRemoved).toBe(false);
     // A server of a later term knows what happened to that entry.
     receive(cluster, { ...notice, term: 3 });
-    expect(cluster.raft('D').removed).toBe(true);
+    expect(cluster.raft('D').membership.isRemoved).toBe(true);
   });
 
   it('§4.2.3: a server that was added again does not believe an older notice', () => {
@@ -642,7 +642,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(configurationInForce(cluster.raft('C')).index).toBeGreaterThan(configurationIndex);
     const notice = { from: id('B'), to: id('C'), term: 2, configurationIndex: configurationIndex + 1 };
     receive(cluster, { type: 'removedNotice', ...notice });
-    expect(cluster.raft('C').removed).toBe(false);
+    expect(cluster.raft('C').membership.isRemoved).toBe(false);
   });
 });
 
@@ -733,6 +733,6 @@ describe('§4.3 arbitrary changes', () => {
     cluster.tick(20);
     // The voter is demoted, not removed, so it may come back.
     expect(votersAt(cluster, 'C')).toBe('ABD');
-    expect(cluster.raft('C')).toMatchObject({ removed: false, role: 'follower' });
+    expect(cluster.raft('C')).toMatchObject({ role: 'follower', membership: { isRemoved: false } });
   });
 });

@@ -80,7 +80,7 @@ describe('§9.6 the candidate', () => {
     receive(cluster, preVoteResponse('B', 2));
     receive(cluster, preVoteResponse('C', 2));
     while (cluster.node('A').writes.length > 0) cluster.persistOne('A');
-    expect(cluster.raft('A')).toMatchObject({ role: 'candidate', votes: [{ voter: id('A') }] });
+    expect(cluster.raft('A')).toMatchObject({ role: 'candidate', election: { votes: [{ voter: id('A') }] } });
   });
 
   it('§9.6: a refusal with a later term makes the server adopt that term', () => {
@@ -236,7 +236,7 @@ describe('§9.6 the cluster', () => {
       cluster.isLost = cutOff('A');
       // B gets no ticks, and C's log is not as up-to-date as B's.
       cluster.tick(10, 'B');
-      cluster.raft('B').electionElapsedTicks = 0;
+      cluster.raft('B').election.elapsedTicks = 0;
       cluster.tick(9, 'C');
       const { term } = cluster.raft('B');
       cluster.tick(60, 'C');

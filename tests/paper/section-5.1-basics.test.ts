@@ -143,7 +143,7 @@ describe('§5.1 terms', () => {
     cluster.input('A', { type: 'campaign' });
     expect(cluster.raft('A').role).toBe('candidate');
     receive(cluster, kindAt(position, 9));
-    expect(cluster.raft('A')).toMatchObject({ role: 'follower', term: 9, votes: [] });
+    expect(cluster.raft('A')).toMatchObject({ role: 'follower', term: 9, election: { votes: [] } });
   });
 
   it.each(kindsOfMessage)('§5.1: what comes in an older term changes nothing (%s)', (_, position) => {
@@ -153,7 +153,7 @@ describe('§5.1 terms', () => {
     const { raft } = cluster.node('A');
     const before = { log: raft.log.range(1, 99), commitIndex: raft.commitIndex, votedFor: raft.votedFor };
     receive(cluster, kindAt(position, 1));
-    expect(raft).toMatchObject({ role: 'leader', term: 2, leader: id('A'), incoming: null });
+    expect(raft).toMatchObject({ role: 'leader', term: 2, leader: id('A'), snapshots: { incoming: null } });
     expect({ log: raft.log.range(1, 99), commitIndex: raft.commitIndex, votedFor: raft.votedFor }).toEqual(
       before,
     );

@@ -128,7 +128,7 @@ describe('§5.2 candidates', () => {
       role: 'candidate',
       term: 2,
       votedFor: id('A'),
-      votes: [{ voter: id('A'), granted: true }],
+      election: { votes: [{ voter: id('A'), granted: true }] },
     });
     const asked = ofType(taken(cluster), 'voteRequest');
     expect(asked.map(({ to }) => to)).toEqual(['B', 'C', 'D', 'E'].map(id));
@@ -337,7 +337,7 @@ describe('§5.2 split votes', () => {
     const drawn = new Set<number>();
     for (let seed = 0; seed < 200; seed += 1) {
       const { raft } = new CoreCluster().add('A', { entries: logOf(configuration('ABC')) }, { seed });
-      drawn.add(raft.electionTimeoutTicks);
+      drawn.add(raft.election.timeoutTicks);
     }
     expect([...drawn].sort((a, b) => a - b)).toEqual([10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]);
   });
@@ -348,7 +348,7 @@ describe('§5.2 split votes', () => {
     const drawn = new Set<number>();
     for (let election = 0; election < 40; election += 1) {
       campaign(cluster, 'A');
-      drawn.add(cluster.raft('A').electionTimeoutTicks);
+      drawn.add(cluster.raft('A').election.timeoutTicks);
     }
     expect(drawn.size).toBeGreaterThan(5);
   });

@@ -274,7 +274,7 @@ describe('§6 a leader that is not in the new configuration', () => {
     expect(leaders(cluster)).toEqual(['A']);
     cluster.heal();
     cluster.tick(3, 'A');
-    expect(cluster.raft('A')).toMatchObject({ role: 'follower', removed: true });
+    expect(cluster.raft('A')).toMatchObject({ role: 'follower', membership: { isRemoved: true } });
   });
 
   it('§6: a leader outside the new configuration replicates the log without counting itself', () => {
@@ -376,7 +376,7 @@ describe('§6 removed servers', () => {
     cluster.request('A', change(['remove', 'C']));
     cluster.settle();
     cluster.tick(4, 'A');
-    expect(cluster.raft('C').removed).toBe(true);
+    expect(cluster.raft('C').membership.isRemoved).toBe(true);
     cluster.tick(100);
     expect(cluster.raft('C')).toMatchObject({ role: 'follower', term: 2 });
     expect(leaders(cluster)).toEqual(['A']);

@@ -206,10 +206,10 @@ describe('§7 taking snapshots', () => {
       write(cluster, 10);
       const large = snapshotOf(cluster, 'A');
       raft.snapshot = { metadata: { ...large.metadata, bytes: 1000 }, data: new Uint8Array(1000) };
-      const before = raft.deliveredBytes;
+      const before = raft.delivered.bytes;
       write(cluster, 20);
-      expect(raft.deliveredBytes - before).toBeGreaterThan(400);
-      expect(raft.deliveredBytes).toBeLessThan(1000);
+      expect(raft.delivered.bytes - before).toBeGreaterThan(400);
+      expect(raft.delivered.bytes).toBeLessThan(1000);
       expect(raft.snapshot.metadata.index).toBe(large.metadata.index);
       write(cluster, 30);
       expect(raft.snapshot.metadata.index).toBeGreaterThan(large.metadata.index + 20);
@@ -339,7 +339,7 @@ describe('§7 sending snapshots', () => {
     const cluster = behind();
     cluster.isLost = (message) => message.type === 'snapshotRequest' && message.offset >= 6;
     cluster.tick(3, 'A');
-    expect(cluster.raft('C').incoming?.receivedBytes).toBe(6);
+    expect(cluster.raft('C').snapshots.incoming?.receivedBytes).toBe(6);
     // C does not need the parts that it already has.
     cluster.isLost = (message) =>
       cutOff('A')(message) ||
@@ -359,7 +359,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     const responses = answersTo(cluster, partOf(madeUp(9, 1, DATA), 0, 6, 1));
     expect(responses).toMatchObject([{ term: 2 }]);
     expect(ofType(responses, 'snapshotResponse')).toEqual([]);
-    expect(cluster.raft('C')).toMatchObject({ incoming: null, snapshot: null });
+    expect(cluster.raft('C')).toMatchObject({ snapshot: null, snapshots: { incoming: null } });
   });
 
   it('§7, Figure 13: the first part starts a snapshot, and the others follow at their offsets', () => {
@@ -392,7 +392,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     const newer = madeUp(12, 2, bytes(7, 8));
     receive(cluster, partOf(newer));
     expect(cluster.node('C').restored).toEqual(newer);
-    expect(cluster.raft('C').incoming).toBeNull();
+    expect(cluster.raft('C').snapshots.incoming).toBeNull();
   });
 
   it('§7, Figure 13: if the snapshot goes beyond the log, the whole log is discarded', () => {
@@ -424,7 +424,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     receive(cluster, partOf(madeUp(9, 2, DATA, 'ABCDE')));
     expect(cluster.node('C').restored?.data).toEqual(DATA);
     expect(votersAt(cluster, 'C')).toBe('ABCDE');
-    expect(cluster.raft('C')).toMatchObject({ commitIndex: 9, deliveredIndex: 9, appliedIndex: 9 });
+    expect(cluster.raft('C')).toMatchObject({ commitIndex: 9, appliedIndex: 9, delivered: { index: 9 } });
   });
 
   it('§7: a follower acknowledges a snapshot once it is durable', () => {
@@ -444,9 +444,9 @@ describe('§7, Figure 13: receiving snapshots', () => {
     receive(cluster, partOf(madeUp(4, 3, DATA), 0, 6, 3));
     expect(cluster.node('C').writes).toHaveLength(2);
     cluster.persistOne('C');
-    expect(cluster.raft('C').durableIndex).toBeLessThan(4);
+    expect(cluster.raft('C').disk.durableIndex).toBeLessThan(4);
     cluster.persistOne('C');
-    expect(cluster.raft('C').durableIndex).toBe(4);
+    expect(cluster.raft('C').disk.durableIndex).toBe(4);
   });
 
   it('dissertation §6.3: log time goes on from the snapshot if the server leads right after it', () => {

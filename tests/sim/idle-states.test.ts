@@ -8,7 +8,7 @@ import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/schedule.ts';
 import { World } from '../../src/sim/world.ts';
 
 /** All that `uneventfulTicks` says may be told late, but for how many there were; and the log by itself. */
-const rest = (raft: Raft): Omit<RaftImage, 'log'> & RaftImage['log'] => {
+const rest = (raft: Raft): Record<string, unknown> & RaftImage['log'] => {
   const { log, ...image } = raftImage(raft);
   const counts = { ticks: 0, electionElapsedTicks: 0, heartbeatElapsedTicks: 0, logTimeMs: 0 };
   return { ...image, ...counts, ...log };

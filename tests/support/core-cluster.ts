@@ -172,7 +172,7 @@ export class CoreCluster {
         node.writes.push(effect);
         return;
       case 'send':
-        if (effect.awaits > node.raft.durableSequence) node.held.push(effect);
+        if (effect.awaits > node.raft.disk.durableSequence) node.held.push(effect);
         else this.network.push(effect.message);
         return;
       case 'apply': {
@@ -195,7 +195,7 @@ export class CoreCluster {
         // Stands for the commands applied so far.
         const data = bytes(...node.applied.map(({ index }) => index % 256));
         const { index } = effect;
-        if (data.length <= (node.raft.options.pieceBytes ?? data.length)) {
+        if (data.length <= (node.raft.options.chunkBytes ?? data.length)) {
           this.input(name, { type: 'snapshotTaken', index, data });
           return;
         }

@@ -5,7 +5,7 @@ import type { Message } from '../../src/core/message.ts';
 import { firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
-import type { Raft } from '../../src/core/raft/state.ts';
+import type { KnownVersion, Raft } from '../../src/core/raft/state.ts';
 import { createRandom } from '../../src/core/random.ts';
 import { createReplica } from '../../src/node/replica.ts';
 import type { Driver } from '../../src/runtime/driver.ts';
@@ -53,6 +53,12 @@ interface Tab {
 function setMemberVersion({ release, driver }: Tab, ...args: Parameters<Driver['setMemberVersion']>): void {
   if (typeof release === 'number') driver.setMemberVersion(...args);
   else (driver as unknown as { setLevel: Driver['setMemberVersion'] }).setLevel(...args);
+}
+
+/** Earlier releases keep the cluster's versions in the field `levels`, and release 0.0.1 knows none. */
+export function versionsOf(raft: Raft): Pick<Raft, 'versions'> {
+  const { levels = [], versions }: Partial<Raft> & { levels?: KnownVersion[] } = raft;
+  return { versions: versions ?? { history: levels, ofMembers: new Map() } };
 }
 
 const CLUSTER = 'cluster-of-releases';
@@ -123,7 +129,7 @@ export class ReleaseCluster {
     const { raft, session } = this.tab(name);
     const results: (boolean | string)[] = transactions.map(() => 'pending');
     for (const [at, command] of transactions.map(encodeTransaction).entries()) {
-      const tooNew = rejectTooNew(raft, command);
+      const tooNew = rejectTooNew(versionsOf(raft), command);
       if (tooNew !== null) results[at] = tooNew.code;
       else
         session.command(command, 5000, (result) => {

@@ -14,7 +14,7 @@ const REVISION_FIELDS = 3;
 const MIN_KEPT_SHARE = 1 / 5;
 
 /**
- * Writes items after what `writer` holds, and returns the bytes in pieces of about `pieceBytes`. Where a piece ends
+ * Writes items after what `writer` holds, and returns the bytes in pieces of about `chunkBytes`. Where a piece ends
  * depends on its keys, not on its place. So items that have not changed are in the same pieces as in the snapshot before,
  * whatever has changed in front of them.
  */
@@ -22,7 +22,7 @@ export function* itemChunks(
   writer: Writer,
   { blocks, size, firstRevision }: TableView,
   hasRevisions: boolean,
-  pieceBytes: number,
+  chunkBytes: number,
 ): Generator<Uint8Array<ArrayBuffer>, void> {
   writer.integer(size);
   // The start of a snapshot is always new.
@@ -32,7 +32,7 @@ export function* itemChunks(
   for (const block of blocks) {
     const { joined } = block;
     // No piece ends within this block.
-    if (areRecordsFinal && joined !== null && writer.length + joined.length < pieceBytes / 2) {
+    if (areRecordsFinal && joined !== null && writer.length + joined.length < chunkBytes / 2) {
       writer.raw(joined);
       continue;
     }
@@ -42,7 +42,7 @@ export function* itemChunks(
       const begin = writer.length;
       if (areRecordsFinal) writer.raw(block.record(slot));
       else writeRecord(writer, key, readItem(block.reader(slot), firstRevision), hasRevisions);
-      if (!isChunkEnd(key, writer.length - begin, writer.length, pieceBytes)) continue;
+      if (!isChunkEnd(key, writer.length - begin, writer.length, chunkBytes)) continue;
       yield writer.finish();
       writer.clear();
     }
@@ -62,11 +62,11 @@ export function* followedBy(
  * Whether a piece of `length` bytes ends after this record. A large record may end even a short piece. Otherwise all pieces
  * would have the same number of such records, and one deleted key would shift all that follow.
  */
-function isChunkEnd(key: string, recordBytes: number, length: number, pieceBytes: number): boolean {
-  if (length >= 2 * pieceBytes) return true;
-  const isLarge = recordBytes > Math.max(MAX_PACKED_BYTES, pieceBytes / 8);
-  if (!isLarge && length < pieceBytes / 2) return false;
-  return nextFraction(createRandom(mixSeed(1, key))) < ((isLarge ? 1 : 4) * recordBytes) / pieceBytes;
+function isChunkEnd(key: string, recordBytes: number, length: number, chunkBytes: number): boolean {
+  if (length >= 2 * chunkBytes) return true;
+  const isLarge = recordBytes > Math.max(MAX_PACKED_BYTES, chunkBytes / 8);
+  if (!isLarge && length < chunkBytes / 2) return false;
+  return nextFraction(createRandom(mixSeed(1, key))) < ((isLarge ? 1 : 4) * recordBytes) / chunkBytes;
 }
 
 /** The items of a snapshot, of which more and more arrives. */

@@ -181,14 +181,14 @@ export class KeyValueMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, after what `head` holds, in pieces of about `pieceBytes`. They are encoded when
+   * A snapshot of the state as it is now, after what `head` holds, in pieces of about `chunkBytes`. They are encoded when
    * they are asked for. The machine may change meanwhile. The map's order depends only on the commands, so equal states
    * have equal bytes.
    */
   capture(
     head: Writer,
     clusterVersion: number,
-    pieceBytes: number,
+    chunkBytes: number,
   ): Generator<Uint8Array<ArrayBuffer>, void> {
     const hasRevisions = clusterVersion >= COORDINATION_VERSION;
     const rest = encoded((writer) => {
@@ -197,7 +197,7 @@ export class KeyValueMachine {
       this.#history.snapshot(writer);
       this.locks.snapshot(writer);
     });
-    return followedBy(itemChunks(head, this.view(), hasRevisions, pieceBytes), rest);
+    return followedBy(itemChunks(head, this.view(), hasRevisions, chunkBytes), rest);
   }
 
   /** Reads a snapshot beside the current state, which stays until `finish`. */

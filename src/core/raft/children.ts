@@ -48,7 +48,7 @@ export function hearChild(raft: Raft, message: RaftMessage): boolean {
   child.heardAtTick = raft.ticks;
   if (message.type === 'snapshotResponse') hearReceived(child, message);
   else if (message.result.kind === 'accepted') hearAccepted(child, message.result.matchIndex);
-  else raft.children.delete(message.from); // it has another parent
+  else raft.observers.children.delete(message.from); // it has another parent
   return true;
 }
 
@@ -67,26 +67,27 @@ function hearReceived(child: Child, { index, receivedBytes }: SnapshotResponse):
 
 /** Null: this server does not supply it, or no longer, because it is a member now. */
 function childOf(raft: Raft, id: MemberId): Child | null {
-  const child = raft.children.get(id) ?? null;
+  const child = raft.observers.children.get(id) ?? null;
   if (child === null) return null;
   // A leader supplies it as a member. Any other parent goes on until the observer itself knows that it is one.
   const { configuration } =
     raft.leadership === null ? configurationUpTo(raft, child.index) : configurationInForce(raft);
-  if (!raft.removed && findMember(configuration, id) === null) return child;
-  raft.children.delete(id);
+  if (!raft.membership.isRemoved && findMember(configuration, id) === null) return child;
+  raft.observers.children.delete(id);
   return null;
 }
 
 function adopt(raft: Raft, id: MemberId): Child | null {
-  for (const [other, child] of raft.children) if (isSilent(raft, child)) raft.children.delete(other);
+  for (const [other, child] of raft.observers.children)
+    if (isSilent(raft, child)) raft.observers.children.delete(other);
   const isMember = findMember(configurationInForce(raft).configuration, id) !== null;
-  if (isMember || raft.removed || !isFull(raft) || !isSupplied(raft)) return null;
-  if (raft.children.size >= (raft.options.maxChildren ?? MAX_CHILDREN)) return null;
+  if (isMember || raft.membership.isRemoved || !isFull(raft) || !isSupplied(raft)) return null;
+  if (raft.observers.children.size >= (raft.options.maxChildren ?? MAX_CHILDREN)) return null;
   const heardAtTick = raft.ticks;
   const suppliedAtTick = Number.NEGATIVE_INFINITY;
   const times = { heardAtTick, suppliedAtTick, retryAtTick: 0, proposedAtTick: raft.ticks };
   const child = { index: 0, isWaiting: true, isAsking: true, ...times, transfer: null };
-  raft.children.set(id, child);
+  raft.observers.children.set(id, child);
   return child;
 }
 
@@ -95,49 +96,54 @@ function adopt(raft: Raft, id: MemberId): Child | null {
  * too often: in a full cluster, only a learner that goes away leaves its place to another.
  */
 export function mayPropose(raft: Raft, id: MemberId): boolean {
-  const child = raft.children.get(id);
+  const child = raft.observers.children.get(id);
   if (child === undefined) return true;
   const pauseTicks = isFull(raft) ? FULL_PAUSE * raft.options.joinTicks : 0;
-  if ([...raft.children.keys()][0] !== id || raft.ticks - child.proposedAtTick < pauseTicks) return false;
+  if ([...raft.observers.children.keys()][0] !== id || raft.ticks - child.proposedAtTick < pauseTicks)
+    return false;
   child.proposedAtTick = raft.ticks;
   return true;
 }
 
 /** The observer has another parent by now. */
-function isSilent({ ticks, timeoutTicks }: Raft, { heardAtTick }: Child): boolean {
-  return heardAtTick < ticks - 2 * timeoutTicks[1];
+function isSilent(raft: Raft, { heardAtTick }: Child): boolean {
+  const { ticks } = raft;
+  const { timeoutRange } = raft.election;
+  return heardAtTick < ticks - 2 * timeoutRange[1];
 }
 
 /** A snapshot must not stay in memory for an observer that is gone. All others matter only once their places are needed. */
 export function forgetSilent(raft: Raft): void {
-  for (const [id, child] of raft.children)
-    if (child.transfer !== null && isSilent(raft, child)) raft.children.delete(id);
+  for (const [id, child] of raft.observers.children)
+    if (child.transfer !== null && isSilent(raft, child)) raft.observers.children.delete(id);
 }
 
 /** Whether the next tick may have an effect on an observer. */
 export function haveChildrenToWait(raft: Raft): boolean {
   const last = lastIndexFor(raft);
-  return [...raft.children.values()].some(
+  return [...raft.observers.children.values()].some(
     ({ transfer, isWaiting, index }) => transfer !== null || (isWaiting && index < last),
   );
 }
 
 /** Whether this server is a member, or follows one and is not too far away from it. */
 function isSupplied(raft: Raft): boolean {
-  if (raft.parent === null) return ownKind(raft) !== null;
+  if (raft.observers.parent === null) return ownKind(raft) !== null;
   return routeOf(raft).ancestors.length <= MAX_ANCESTORS;
 }
 
-function routeOf({ parent, leader, id }: Raft): Route {
+function routeOf(raft: Raft): Route {
+  const { leader, id } = raft;
+  const { parent } = raft.observers;
   if (parent === null) return { leader, ancestors: [] };
   return { leader: parent.route.leader, ancestors: [id, ...parent.route.ancestors] };
 }
 
 /** Sends each observer what it waits for. Runs at the end of each turn. */
 export function supplyChildren(raft: Raft): void {
-  if (raft.children.size === 0) return;
-  if (!isSupplied(raft)) raft.children.clear();
-  for (const id of [...raft.children.keys()]) {
+  if (raft.observers.children.size === 0) return;
+  if (!isSupplied(raft)) raft.observers.children.clear();
+  for (const id of [...raft.observers.children.keys()]) {
     const child = childOf(raft, id);
     if (child !== null && (child.isAsking || isDue(raft, child))) supply(raft, id, child);
   }

@@ -21,8 +21,8 @@ const PATIENCE_MS = 60_000;
 const MAX_KNOWN = 2 * MAX_MEMBERS;
 
 /** The newest level in the log, committed or not. All entries after it in the log may use it. */
-export function versionInForce({ levels }: Pick<Raft, 'levels'>): number {
-  return levels.at(-1)?.level ?? FIRST_CLUSTER_VERSION;
+export function versionInForce({ versions }: Pick<Raft, 'versions'>): number {
+  return versions.history.at(-1)?.level ?? FIRST_CLUSTER_VERSION;
 }
 
 /** The highest level that the data has, without that of a snapshot whose data is elsewhere. */
@@ -62,7 +62,7 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
 
 /** A member that has not said what it reads may be of release 0.0.1. */
 export function versionOf(raft: Raft, id: MemberId): number {
-  return raft.memberLevels.get(id) ?? FIRST_CLUSTER_VERSION;
+  return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;
 }
 
 // ── Servers that read less ──────────────────────────────────────────────────────────────────────
@@ -71,7 +71,8 @@ export function versionOf(raft: Raft, id: MemberId): number {
 export function isOutdated(raft: Raft, id: MemberId): boolean {
   const clusterVersion = versionInForce(raft);
   return (
-    clusterVersion > FIRST_CLUSTER_VERSION && (raft.memberLevels.get(id) ?? clusterVersion) < clusterVersion
+    clusterVersion > FIRST_CLUSTER_VERSION &&
+    (raft.versions.ofMembers.get(id) ?? clusterVersion) < clusterVersion
   );
 }
 
@@ -82,7 +83,9 @@ export function handleMemberVersion(
   clusterVersion: number,
   observers = false,
 ): void {
-  const { memberLevels, suppliers, leadership, log, ticks } = raft;
+  const { leadership, log, ticks } = raft;
+  const { suppliers } = raft.observers;
+  const memberLevels = raft.versions.ofMembers;
   const wasOutdated = isOutdated(raft, member);
   memberLevels.delete(member);
   memberLevels.set(member, clusterVersion);
@@ -103,7 +106,7 @@ export function handleMemberVersion(
  */
 export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
   const clusterVersion = versionInForce(raft);
-  if (after >= (raft.levels.at(-1)?.index ?? 0) && after > 0) return false;
+  if (after >= (raft.versions.history.at(-1)?.index ?? 0) && after > 0) return false;
   if (clusterVersion === FIRST_CLUSTER_VERSION || versionOf(raft, joiner) >= clusterVersion) return false;
   if (isOutdated(raft, joiner)) {
     const { metadata, data: chunk } = versionOnlySnapshot(raft);

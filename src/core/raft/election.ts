@@ -27,9 +27,9 @@ export function tick(raft: Raft): void {
   }
   repeatJoinRequest(raft);
   if (ownKind(raft) === null) return;
-  raft.electionElapsedTicks += 1;
+  raft.election.elapsedTicks += 1;
   if (raft.leader === null && mayCampaign(raft) && isAlone(raft)) campaignAlone(raft);
-  else if (raft.electionElapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
+  else if (raft.election.elapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
   else campaignEarly(raft);
 }
 
@@ -51,7 +51,7 @@ function tickAsLeader(raft: Raft, leadership: Leadership): void {
 }
 
 function mayCampaign(raft: Raft): boolean {
-  return !raft.removed && ownKind(raft) === 'voter';
+  return !raft.membership.isRemoved && ownKind(raft) === 'voter';
 }
 
 /** Whether this server is the only voter. Then it needs no other votes. */
@@ -83,7 +83,7 @@ function otherVoters(raft: Raft): MemberId[] {
  */
 function preCampaign(raft: Raft): void {
   setRole(raft, 'preCandidate');
-  raft.votes = [{ voter: raft.id, granted: true }];
+  raft.election.votes = [{ voter: raft.id, granted: true }];
   const { lastIndex, lastTerm } = raft.log;
   for (const to of otherVoters(raft)) {
     send(raft, { type: 'preVoteRequest', from: raft.id, to, term: raft.term + 1, lastIndex, lastTerm });
@@ -94,7 +94,7 @@ function preCampaign(raft: Raft): void {
 function campaign(raft: Raft, force: boolean): void {
   raft.term += 1;
   raft.votedFor = raft.id;
-  raft.votes = [];
+  raft.election.votes = [];
   setLeader(raft, null);
   setRole(raft, 'candidate');
   resetElectionTimer(raft);
@@ -117,21 +117,22 @@ export function forceCampaign(raft: Raft): void {
 
 /** Called when the driver reports a completed write. Counts a candidate's own vote once that vote is durable. */
 export function countOwnVote(raft: Raft): void {
-  if (raft.role !== 'candidate' || raft.votes.some(({ voter }) => voter === raft.id)) return;
+  if (raft.role !== 'candidate' || raft.election.votes.some(({ voter }) => voter === raft.id)) return;
   const voteIsWritten =
-    raft.writtenHardState.term === raft.term && raft.writtenHardState.votedFor === raft.votedFor;
-  if (voteIsWritten && raft.durableSequence >= raft.termSequence) countVote(raft, raft.id, true);
+    raft.disk.writtenHardState.term === raft.term && raft.disk.writtenHardState.votedFor === raft.votedFor;
+  if (voteIsWritten && raft.disk.durableSequence >= raft.disk.termSequence) countVote(raft, raft.id, true);
 }
 
 function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
-  raft.votes = raft.rules.recordVote(raft.votes, { voter, granted });
+  raft.election.votes = raft.rules.recordVote(raft.election.votes, { voter, granted });
   const { configuration } = configurationInForce(raft);
-  if (raft.rules.isElected(configuration, raft.votes)) {
+  if (raft.rules.isElected(configuration, raft.election.votes)) {
     if (raft.role === 'preCandidate') campaign(raft, false);
     else becomeLeader(raft);
     return;
   }
-  const isOpen = (id: MemberId): boolean => !raft.votes.some((vote) => vote.voter === id && !vote.granted);
+  const isOpen = (id: MemberId): boolean =>
+    !raft.election.votes.some((vote) => vote.voter === id && !vote.granted);
   if (!isQuorum(electorates(configuration), isOpen)) becomeFollower(raft, raft.term, null);
 }
 
@@ -143,7 +144,9 @@ const TURN_HEARTBEATS = 2;
 /** On a slow network, a turn lasts longer than a round trip. The shortest election timeout lasts eight. */
 const TURNS_PER_TIMEOUT = 5;
 
-function turnTicks({ options, timeoutTicks: [shortest] }: Raft): number {
+function turnTicks(raft: Raft): number {
+  const { options } = raft;
+  const [shortest] = raft.election.timeoutRange;
   const isSlow = shortest > options.electionTimeoutTicks[0];
   return Math.max(
     TURN_HEARTBEATS * options.heartbeatTicks,
@@ -153,14 +156,14 @@ function turnTicks({ options, timeoutTicks: [shortest] }: Raft): number {
 
 /** Stops being loyal to a leader that has left. The election itself is the usual one, with its pre-vote. */
 export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
-  if (raft.leadership !== null || raft.parent !== null) return;
+  if (raft.leadership !== null || raft.observers.parent !== null) return;
   if (raft.leader !== null && raft.leader !== gone) return;
   setLeader(raft, null);
   const order = voters(configurationInForce(raft).configuration).filter((id) => id !== gone);
   const turn = order.includes(raft.id) ? order.indexOf(raft.id) : order.length;
-  raft.hurry = {
+  raft.election.early = {
     term: raft.term,
-    untilTick: raft.ticks + raft.timeoutTicks[0],
+    untilTick: raft.ticks + raft.election.timeoutRange[0],
     askAtTick: raft.ticks + turn * turnTicks(raft),
   };
   campaignEarly(raft);
@@ -168,21 +171,22 @@ export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
 
 /** Asks once a tick, because a voter stays loyal until the hint has reached it, too. */
 function campaignEarly(raft: Raft): void {
-  const { hurry, ticks } = raft;
-  if (hurry === null) return;
-  if (raft.leader !== null || raft.term !== hurry.term || ticks > hurry.untilTick) raft.hurry = null;
-  else if (ticks >= hurry.askAtTick && raft.role !== 'candidate' && mayCampaign(raft) && !isAlone(raft)) {
-    hurry.askAtTick = ticks + 1;
+  const { ticks } = raft;
+  const { early } = raft.election;
+  if (early === null) return;
+  if (raft.leader !== null || raft.term !== early.term || ticks > early.untilTick) raft.election.early = null;
+  else if (ticks >= early.askAtTick && raft.role !== 'candidate' && mayCampaign(raft) && !isAlone(raft)) {
+    early.askAtTick = ticks + 1;
     preCampaign(raft);
   }
 }
 
 /** A candidate that can win gets time for it. One that cannot has used its turn. */
 function passTurn(raft: Raft, canWin: boolean): void {
-  if (raft.hurry === null) return;
-  if (canWin) raft.hurry.askAtTick = raft.ticks + turnTicks(raft);
+  if (raft.election.early === null) return;
+  if (canWin) raft.election.early.askAtTick = raft.ticks + turnTicks(raft);
   else if (raft.role === 'follower') {
-    raft.hurry.askAtTick = Math.min(raft.hurry.askAtTick, raft.ticks + 1);
+    raft.election.early.askAtTick = Math.min(raft.election.early.askAtTick, raft.ticks + 1);
   }
 }
 
@@ -190,9 +194,10 @@ function passTurn(raft: Raft, canWin: boolean): void {
 
 function followsRecentLeader(raft: Raft): boolean {
   if (raft.leadership !== null) return true;
-  const [minTimeoutTicks] = raft.timeoutTicks;
+  const [minTimeoutTicks] = raft.election.timeoutRange;
   return (
-    raft.leader !== null && raft.rules.hasRecentLeader(raft.ticks - raft.leaderHeardAtTick, minTimeoutTicks)
+    raft.leader !== null &&
+    raft.rules.hasRecentLeader(raft.ticks - raft.election.leaderHeardAtTick, minTimeoutTicks)
   );
 }
 

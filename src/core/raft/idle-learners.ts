@@ -31,9 +31,10 @@ export function isHeldBack(
 ): boolean {
   const place = placeInCrowd(configuration, id);
   if (place === null || progress.state !== 'replicate' || !progress.isCaughtUp) return false;
-  const { ticks, log, options, isDiskShort } = raft;
+  const { ticks, log, options } = raft;
+  const isDiskShort = raft.disk.isShort;
   // An app's learners connect to the voters, so they learn of new ones at once.
-  if (options.isPlacedByDriver && configuration.outgoing !== null) return false;
+  if (options.driverPlacesVotes && configuration.outgoing !== null) return false;
   const waiting = log.lastIndex - progress.nextIndex + 1;
   if (waiting === 0 || waiting > (isDiskShort ? 0 : mostHeldBack(options))) return false;
   const isUsed = progress.askedAtTick !== null && ticks - progress.askedAtTick < USED_MS / options.tickMs;

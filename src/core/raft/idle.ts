@@ -25,9 +25,10 @@ export function heartbeatTicks(raft: Raft, leadership: Leadership): number {
 export function uneventfulTicks(raft: Raft): number {
   const { requests, reads, transfer, leadership } = raft;
   // A batch of reads can outlive its requests, which time out. A later tick removes it.
-  if (requests.size > 0 || reads.underWay !== null || transfer !== null) return 0;
+  if (requests.size > 0 || reads.inFlight !== null || transfer !== null) return 0;
   if (haveChildrenToWait(raft)) return 0;
-  if (raft.parent !== null) return ownKind(raft) === null ? ticksToAsk(raft, raft.parent) : 0;
+  if (raft.observers.parent !== null)
+    return ownKind(raft) === null ? ticksToAsk(raft, raft.observers.parent) : 0;
   if (leadership === null) return ticksToElection(raft);
   const count = idleHeartbeatTicks(raft.options) - raft.heartbeatElapsedTicks - 1;
   return isIdle(raft, leadership, count) ? Math.max(0, count) : 0;
@@ -35,14 +36,16 @@ export function uneventfulTicks(raft: Raft): number {
 
 function ticksToElection(raft: Raft): number {
   if (raft.role !== 'follower' || raft.leader === null || ownKind(raft) === null) return 0;
-  return Math.max(0, patienceTicks(raft) - raft.electionElapsedTicks - 1);
+  return Math.max(0, patienceTicks(raft) - raft.election.elapsedTicks - 1);
 }
 
 /** An observer asks its parent again from time to time, and gives up one that is silent. */
-function ticksToAsk({ ticks, commitIndex, options, timeoutTicks }: Raft, parent: Parent): number {
+function ticksToAsk(raft: Raft, parent: Parent): number {
+  const { ticks, commitIndex, options } = raft;
+  const { timeoutRange } = raft.election;
   if (parent.neededIndex > commitIndex) return 0;
   const toAsk = parent.askedAtTick + options.joinTicks - ticks - 1;
-  return Math.max(0, Math.min(toAsk, parent.heardAtTick + timeoutTicks[1] - ticks));
+  return Math.max(0, Math.min(toAsk, parent.heardAtTick + timeoutRange[1] - ticks));
 }
 
 /**
@@ -54,7 +57,7 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
   const { index, configuration } = configurationInForce(raft);
   if (configuration.outgoing !== null || index > raft.commitIndex) return false;
   if (leadership.confirmedRound < leadership.readRound) return false;
-  const oldestTick = raft.ticks + ahead - raft.timeoutTicks[0] / 2;
+  const oldestTick = raft.ticks + ahead - raft.election.timeoutRange[0] / 2;
   const areAtRest = allMembers(configuration).every(({ id }) => {
     if (id === raft.id) return true;
     const progress = leadership.progress.get(id);

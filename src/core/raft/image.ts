@@ -1,32 +1,89 @@
-import { IntegerMap } from '../integer-map.ts';
 import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
+import { IntegerMap } from '../integer-map.ts';
 import { RaftLog } from './log.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';
 
+type Fields = Record<string, unknown>;
+
 /**
  * The whole state of a `Raft` between two steps, as plain data. What `step` changes is copied, the rest is shared.
+ * Recordings contain images, so the names of an image's fields never change.
  */
-export type RaftImage = Omit<Raft, 'rules' | 'log'> & { readonly log: ReturnType<RaftLog['image']> };
+export type RaftImage = Readonly<Fields> & { readonly log: ReturnType<RaftLog['image']> };
+
+/** Each pair is the path of a field in an image, and its path in a `Raft`. All other fields have the same path in both. */
+const PATHS = [
+  ['incoming.parts', 'incoming.chunks'],
+  ['reads.underWay', 'reads.inFlight'],
+  ['options.pieceBytes', 'options.chunkBytes'],
+  ['options.isPlacedByDriver', 'options.driverPlacesVotes'],
+  ['options.commitsOnAnswers', 'options.commitsOnResponses'],
+  ['levels', 'versions.history'],
+  ['memberLevels', 'versions.ofMembers'],
+  ['suppliers', 'observers.suppliers'],
+  ['parent', 'observers.parent'],
+  ['children', 'observers.children'],
+  ['votes', 'election.votes'],
+  ['hurry', 'election.early'],
+  ['timeoutTicks', 'election.timeoutRange'],
+  ['electionElapsedTicks', 'election.elapsedTicks'],
+  ['electionTimeoutTicks', 'election.timeoutTicks'],
+  ['leaderHeardAtTick', 'election.leaderHeardAtTick'],
+  ['removed', 'membership.isRemoved'],
+  ['joinRefusal', 'membership.joinRejection'],
+  ['linked', 'membership.linked'],
+  ['deliveredIndex', 'delivered.index'],
+  ['deliveredBytes', 'delivered.bytes'],
+  ['deliveredTimeMs', 'delivered.timeMs'],
+  ['snapshotUnderWay', 'snapshots.inFlight'],
+  ['isSnapshotWanted', 'snapshots.isWanted'],
+  ['failedSnapshotIndex', 'snapshots.failedIndex'],
+  ['incoming', 'snapshots.incoming'],
+  ['isDiskShort', 'disk.isShort'],
+  ['durableIndex', 'disk.durableIndex'],
+  ['lastSequence', 'disk.lastSequence'],
+  ['durableSequence', 'disk.durableSequence'],
+  ['termSequence', 'disk.termSequence'],
+  ['snapshotSequence', 'disk.snapshotSequence'],
+  ['writes', 'disk.writes'],
+  ['writtenHardState', 'disk.writtenHardState'],
+  ['unwrittenFrom', 'unwritten.from'],
+  ['unwrittenSnapshot', 'unwritten.snapshot'],
+  ['compactTo', 'unwritten.compactTo'],
+  ['removeFrom', 'unwritten.removeFrom'],
+] as const;
+
+/** The objects that group the fields of a `Raft`. An image has none of them. */
+const GROUPS = [
+  'versions',
+  'observers',
+  'election',
+  'membership',
+  'delivered',
+  'snapshots',
+  'disk',
+  'unwritten',
+];
 
 export function raftImage(raft: Raft): RaftImage {
   return { ...imageWithoutLog(raft), log: raft.log.image() };
 }
 
-export function imageWithoutLog(raft: Raft): Omit<RaftImage, 'log'> {
-  const plain: Partial<Raft> = { ...raft };
-  Reflect.deleteProperty(plain, 'rules');
-  Reflect.deleteProperty(plain, 'log');
-  return copied(plain) as Omit<RaftImage, 'log'>;
+export function imageWithoutLog(raft: Raft): Fields {
+  const image = copied({ ...raft, rules: null, log: null }) as Fields;
+  for (const [inImage, inRaft] of PATHS.toReversed()) move(image, inRaft, inImage);
+  for (const name of ['rules', 'log', ...GROUPS]) Reflect.deleteProperty(image, name);
+  return image;
 }
 
-/** What images of earlier releases lack. */
-const missing = ({ electionTimeoutTicks }: Raft['options']): Partial<RaftImage> => ({
+/** The fields that images of earlier releases lack. */
+const missing = ({ electionTimeoutTicks }: Raft['options']): Fields => ({
   levels: [],
-  memberLevels: new Map<never, never>(),
-  suppliers: new Set<never>(),
+  memberLevels: new Map(),
+  suppliers: new Set(),
   parent: null,
-  children: new Map<never, never>(),
+  children: new Map(),
   failedSnapshotIndex: 0,
   snapshotSequence: 0,
   hurry: null,
@@ -41,16 +98,32 @@ const missingOfLeader = (): Partial<Leadership> => ({
 
 /** Creates a `Raft` that continues from the image. */
 export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
-  const image = copied(rest) as typeof rest;
-  const options = { level: FIRST_CLUSTER_VERSION, ...image.options };
+  const fields = { ...missing(rest['options'] as Raft['options']), ...(copied(rest) as Fields) };
+  for (const group of GROUPS) fields[group] = {};
+  for (const [inImage, inRaft] of PATHS) move(fields, inImage, inRaft);
+  const raft = fields as unknown as Raft;
+  const { level = FIRST_CLUSTER_VERSION }: Partial<Raft['options']> = raft.options;
   return {
-    ...missing(options),
-    ...image,
-    leadership: image.leadership && { ...missingOfLeader(), ...image.leadership },
-    options,
+    ...raft,
+    leadership: raft.leadership && { ...missingOfLeader(), ...raft.leadership },
+    options: { ...raft.options, level },
     rules,
     log: new RaftLog(log.entries, log.base, rules.uncompressedLength),
   };
+}
+
+/** Moves a field to another path, unless it is absent. A path has one name or two. */
+function move(root: Fields, from: string, to: string): void {
+  const [source, oldName] = placeOf(root, from);
+  const [target, newName] = placeOf(root, to);
+  if (source === null || target === null || !(oldName in source)) return;
+  target[newName] = source[oldName];
+  Reflect.deleteProperty(source, oldName);
+}
+
+function placeOf(root: Fields, path: string): [owner: Fields | null, name: string] {
+  const [first = '', second] = path.split('.');
+  return second === undefined ? [root, first] : [root[first] as Fields | null, second];
 }
 
 /** Shares bytes, because they never change in place. */

@@ -189,7 +189,7 @@ export interface RaftOptions {
    * A larger snapshot is in the storage alone, in pieces of about this size. Absent: the storage has no pieces, so all
    * snapshots stay in memory.
    */
-  readonly pieceBytes?: number;
+  readonly chunkBytes?: number;
   /** The log packs its applied entries at once, in runs of so many. Absent: it packs only thousands of old ones. */
   readonly runEntries?: number;
   /** Entries that stay behind a snapshot, for followers that lag a little. */
@@ -201,9 +201,9 @@ export interface RaftOptions {
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/0029). */
   readonly targetVoters: number;
   /** The leader moves votes only on request, because its driver places them (`placement.ts`). */
-  readonly isPlacedByDriver?: true;
+  readonly driverPlacesVotes?: true;
   /** A follower takes the answer to its command as the news that the entry is committed (docs/decisions/0050). */
-  readonly commitsOnAnswers?: true;
+  readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */

@@ -37,12 +37,12 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
   }
   const next = applyChanges(configuration, changes, raft.options.memberNames);
   if (!next.ok) return next;
-  const isDirect = raft.options.isPlacedByDriver === true && voters(configuration).length === 1;
+  const isDirect = raft.options.driverPlacesVotes === true && voters(configuration).length === 1;
   if (!isDirect || next.configuration.outgoing === null)
     return { ok: true, index: appendConfiguration(raft, next.configuration) };
   // A sole voter is the whole old majority. Once its disk has the new configuration, the old one can elect no leader
   // without it. So it needs no joint configuration, but must send nothing before that write (docs/decisions/0056).
-  raft.termSequence = raft.lastSequence + 1;
+  raft.disk.termSequence = raft.disk.lastSequence + 1;
   return { ok: true, index: appendConfiguration(raft, leaveJoint(next.configuration)) };
 }
 
@@ -84,8 +84,8 @@ export function maintainConfiguration(raft: Raft, leadership: Leadership): void 
  * asks the servers that it can now reach.
  */
 export function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
-  const reached = linked.filter((id) => !raft.linked.includes(id));
-  raft.linked = linked;
+  const reached = linked.filter((id) => !raft.membership.linked.includes(id));
+  raft.membership.linked = linked;
   if (raft.leadership !== null) {
     for (const id of reached) callAgain(raft.leadership, id);
     broadcastHeartbeat(raft, raft.leadership);
@@ -100,16 +100,16 @@ function callAgain({ progress }: Leadership, id: MemberId): void {
 
 /** A server outside the configuration keeps asking every server that it can reach to have it added. */
 export function repeatJoinRequest(raft: Raft): void {
-  if (wantsToJoin(raft) && raft.ticks % raft.options.joinTicks === 0) askToJoin(raft, raft.linked);
+  if (wantsToJoin(raft) && raft.ticks % raft.options.joinTicks === 0) askToJoin(raft, raft.membership.linked);
 }
 
 export function wantsToJoin(raft: Raft): boolean {
-  if (raft.parent !== null) return false; // its parent speaks for it
+  if (raft.observers.parent !== null) return false; // its parent speaks for it
   const kind = ownKind(raft);
   // A learner without a leader may have been added by an entry that was never committed, so it asks again.
   // So does an app's voter: it may have been removed, and all voters that it knows may be gone.
-  const asksAgain = kind === 'learner' || raft.options.isPlacedByDriver === true;
-  return !raft.removed && (kind === null || (asksAgain && raft.leader === null));
+  const asksAgain = kind === 'learner' || raft.options.driverPlacesVotes === true;
+  return !raft.membership.isRemoved && (kind === null || (asksAgain && raft.leader === null));
 }
 
 function askToJoin(raft: Raft, whom: readonly MemberId[]): void {
@@ -123,7 +123,7 @@ function askToJoin(raft: Raft, whom: readonly MemberId[]): void {
 export function sendJoinRequest(raft: Raft, to: MemberId): void {
   const { id: from, term, commitIndex } = raft;
   const memberAt = knownMembership(raft);
-  const wish = memberAt === 0 && raft.suppliers.has(to) ? { after: commitIndex } : {};
+  const wish = memberAt === 0 && raft.observers.suppliers.has(to) ? { after: commitIndex } : {};
   send(raft, { type: 'joinRequest', from, to, term, joiner: from, memberAt, ...wish });
 }
 
@@ -136,7 +136,7 @@ function knownMembership(raft: Raft): number {
 /** Drops a request that cannot be met now, because the joiner repeats it until it is a member. */
 export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
   const { from, joiner, memberAt, after } = message;
-  const isChild = raft.children.has(from);
+  const isChild = raft.observers.children.has(from);
   const isProposed = mayPropose(raft, from);
   if (after !== undefined && from === joiner) hearObserver(raft, from, after);
   if (!isProposed) return;
@@ -152,7 +152,7 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
       admit(raft, raft.leadership, configuration, joiner);
   } else if (raft.leader !== null && (from === joiner || isChild)) {
     const envelope = { from: raft.id, to: raft.leader, term: raft.term };
-    const known = after !== undefined && raft.suppliers.has(raft.leader) ? { after } : {};
+    const known = after !== undefined && raft.observers.suppliers.has(raft.leader) ? { after } : {};
     send(raft, { type: 'joinRequest', ...envelope, joiner, memberAt, ...known });
   }
 }
@@ -191,12 +191,14 @@ export function handleJoinRejection(
   raft: Raft,
   { outcome, reason }: { outcome: string; reason: string },
 ): void {
-  if (outcome === 'failed' && wantsToJoin(raft)) raft.joinRefusal = { reason, atTick: raft.ticks };
+  if (outcome === 'failed' && wantsToJoin(raft))
+    raft.membership.joinRejection = { reason, atTick: raft.ticks };
 }
 
 /** Why the leader does not add this server. Null: it has not refused it lately. */
 export function joinRejection(raft: Raft): string | null {
-  const { joinRefusal: rejection, options, ticks } = raft;
+  const { options, ticks } = raft;
+  const rejection = raft.membership.joinRejection;
   if (rejection === null || !wantsToJoin(raft)) return null;
   return ticks - rejection.atTick <= REJECTION_EXPIRY_REQUESTS * options.joinTicks ? rejection.reason : null;
 }
@@ -240,7 +242,7 @@ export function onConfigurationCommitted(raft: Raft, index: number): void {
   const stepsDown = leadership !== null && !isVoter(current, raft.id);
   // Until another leader is elected, no other server can tell the members that this entry is committed.
   if (stepsDown) tellCommitIndexToAll(raft, leadership);
-  if (stepsDown && raft.options.isPlacedByDriver) startElection(raft, leadership, current);
+  if (stepsDown && raft.options.driverPlacesVotes) startElection(raft, leadership, current);
   if (findMember(current, raft.id) === null && findMember(previous, raft.id) !== null)
     leaveCluster(raft, index);
   else if (stepsDown) becomeFollower(raft, raft.term, null);
@@ -262,7 +264,7 @@ function leaveCluster(raft: Raft, index: number): void {
 function becomeRemoved(raft: Raft): void {
   leaveParent(raft);
   becomeFollower(raft, raft.term, null);
-  raft.removed = true;
+  raft.membership.isRemoved = true;
   trace(raft, { kind: 'removed', term: raft.term });
 }
 
@@ -287,5 +289,5 @@ export function handleRemovedNotice(raft: Raft, { configurationIndex, term }: Re
   const { index } = configurationInForce(raft);
   const isOvertaken = configurationIndex < index && term <= (raft.log.termAt(index) ?? 0);
   const isOld = configurationIndex < configurationUpTo(raft, raft.commitIndex).index;
-  if (!raft.removed && !isOld && !isOvertaken) becomeRemoved(raft);
+  if (!raft.membership.isRemoved && !isOld && !isOvertaken) becomeRemoved(raft);
 }

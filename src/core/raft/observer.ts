@@ -34,8 +34,8 @@ export function handleSupply(raft: Raft, message: AppendRequest | SnapshotReques
 
 function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, route: Route): boolean {
   const { from } = message;
-  const isFree = raft.parent === null && raft.leader === null && wantsToJoin(raft);
-  if (raft.parent?.id !== from && !isFree) {
+  const isFree = raft.observers.parent === null && raft.leader === null && wantsToJoin(raft);
+  if (raft.observers.parent?.id !== from && !isFree) {
     decline(raft, from);
     return false;
   }
@@ -45,9 +45,16 @@ function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, rout
     return false;
   }
   const { ticks } = raft;
-  raft.parent ??= { id: from, route, heardAtTick: ticks, askedAtTick: ticks, neededIndex: 0, askedIndex: 0 };
-  raft.parent.route = route;
-  raft.parent.heardAtTick = ticks;
+  raft.observers.parent ??= {
+    id: from,
+    route,
+    heardAtTick: ticks,
+    askedAtTick: ticks,
+    neededIndex: 0,
+    askedIndex: 0,
+  };
+  raft.observers.parent.route = route;
+  raft.observers.parent.heardAtTick = ticks;
   becomeFollower(raft, Math.max(raft.term, electedTerm(message, route)), route.leader === null ? null : from);
   resetElectionTimer(raft);
   return true;
@@ -84,9 +91,10 @@ function takeCommitted(raft: Raft, message: AppendRequest): void {
 
 /** Asks the parent again from time to time, so that both know of each other. Gives up a parent that is silent. */
 export function tickObserver(raft: Raft): void {
-  const { parent, ticks, options } = raft;
+  const { ticks, options } = raft;
+  const { parent } = raft.observers;
   if (parent === null) return;
-  if (ticks - parent.heardAtTick > raft.timeoutTicks[1]) {
+  if (ticks - parent.heardAtTick > raft.election.timeoutRange[1]) {
     leaveParent(raft);
     return;
   }
@@ -96,7 +104,8 @@ export function tickObserver(raft: Raft): void {
 
 /** Asks at once for an entry that a client waits for. Runs at the end of each turn. */
 export function askForNeeded(raft: Raft): void {
-  const { parent, commitIndex } = raft;
+  const { commitIndex } = raft;
+  const { parent } = raft.observers;
   if (parent !== null && parent.neededIndex > Math.max(commitIndex, parent.askedIndex)) ask(raft, parent);
 }
 

@@ -25,7 +25,7 @@ export function sendOffers(raft: Raft, leadership: Leadership): void {
   if (leadership.unoffered.size === 0) return;
   const { id: from, term, commitIndex, rules } = raft;
   const { index: configurationIndex, configuration } = configurationInForce(raft);
-  const stored = rules.offeredIndex(raft.durableIndex, raft.log.lastIndex);
+  const stored = rules.offeredIndex(raft.disk.durableIndex, raft.log.lastIndex);
   for (const [to, planned] of leadership.unoffered) {
     const later = planned.filter(({ index }) => index > stored);
     if (later.length === 0) leadership.unoffered.delete(to);
@@ -48,7 +48,7 @@ export function handleCommitOffer(raft: Raft, { from, term, storedIndex, placeme
   raft.offer = { term, storedIndex: Math.max(earlier, storedIndex) };
   for (const { request, attempt, index } of placements) {
     const isWaiting = raft.requests.get(request)?.operation.kind === 'command';
-    if (isWaiting && index > raft.deliveredIndex) waitFor(raft, index, { node: raft.id, request, attempt });
+    if (isWaiting && index > raft.delivered.index) waitFor(raft, index, { node: raft.id, request, attempt });
   }
 }
 
@@ -60,7 +60,7 @@ export function commitOffered(raft: Raft): void {
     raft.offer = null;
     return;
   }
-  const both = rules.storedByBoth(offer.storedIndex, raft.durableIndex, log.lastIndex);
+  const both = rules.storedByBoth(offer.storedIndex, raft.disk.durableIndex, log.lastIndex);
   // An entry of the current term is the leader's, and so are all before it (Log Matching).
   if (rules.mayCommit(both, log.termAt(both), raft.commitIndex, raft.term)) raft.commitIndex = both;
 }

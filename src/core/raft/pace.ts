@@ -36,8 +36,8 @@ export function timeoutsFor(
 /** The running timeout moves with its range. */
 export function handleRoundTrip(raft: Raft, roundTripMs: number): void {
   const range = timeoutsFor(raft.options, roundTripMs);
-  raft.electionTimeoutTicks += range[0] - raft.timeoutTicks[0];
-  raft.timeoutTicks = range;
+  raft.election.timeoutTicks += range[0] - raft.election.timeoutRange[0];
+  raft.election.timeoutRange = range;
 }
 
 export function idleHeartbeatTicks({
@@ -63,7 +63,7 @@ export function quietTicks(
   id: MemberId,
   progress: Progress,
 ): number {
-  if (isAway(raft, configuration, id, progress)) return raft.timeoutTicks[0];
+  if (isAway(raft, configuration, id, progress)) return raft.election.timeoutRange[0];
   return crowdTicks(raft, configuration, id);
 }
 
@@ -85,5 +85,5 @@ export function headStartTicks({ options }: Raft, configuration: Configuration, 
 export function patienceTicks(raft: Raft): number {
   const { configuration } = configurationInForce(raft);
   const isOneOfMany = placeInCrowd(configuration, raft.id) !== null;
-  return isOneOfMany ? LEARNER_TIMEOUT_FACTOR * raft.electionTimeoutTicks : raft.electionTimeoutTicks;
+  return isOneOfMany ? LEARNER_TIMEOUT_FACTOR * raft.election.timeoutTicks : raft.election.timeoutTicks;
 }

@@ -80,7 +80,7 @@ function handleInput(raft: Raft, input: Input): void {
       handleApplied(raft, input.index, input.answers);
       return;
     case 'disk':
-      raft.isDiskShort = input.isShort;
+      raft.disk.isShort = input.isShort;
       return;
     case 'snapshotTaken':
       snapshots.handleSnapshotTaken(raft, input.index, input.data);
@@ -98,7 +98,7 @@ function handleInput(raft: Raft, input: Input): void {
       receiver.handleStateLoaded(raft, input.metadata, input.level);
       return;
     case 'compact':
-      raft.isSnapshotWanted = true;
+      raft.snapshots.isWanted = true;
       return;
     case 'request':
       requests.handleRequest(raft, input.request, input.operation);
@@ -256,14 +256,14 @@ function tellOlderSender(raft: Raft, message: TermMessage): void {
 }
 
 function handlePersisted(raft: Raft, sequence: number): void {
-  raft.durableSequence = Math.max(raft.durableSequence, sequence);
+  raft.disk.durableSequence = Math.max(raft.disk.durableSequence, sequence);
   let completed = 0;
-  for (const write of raft.writes) {
+  for (const write of raft.disk.writes) {
     if (write.sequence > sequence) break;
-    raft.durableIndex = Math.max(raft.durableIndex, write.lastIndex);
+    raft.disk.durableIndex = Math.max(raft.disk.durableIndex, write.lastIndex);
     completed += 1;
   }
-  raft.writes.splice(0, completed);
+  raft.disk.writes.splice(0, completed);
   election.countOwnVote(raft);
 }
 
@@ -277,7 +277,7 @@ function handleApplied(raft: Raft, index: number, responses: readonly CommandRes
 function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   replication.advanceCommit(raft, leadership);
   // While the configuration is joint, the next departure may cost the quorum. So it does not wait for a tick.
-  if (raft.options.isPlacedByDriver && configurationInForce(raft).configuration.outgoing !== null)
+  if (raft.options.driverPlacesVotes && configurationInForce(raft).configuration.outgoing !== null)
     membership.maintainConfiguration(raft, leadership);
   reads.confirmReadRound(raft, leadership);
   reads.startReadRound(raft, leadership);
@@ -290,48 +290,49 @@ function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
 
 /** Puts everything that no `persist` effect has carried yet into one. */
 function emitWrites(raft: Raft): void {
-  const { term, votedFor, commitIndex, writtenHardState } = raft;
+  const { term, votedFor, commitIndex } = raft;
+  const { writtenHardState } = raft.disk;
   const isNewVote = term !== writtenHardState.term || votedFor !== writtenHardState.votedFor;
   // A new commit index alone is not worth a write: it travels with the next one, or the driver stores it once the node
   // is idle. The exception is a server that it removes from the cluster, which must know that after a restart.
-  const isRemoval = raft.removed && commitIndex > writtenHardState.commitIndex;
-  const hasEntries = raft.unwrittenFrom <= raft.log.lastIndex;
-  const isIdle = !hasEntries && raft.removeFrom === null && !raft.unwrittenSnapshot;
+  const isRemoval = raft.membership.isRemoved && commitIndex > writtenHardState.commitIndex;
+  const hasEntries = raft.unwritten.from <= raft.log.lastIndex;
+  const isIdle = !hasEntries && raft.unwritten.removeFrom === null && !raft.unwritten.snapshot;
   if (isIdle && !isNewVote && !isRemoval) return;
-  raft.lastSequence += 1;
-  if (isNewVote) raft.termSequence = raft.lastSequence;
+  raft.disk.lastSequence += 1;
+  if (isNewVote) raft.disk.termSequence = raft.disk.lastSequence;
   const isNewHardState = isNewVote || commitIndex !== writtenHardState.commitIndex;
   const hardState = isNewHardState ? { term, votedFor, commitIndex } : null;
-  if (hardState !== null) raft.writtenHardState = hardState;
-  const inTransfer = raft.unwrittenSnapshot ? snapshotsInTransfer(raft) : [];
+  if (hardState !== null) raft.disk.writtenHardState = hardState;
+  const inTransfer = raft.unwritten.snapshot ? snapshotsInTransfer(raft) : [];
   raft.effects.push({
     type: 'persist',
-    sequence: raft.lastSequence,
+    sequence: raft.disk.lastSequence,
     hardState,
-    snapshot: raft.unwrittenSnapshot ? raft.snapshot : null,
+    snapshot: raft.unwritten.snapshot ? raft.snapshot : null,
     ...(inTransfer.length > 0 && { inTransfer }),
-    compactTo: raft.compactTo,
-    truncateFrom: raft.removeFrom,
-    entries: hasEntries ? raft.log.range(raft.unwrittenFrom, raft.log.lastIndex) : [],
+    compactTo: raft.unwritten.compactTo,
+    truncateFrom: raft.unwritten.removeFrom,
+    entries: hasEntries ? raft.log.range(raft.unwritten.from, raft.log.lastIndex) : [],
   });
-  raft.writes.push({ sequence: raft.lastSequence, lastIndex: raft.log.lastIndex });
-  raft.unwrittenFrom = raft.log.lastIndex + 1;
-  if (raft.unwrittenSnapshot) raft.snapshotSequence = raft.lastSequence;
-  raft.unwrittenSnapshot = false;
-  raft.compactTo = null;
-  raft.removeFrom = null;
+  raft.disk.writes.push({ sequence: raft.disk.lastSequence, lastIndex: raft.log.lastIndex });
+  raft.unwritten.from = raft.log.lastIndex + 1;
+  if (raft.unwritten.snapshot) raft.disk.snapshotSequence = raft.disk.lastSequence;
+  raft.unwritten.snapshot = false;
+  raft.unwritten.compactTo = null;
+  raft.unwritten.removeFrom = null;
 }
 
 /** Hands newly committed entries to the state machine. Settles waiters that need no answer from it. */
 function emitCommitted(raft: Raft): void {
-  if (raft.deliveredIndex >= raft.commitIndex) return;
-  const entries = raft.log.range(raft.deliveredIndex + 1, raft.commitIndex);
+  if (raft.delivered.index >= raft.commitIndex) return;
+  const entries = raft.log.range(raft.delivered.index + 1, raft.commitIndex);
   const wanted: number[] = [];
-  raft.deliveredIndex = raft.commitIndex;
+  raft.delivered.index = raft.commitIndex;
   for (const entry of entries) {
     const { index, term, payload } = entry;
-    raft.deliveredBytes += entryBytes(entry);
-    if (payload.kind === 'command') raft.deliveredTimeMs = payload.timeMs;
+    raft.delivered.bytes += entryBytes(entry);
+    if (payload.kind === 'command') raft.delivered.timeMs = payload.timeMs;
     if (payload.kind === 'configuration') membership.onConfigurationCommitted(raft, index);
     if (!raft.waiters.has(index)) continue;
     if (payload.kind === 'command') wanted.push(index);
@@ -343,8 +344,9 @@ function emitCommitted(raft: Raft): void {
 function emitSends(raft: Raft): void {
   for (const { message, partBytes } of raft.outbox) {
     const needed = partBytes === null ? raft.rules.durableBefore(message) : 'term';
-    const sequence = needed === 'log' ? raft.lastSequence : needed === 'term' ? raft.termSequence : 0;
-    const awaits = sequence > raft.durableSequence ? sequence : 0;
+    const sequence =
+      needed === 'log' ? raft.disk.lastSequence : needed === 'term' ? raft.disk.termSequence : 0;
+    const awaits = sequence > raft.disk.durableSequence ? sequence : 0;
     if (partBytes === null) raft.effects.push({ type: 'send', message, awaits });
     else raft.effects.push({ type: 'sendPart', message, bytes: partBytes, awaits });
   }

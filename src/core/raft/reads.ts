@@ -28,16 +28,16 @@ import {
 /** Sends the next batch if none is in flight. Asks again for a batch whose question was lost. */
 export function routeReads(raft: Raft): void {
   const { reads, leader } = raft;
-  const { underWay } = reads;
-  if (underWay !== null && isLost(raft, underWay.askedOf, underWay.atTick)) requeue(raft);
+  const { inFlight } = reads;
+  if (inFlight !== null && isLost(raft, inFlight.askedOf, inFlight.atTick)) requeue(raft);
   reads.waiting = stillPending(raft, reads.waiting);
-  if (reads.underWay !== null || reads.waiting.length === 0) return;
+  if (reads.inFlight !== null || reads.waiting.length === 0) return;
   if (leader === null || reads.notBeforeTick > raft.ticks) return;
   const requests = reads.waiting.filter((request) => isPending(raft, request));
   reads.waiting = [];
   const batch = requests.at(-1);
   if (batch === undefined) return;
-  reads.underWay = { batch, requests, askedOf: leader, atTick: raft.ticks };
+  reads.inFlight = { batch, requests, askedOf: leader, atTick: raft.ticks };
   for (const request of requests) markAsked(raft, request);
   if (raft.leadership !== null) raft.rules.readsThatWait(raft.leadership).set(raft.id, batch);
   else send(raft, { type: 'readIndexRequest', from: raft.id, to: leader, term: raft.term, batch });
@@ -61,7 +61,7 @@ function markAsked(raft: Raft, request: RequestId): void {
 function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
   if (raft.leader === null) return false;
   if (askedOf !== raft.leader) return true;
-  const isSilent = raft.ticks - atTick >= raft.timeoutTicks[0];
+  const isSilent = raft.ticks - atTick >= raft.election.timeoutRange[0];
   if (askedOf === raft.id) return raft.leadership !== null && !isKnownTo(raft.leadership, raft);
   return isSilent;
 }
@@ -71,20 +71,20 @@ function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
  * `Leadership`, which does not.
  */
 function isKnownTo({ waitingReads, roundReads, heldReads }: Leadership, { id, reads }: Raft): boolean {
-  const batch = reads.underWay?.batch;
+  const batch = reads.inFlight?.batch;
   return waitingReads.get(id) === batch || roundReads.get(id) === batch || heldReads.get(id)?.batch === batch;
 }
 
 function requeue(raft: Raft): void {
   const { reads } = raft;
-  if (reads.underWay === null) return;
-  reads.waiting = [...reads.underWay.requests, ...reads.waiting];
-  reads.underWay = null;
+  if (reads.inFlight === null) return;
+  reads.waiting = [...reads.inFlight.requests, ...reads.waiting];
+  reads.inFlight = null;
 }
 
 export function handleReadIndexResponse(raft: Raft, message: ReadIndexResponse): void {
-  const { underWay } = raft.reads;
-  if (underWay?.batch !== message.batch || underWay.askedOf !== message.from) return;
+  const { inFlight } = raft.reads;
+  if (inFlight?.batch !== message.batch || inFlight.askedOf !== message.from) return;
   if (message.readIndex !== null) {
     confirmBatch(raft, message.readIndex);
     return;
@@ -96,10 +96,10 @@ export function handleReadIndexResponse(raft: Raft, message: ReadIndexResponse):
 
 function confirmBatch(raft: Raft, readIndex: number): void {
   const { reads } = raft;
-  if (reads.underWay === null) return;
+  if (reads.inFlight === null) return;
   needEntry(raft, readIndex);
-  reads.confirmed.push({ readIndex, requests: reads.underWay.requests });
-  reads.underWay = null;
+  reads.confirmed.push({ readIndex, requests: reads.inFlight.requests });
+  reads.inFlight = null;
 }
 
 /** Answers confirmed reads once this node has applied all entries up to their read index. */
@@ -209,5 +209,5 @@ function grant(
     // The node answers the reads once it has applied the read index, so it must learn the commit index now.
     tellCommitIndex(raft, leadership, node);
     sendReadIndex(raft, node, batch, readIndex);
-  } else if (raft.reads.underWay?.batch === batch) confirmBatch(raft, readIndex);
+  } else if (raft.reads.inFlight?.batch === batch) confirmBatch(raft, readIndex);
 }

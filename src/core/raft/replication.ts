@@ -40,11 +40,11 @@ function appendToLog(raft: Raft, entry: Entry): void {
   raft.log.append(entry);
   const { payload } = entry;
   if (payload.kind === 'command') raft.logTimeMs = Math.max(raft.logTimeMs, payload.timeMs);
-  if (payload.kind === 'level') raft.levels.push({ index: entry.index, level: payload.level });
+  if (payload.kind === 'level') raft.versions.history.push({ index: entry.index, level: payload.level });
   if (payload.kind !== 'configuration') return;
   const { configuration } = payload;
   raft.configurations.push({ index: entry.index, configuration });
-  if (findMember(configuration, raft.id) !== null) raft.removed = false;
+  if (findMember(configuration, raft.id) !== null) raft.membership.isRemoved = false;
   trace(raft, { kind: 'configuration', index: entry.index, configuration });
 }
 
@@ -53,14 +53,14 @@ function truncateLog(raft: Raft, from: number): void {
   assert(from > raft.commitIndex, `entry ${from} is not committed when it is removed`);
   raft.log.truncateFrom(from);
   raft.configurations = raft.configurations.filter(({ index }) => index < from);
-  raft.levels = raft.levels.filter(({ index }) => index < from);
-  raft.durableIndex = Math.min(raft.durableIndex, from - 1);
+  raft.versions.history = raft.versions.history.filter(({ index }) => index < from);
+  raft.disk.durableIndex = Math.min(raft.disk.durableIndex, from - 1);
   // A write in flight no longer proves that anything from here on is durable. Another entry may be written at the
   // same index before that write completes (the ABA problem of asynchronous storage).
-  for (const write of raft.writes) write.lastIndex = Math.min(write.lastIndex, from - 1);
-  if (from < raft.unwrittenFrom) {
-    raft.removeFrom = Math.min(raft.removeFrom ?? from, from);
-    raft.unwrittenFrom = from;
+  for (const write of raft.disk.writes) write.lastIndex = Math.min(write.lastIndex, from - 1);
+  if (from < raft.unwritten.from) {
+    raft.unwritten.removeFrom = Math.min(raft.unwritten.removeFrom ?? from, from);
+    raft.unwritten.from = from;
   }
   trace(raft, { kind: 'truncate', from });
 }
@@ -93,7 +93,9 @@ export function becomeLeader(raft: Raft): void {
   appendAsLeader(raft, { kind: 'noop' });
 }
 
-function newestCommandTime({ log, deliveredIndex, deliveredTimeMs }: Raft): number {
+function newestCommandTime(raft: Raft): number {
+  const { log } = raft;
+  const { index: deliveredIndex, timeMs: deliveredTimeMs } = raft.delivered;
   for (let index = log.lastIndex; index > deliveredIndex; index -= 1) {
     const { payload } = log.at(index);
     if (payload.kind === 'command') return payload.timeMs;
@@ -238,8 +240,9 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
 }
 
 function recordRound(raft: Raft, progress: Progress): void {
-  const { log, ticks, timeoutTicks } = raft;
-  progressOf.recordRound(progress, log.lastIndex, ticks, timeoutTicks[0]);
+  const { log, ticks } = raft;
+  const { timeoutRange } = raft.election;
+  progressOf.recordRound(progress, log.lastIndex, ticks, timeoutRange[0]);
 }
 
 export function handleSnapshotResponse(raft: Raft, message: SnapshotResponse): void {
@@ -261,7 +264,7 @@ function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
  */
 export function advanceCommit(raft: Raft, leadership: Leadership): void {
   const { configuration } = configurationInForce(raft);
-  const own = raft.rules.ownMatchIndex(raft.durableIndex, raft.log.lastIndex);
+  const own = raft.rules.ownMatchIndex(raft.disk.durableIndex, raft.log.lastIndex);
   const reached = raft.rules.quorumIndex(configuration, (id) =>
     id === raft.id ? own : (leadership.progress.get(id)?.matchIndex ?? 0),
   );
@@ -278,7 +281,7 @@ export function noteUse({ ticks }: Raft, { progress }: Leadership, id: MemberId)
 
 /** Whether the leader has recently heard from a quorum. Without one it can neither commit nor serve reads. */
 export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
-  const oldest = raft.ticks - raft.timeoutTicks[1];
+  const oldest = raft.ticks - raft.election.timeoutRange[1];
   // A new leader has not had time to hear from other members.
   if (leadership.electedAtTick >= oldest) return true;
   const { configuration } = configurationInForce(raft);
@@ -305,7 +308,7 @@ export function followLeader(
   }
   becomeFollower(raft, raft.term, from);
   resetElectionTimer(raft);
-  raft.leaderHeardAtTick = raft.ticks;
+  raft.election.leaderHeardAtTick = raft.ticks;
   return true;
 }
 

@@ -56,7 +56,7 @@ export function handleRequest(raft: Raft, request: RequestId, operation: Operati
   const inFlight = raft.requests.size;
   const stage = { kind: 'queued' as const, notBeforeTick: raft.ticks };
   raft.requests.set(request, { operation, stage, attempts: 0, isUncertain: false });
-  if (raft.removed) {
+  if (raft.membership.isRemoved) {
     respond(raft, own(raft, request), failed('not-a-member', 'This node was removed from the cluster.'));
   } else if (inFlight >= raft.options.maxPendingRequests) {
     const reason = `This node already has ${inFlight} operations in progress.`;
@@ -153,7 +153,7 @@ function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingReque
   if (operation.kind !== 'command' || !operation.repeatable) return false;
   if (stage.kind === 'accepted') return raft.leadership === null;
   if (stage.kind !== 'forwarded') return false;
-  const patienceTicks = raft.timeoutTicks[0] + (stage.graceTicks ?? 0);
+  const patienceTicks = raft.election.timeoutRange[0] + (stage.graceTicks ?? 0);
   return stage.to !== leader || stage.atTick + patienceTicks <= raft.ticks;
 }
 
@@ -165,7 +165,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (pending === undefined || pending.attempts < attempt) return;
   // The answer to a transfer names an entry that may not be committed. A new leader commits only by counting.
   const isNews =
-    raft.options.commitsOnAnswers && pending.operation.kind === 'command' && raft.leadership === null;
+    raft.options.commitsOnResponses && pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
     const { index, term } = result;
     raft.commitIndex = raft.rules.commitIndexAfterResponse(

@@ -19,7 +19,7 @@ export function dueChanges(
 ): ConfigurationChange[] {
   const { configuration } = configurationInForce(raft);
   const learners = configuration.members.filter(({ kind }) => kind === 'learner');
-  const moves = raft.options.isPlacedByDriver ? [] : dueMoves(raft, leadership, learners, at);
+  const moves = raft.options.driverPlacesVotes ? [] : dueMoves(raft, leadership, learners, at);
   if (moves.length > 0) return moves;
   return learners
     .filter(({ id }) => isLongAway(raft, leadership, id, at))
@@ -61,8 +61,9 @@ export function isCaughtUp(raft: Raft, { progress }: Leadership, id: MemberId, a
 }
 
 /** The member has not been heard from for the shortest election timeout. */
-function isSilent({ timeoutTicks }: Raft, { heardAtTick }: Progress, at: number): boolean {
-  return heardAtTick < at - timeoutTicks[0];
+function isSilent(raft: Raft, { heardAtTick }: Progress, at: number): boolean {
+  const { timeoutRange } = raft.election;
+  return heardAtTick < at - timeoutRange[0];
 }
 
 /**
@@ -70,7 +71,7 @@ function isSilent({ timeoutTicks }: Raft, { heardAtTick }: Progress, at: number)
  * that members which never return cost next to nothing.
  */
 export function isAway(raft: Raft, configuration: Configuration, id: MemberId, progress: Progress): boolean {
-  return !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.timeoutTicks[1];
+  return !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.election.timeoutRange[1];
 }
 
 /** The learner that has been away for longest. Null: all are there. */
@@ -98,7 +99,7 @@ function spareVoter(
   };
   if (promotedOnRequest) return null;
   // A new leader does not know yet who is there.
-  if (at - electedAtTick <= raft.timeoutTicks[1]) return null;
+  if (at - electedAtTick <= raft.election.timeoutRange[1]) return null;
   if (!learners.every(({ id }) => isGone(id))) return null;
   const others = voters(configuration).filter((id) => id !== raft.id);
   return others.findLast(isGone) ?? others.at(-1) ?? null;

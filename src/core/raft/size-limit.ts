@@ -15,7 +15,7 @@ function expectedBytes({ stateBytes, appliedIndex, log }: Raft): number {
 
 /** Whether the driver must measure how much each command adds to the state. Otherwise its length is enough. */
 export function isSpaceScarce(raft: Raft): boolean {
-  return raft.isDiskShort || expectedBytes(raft) > raft.options.maxStateBytes / 2;
+  return raft.disk.isShort || expectedBytes(raft) > raft.options.maxStateBytes / 2;
 }
 
 /**
@@ -31,9 +31,9 @@ export function whyNoSpace(
   isForwarded: boolean,
 ): string | null {
   // A long command needs room in the log, unless it frees more.
-  const fitsLog = !raft.isDiskShort || command.length <= SHORT_COMMAND_BYTES || growth <= -command.length;
+  const fitsLog = !raft.disk.isShort || command.length <= SHORT_COMMAND_BYTES || growth <= -command.length;
   if (growth <= 0 && fitsLog) return null;
-  if (raft.isDiskShort) return DISK_SHORT;
+  if (raft.disk.isShort) return DISK_SHORT;
   const { maxStateBytes } = raft.options;
   const mostBytes = isForwarded ? maxStateBytes * 1.125 : maxStateBytes;
   if (!(expectedBytes(raft) + growth > mostBytes)) return null;

@@ -24,7 +24,7 @@ export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): voi
 export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   const { metadata, offset, part, from } = message;
   if (isCovered(raft, metadata)) {
-    raft.incoming = null;
+    raft.snapshots.incoming = null;
     respondAccepted(raft, from, raft.commitIndex);
     return;
   }
@@ -32,21 +32,21 @@ export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
     reject(raft, from, message.type, `a snapshot of ${metadata.bytes} bytes is too large`);
     return;
   }
-  if (raft.incoming === null || !isSameSnapshot(raft.incoming.metadata, metadata)) {
-    raft.incoming = { metadata, parts: [], receivedBytes: 0, stagedBytes: 0, checksum: 0 };
+  if (raft.snapshots.incoming === null || !isSameSnapshot(raft.snapshots.incoming.metadata, metadata)) {
+    raft.snapshots.incoming = { metadata, chunks: [], receivedBytes: 0, stagedBytes: 0, checksum: 0 };
   }
-  const { incoming } = raft;
+  const { incoming } = raft.snapshots;
   const isNext = offset === incoming.receivedBytes && part.length > 0;
   if (isNext) {
     incoming.receivedBytes += part.length;
     incoming.checksum = crc32(part, incoming.checksum);
   }
-  if (metadata.bytes > (raft.options.pieceBytes ?? Number.POSITIVE_INFINITY)) {
+  if (metadata.bytes > (raft.options.chunkBytes ?? Number.POSITIVE_INFINITY)) {
     if (isNext) raft.effects.push({ type: 'stagePart', metadata, offset, part });
     else respondReceived(raft, from, metadata.index, incoming.stagedBytes);
     return;
   }
-  if (isNext) incoming.parts.push(part);
+  if (isNext) incoming.chunks.push(part);
   if (incoming.receivedBytes >= metadata.bytes) installCollected(raft, from, incoming);
   else respondReceived(raft, from, metadata.index, incoming.receivedBytes);
 }
@@ -60,7 +60,8 @@ function isCovered(raft: Raft, { index, term }: SnapshotMetadata): boolean {
 
 /** Entries have come instead of the rest of the snapshot, so what has arrived of it is of no use. */
 export function forgetCovered(raft: Raft): void {
-  if (raft.incoming !== null && raft.incoming.metadata.index <= raft.commitIndex) raft.incoming = null;
+  if (raft.snapshots.incoming !== null && raft.snapshots.incoming.metadata.index <= raft.commitIndex)
+    raft.snapshots.incoming = null;
 }
 
 function respondReceived(raft: Raft, to: MemberId, index: number, receivedBytes: number): void {
@@ -69,7 +70,8 @@ function respondReceived(raft: Raft, to: MemberId, index: number, receivedBytes:
 
 /** The first `bytes` of the snapshot are durable. */
 export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes: number): void {
-  const { incoming, leader } = raft;
+  const { leader } = raft;
+  const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
   if (bytes <= incoming.stagedBytes || bytes > incoming.receivedBytes) return;
   incoming.stagedBytes = bytes;
@@ -82,9 +84,10 @@ export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes:
 
 /** The state machine has the state of the staged snapshot beside its own. */
 export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, clusterVersion: number): void {
-  const { incoming, leader } = raft;
+  const { leader } = raft;
+  const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
-  raft.incoming = null;
+  raft.snapshots.incoming = null;
   if (!isCovered(raft, metadata)) {
     checkClusterVersion(raft, clusterVersion);
     install(raft, { metadata, data: null }, clusterVersion);
@@ -94,9 +97,9 @@ export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, cluste
 
 function installCollected(raft: Raft, from: MemberId, incoming: IncomingSnapshot): void {
   if (!isIntact(raft, from, incoming)) return;
-  raft.incoming = null;
-  const { metadata, parts } = incoming;
-  const data = concatenate(parts, metadata.bytes);
+  raft.snapshots.incoming = null;
+  const { metadata, chunks } = incoming;
+  const data = concatenate(chunks, metadata.bytes);
   const clusterVersion = versionOfSnapshot(data);
   checkClusterVersion(raft, clusterVersion);
   if (isVersionOnlySnapshot(data)) {
@@ -114,7 +117,7 @@ function isIntact(
   { metadata, receivedBytes, checksum }: IncomingSnapshot,
 ): boolean {
   if (receivedBytes === metadata.bytes && checksum === metadata.checksum) return true;
-  raft.incoming = null;
+  raft.snapshots.incoming = null;
   if (from === null) return false;
   reject(raft, from, 'snapshotRequest', 'the parts do not match the announced checksum');
   respondReceived(raft, from, metadata.index, 0);
@@ -124,24 +127,24 @@ function isIntact(
 /** Replaces the whole log, which ends before the snapshot or contradicts it (§7). */
 function install(raft: Raft, snapshot: HeldSnapshot, clusterVersion: number): void {
   const { index, term, timeMs, configuration, configurationIndex, bytes } = snapshot.metadata;
-  raft.durableIndex = Math.min(raft.durableIndex, raft.commitIndex);
-  for (const write of raft.writes) write.lastIndex = Math.min(write.lastIndex, raft.commitIndex);
+  raft.disk.durableIndex = Math.min(raft.disk.durableIndex, raft.commitIndex);
+  for (const write of raft.disk.writes) write.lastIndex = Math.min(write.lastIndex, raft.commitIndex);
   raft.snapshot = snapshot;
-  raft.unwrittenSnapshot = true;
-  raft.removeFrom = 1;
-  raft.compactTo = null;
+  raft.unwritten.snapshot = true;
+  raft.unwritten.removeFrom = 1;
+  raft.unwritten.compactTo = null;
   raft.log.reset({ index, term });
-  raft.unwrittenFrom = index + 1;
+  raft.unwritten.from = index + 1;
   raft.configurations = [{ index: configurationIndex, configuration }];
-  raft.levels = clusterVersion === FIRST_CLUSTER_VERSION ? [] : [{ index, level: clusterVersion }];
-  if (findMember(configuration, raft.id) !== null) raft.removed = false;
-  raft.snapshotUnderWay = null;
-  raft.deliveredBytes = 0;
+  raft.versions.history = clusterVersion === FIRST_CLUSTER_VERSION ? [] : [{ index, level: clusterVersion }];
+  if (findMember(configuration, raft.id) !== null) raft.membership.isRemoved = false;
+  raft.snapshots.inFlight = null;
+  raft.delivered.bytes = 0;
   raft.stateBytes = bytes;
-  raft.deliveredTimeMs = timeMs;
+  raft.delivered.timeMs = timeMs;
   raft.logTimeMs = Math.max(raft.logTimeMs, timeMs);
   raft.commitIndex = index;
-  raft.deliveredIndex = index;
+  raft.delivered.index = index;
   raft.appliedIndex = index;
   abandonWaiters(raft, index);
   raft.effects.push({ type: 'restore', snapshot });

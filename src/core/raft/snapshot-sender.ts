@@ -32,7 +32,9 @@ export function sendSnapshot(raft: Raft, to: MemberId, progress: Progress, snaps
 }
 
 /** The large snapshots that members are getting. The storage has to keep them, also when it gets a newer one. */
-export function snapshotsInTransfer({ leadership, children }: Raft): number[] {
+export function snapshotsInTransfer(raft: Raft): number[] {
+  const { leadership } = raft;
+  const { children } = raft.observers;
   const sent = new Set<number>();
   for (const { transfer } of [...(leadership?.progress.values() ?? []), ...children.values()])
     if (transfer?.snapshot.data === null) sent.add(transfer.snapshot.metadata.index);

@@ -14,27 +14,27 @@ const LARGE_STATE_BYTES = 8 * 1024 * 1024;
 export function askForSnapshot(raft: Raft): void {
   const { appliedIndex: index, options } = raft;
   const entries = index - snapshotIndex(raft);
-  if (entries === 0) raft.isSnapshotWanted = false;
-  if (raft.snapshotUnderWay !== null || index !== raft.deliveredIndex || entries === 0) return;
+  if (entries === 0) raft.snapshots.isWanted = false;
+  if (raft.snapshots.inFlight !== null || index !== raft.delivered.index || entries === 0) return;
   // A removed server learns of its removal from its log after a restart, so it must not compact that log.
-  if (raft.removed) return;
+  if (raft.membership.isRemoved) return;
   const isDue =
-    (index - Math.max(snapshotIndex(raft), raft.failedSnapshotIndex) >= options.snapshotEntries ||
-      raft.deliveredBytes >= options.snapshotBytes) &&
-    raft.deliveredBytes >= leastLogBytes(raft);
-  if (!isDue && !raft.isSnapshotWanted) return;
+    (index - Math.max(snapshotIndex(raft), raft.snapshots.failedIndex) >= options.snapshotEntries ||
+      raft.delivered.bytes >= options.snapshotBytes) &&
+    raft.delivered.bytes >= leastLogBytes(raft);
+  if (!isDue && !raft.snapshots.isWanted) return;
   const term = raft.log.termAt(index);
   const held = configurationUpTo(raft, index);
   if (term === null || held.index === 0) return;
-  raft.isSnapshotWanted = false;
-  raft.snapshotUnderWay = {
+  raft.snapshots.isWanted = false;
+  raft.snapshots.inFlight = {
     index,
     term,
-    timeMs: raft.deliveredTimeMs,
+    timeMs: raft.delivered.timeMs,
     configuration: held.configuration,
     configurationIndex: held.index,
   };
-  raft.deliveredBytes = 0;
+  raft.delivered.bytes = 0;
   raft.effects.push({ type: 'snapshot', index });
 }
 
@@ -48,9 +48,12 @@ function leastLogBytes(raft: Raft): number {
   return Math.max(LARGE_STATE_BYTES, bytes / 2);
 }
 
-function isAnyCatchingUp({ leadership, children, ticks, timeoutTicks }: Raft): boolean {
+function isAnyCatchingUp(raft: Raft): boolean {
+  const { leadership, ticks } = raft;
+  const { timeoutRange } = raft.election;
+  const { children } = raft.observers;
   for (const { isCaughtUp, heardAtTick } of leadership?.progress.values() ?? [])
-    if (!isCaughtUp && heardAtTick >= ticks - timeoutTicks[1]) return true;
+    if (!isCaughtUp && heardAtTick >= ticks - timeoutRange[1]) return true;
   for (const { transfer } of children.values()) if (transfer !== null) return true;
   return false;
 }
@@ -67,24 +70,24 @@ export function handleSnapshotStaged(raft: Raft, index: number, { bytes, checksu
 
 /** The log stays as it is. The next snapshot is due after as many entries as if this one had been taken. */
 export function handleSnapshotFailed(raft: Raft, index: number): void {
-  if (raft.snapshotUnderWay?.index !== index) return;
-  raft.snapshotUnderWay = null;
-  raft.failedSnapshotIndex = index;
+  if (raft.snapshots.inFlight?.index !== index) return;
+  raft.snapshots.inFlight = null;
+  raft.snapshots.failedIndex = index;
 }
 
 function finishSnapshot(raft: Raft, index: number, content: Content, data: Uint8Array | null): void {
-  const begun = raft.snapshotUnderWay;
+  const begun = raft.snapshots.inFlight;
   // A snapshot that was installed meanwhile covers more.
   if (begun?.index !== index) return;
-  raft.snapshotUnderWay = null;
+  raft.snapshots.inFlight = null;
   if (index <= snapshotIndex(raft)) return;
   raft.snapshot = { metadata: { ...begun, ...content }, data };
-  raft.unwrittenSnapshot = true;
+  raft.unwritten.snapshot = true;
   raft.configurations = raft.configurations.filter((known) => known.index >= begun.configurationIndex);
   const compactTo = oldestRetained(raft, index) - 1;
   if (compactTo >= raft.log.firstIndex) {
     raft.log.compactTo(compactTo);
-    raft.compactTo = compactTo;
+    raft.unwritten.compactTo = compactTo;
   }
   trace(raft, { kind: 'snapshot', index, origin: 'taken' });
 }
@@ -94,7 +97,7 @@ function finishSnapshot(raft: Raft, index: number, content: Content, data: Uint8
  */
 function oldestRetained(raft: Raft, index: number): number {
   const { snapshotBytes } = raft.options;
-  const retainedEntries = raft.isDiskShort ? 0 : raft.options.retainedEntries;
+  const retainedEntries = raft.disk.isShort ? 0 : raft.options.retainedEntries;
   let oldest = index + 1;
   let bytes = 0;
   while (oldest > raft.log.firstIndex && index + 1 - oldest < retainedEntries) {

@@ -84,7 +84,7 @@ export interface ReadBatch {
 export interface Reads {
   /** Reads for the next batch. One batch is in flight at a time. */
   waiting: RequestId[];
-  underWay: ReadBatch | null;
+  inFlight: ReadBatch | null;
   /** Confirmed batches, oldest first. Each waits until this node has applied its read index. */
   confirmed: { readonly readIndex: number; readonly requests: readonly RequestId[] }[];
   notBeforeTick: number;
@@ -141,9 +141,9 @@ interface WriteInFlight {
 /** A snapshot that arrives in parts. */
 export interface IncomingSnapshot {
   readonly metadata: SnapshotMetadata;
-  readonly parts: Uint8Array[];
+  readonly chunks: Uint8Array[];
   receivedBytes: number;
-  /** How much of a large snapshot the storage has. `parts` holds only small ones. */
+  /** How much of a large snapshot the storage has. `chunks` holds only small ones. */
   stagedBytes: number;
   /** The checksum of the parts so far. A whole large snapshot would take too long at once. */
   checksum: number;
@@ -195,6 +195,97 @@ export interface KnownVersion {
   readonly level: number;
 }
 
+/** The votes and the timer of elections (`election.ts`). */
+interface Election {
+  /** The votes or pre-votes that this candidate has received. */
+  votes: readonly Vote[];
+  early: EarlyElection | null;
+  /** The shortest and the longest election timeout. They follow the round trips to the voters (`pace.ts`). */
+  timeoutRange: readonly [number, number];
+  /** The current timeout, drawn from `timeoutRange`. */
+  timeoutTicks: number;
+  elapsedTicks: number;
+  leaderHeardAtTick: number;
+}
+
+/** This server's own place in the cluster (`membership.ts`). */
+interface Membership {
+  /** The leader or the committed log said that this server is no longer a member. */
+  isRemoved: boolean;
+  /** Why the leader does not add this server, and when it said so. */
+  joinRejection: { readonly reason: string; readonly atTick: number } | null;
+  /** The servers to which a link is open. */
+  linked: readonly MemberId[];
+}
+
+/** The cluster versions that this server knows (`cluster-versions.ts`). */
+interface Versions {
+  /** The upgrades in the snapshot and the log, oldest first. Empty: the cluster has the first version. */
+  history: KnownVersion[];
+  /** The highest version that each other server has announced. */
+  readonly ofMembers: Map<MemberId, number>;
+}
+
+/** This server's place in the tree that supplies observers with the log. */
+interface Observers {
+  /** The servers that have announced that they supply observers. */
+  readonly suppliers: Set<MemberId>;
+  /** Null: this server is a member, or has found no parent. */
+  parent: Parent | null;
+  readonly children: Map<MemberId, Child>;
+}
+
+/** The entries that were handed to the state machine. It may not have applied all of them yet. */
+interface Delivered {
+  /** The last delivered entry. */
+  index: number;
+  /** The size of the entries delivered since the last snapshot. */
+  bytes: number;
+  /** The log time of the last delivered command. */
+  timeMs: number;
+}
+
+/** The snapshots that this server takes or receives (`snapshots.ts`, `snapshot-receiver.ts`). */
+interface Snapshots {
+  /** The snapshot that the state machine is taking. Its size and checksum are not known yet. */
+  inFlight: Omit<SnapshotMetadata, 'bytes' | 'checksum'> | null;
+  /** A snapshot is due, whatever the thresholds are. */
+  isWanted: boolean;
+  /** The storage had no space for the snapshot at this index. The next one is due after as many entries as usual. */
+  failedIndex: number;
+  incoming: IncomingSnapshot | null;
+}
+
+/** The batches that were handed to the driver's storage. Each has a sequence number. */
+interface Disk {
+  /** The last entry that is durable here, as far as the driver has reported. */
+  durableIndex: number;
+  /** The newest batch. */
+  lastSequence: number;
+  /** The newest batch that is durable. */
+  durableSequence: number;
+  /** The newest batch that every message waits for. It changed the term or the vote, or gave away a sole vote. */
+  termSequence: number;
+  /** The batch that carried the snapshot. 0: it was stored before this server started. */
+  snapshotSequence: number;
+  writes: WriteInFlight[];
+  writtenHardState: HardState;
+  /** The disk of some member has hardly any space left, so commands that need more are rejected. */
+  isShort: boolean;
+}
+
+/** The changes that the next batch carries to the storage. */
+interface Unwritten {
+  /** The first entry that no batch has carried yet. */
+  from: number;
+  /** No batch has carried the snapshot yet. */
+  snapshot: boolean;
+  /** The storage may delete the entries up to this one. Null: none. */
+  compactTo: number | null;
+  /** The storage must remove the entries from this one on. Null: none. */
+  removeFrom: number | null;
+}
+
 /** One Raft server, as a plain value. Only `step` changes it. */
 export interface Raft {
   readonly id: MemberId;
@@ -202,6 +293,7 @@ export interface Raft {
   readonly rules: Rules;
   readonly random: Random;
 
+  // Persistent state (Figure 2).
   term: number;
   votedFor: MemberId | null;
   readonly log: RaftLog;
@@ -209,90 +301,51 @@ export interface Raft {
   snapshot: HeldSnapshot | null;
   /** The configurations in the snapshot and the log, oldest first. The last one is in force (dissertation §4.1). */
   configurations: KnownConfiguration[];
-  /** The levels in the snapshot and the log, oldest first. Empty: the cluster has the first level. */
-  levels: KnownVersion[];
-  /** What other servers have said they read. */
-  readonly memberLevels: Map<MemberId, number>;
-  /** The servers that have said that they supply observers. */
-  readonly suppliers: Set<MemberId>;
-  /** Null: this server is a member, or has found no parent. */
-  parent: Parent | null;
-  readonly children: Map<MemberId, Child>;
 
+  // Leadership.
   role: RaftRole;
   leader: MemberId | null;
-  votes: readonly Vote[];
+  readonly election: Election;
+  /** Null: this server does not lead. */
   leadership: Leadership | null;
   transfer: Transfer | null;
-  hurry: EarlyElection | null;
+
+  // The other servers.
+  readonly membership: Membership;
+  readonly versions: Versions;
+  readonly observers: Observers;
+
+  // Committing and applying.
+  commitIndex: number;
   /** The newest commit offer that this follower has not used up. */
   offer: { readonly term: number; readonly storedIndex: number } | null;
-  /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
-  readonly forwarded: Set<string>;
-  /** The leader or the committed log said that this server is no longer a member. */
-  removed: boolean;
-  /** Why the leader does not add this server, and when it said so. */
-  joinRefusal: { readonly reason: string; readonly atTick: number } | null;
-
-  commitIndex: number;
-  /** The last entry handed to the state machine. `appliedIndex` is the last one that it has applied. */
-  deliveredIndex: number;
+  readonly delivered: Delivered;
   appliedIndex: number;
-  /** Bytes of the entries delivered since the last snapshot. */
-  deliveredBytes: number;
-  /** Log time of the last delivered command. */
-  deliveredTimeMs: number;
   /** The size of the state machine's state at `appliedIndex`. */
   stateBytes: number;
-  /** A member's disk has hardly any space left, so commands that need more are rejected. */
-  isDiskShort: boolean;
-  /** The snapshot that the state machine was asked for. Its size and checksum are not known yet. */
-  snapshotUnderWay: Omit<SnapshotMetadata, 'bytes' | 'checksum'> | null;
-  isSnapshotWanted: boolean;
-  /** The storage had no room for the snapshot at this index. The next one is due after as many entries as usual. */
-  failedSnapshotIndex: number;
-  incoming: IncomingSnapshot | null;
 
+  // Storage.
+  readonly snapshots: Snapshots;
+  readonly disk: Disk;
+  readonly unwritten: Unwritten;
+
+  // Time.
   ticks: number;
-  /** The shortest and the longest election timeout. They follow the round trips to the voters (`pace.ts`). */
-  timeoutTicks: readonly [number, number];
-  electionElapsedTicks: number;
-  electionTimeoutTicks: number;
   heartbeatElapsedTicks: number;
-  leaderHeardAtTick: number;
   /** Log time. It is never behind any command in the log, and advances with each tick while this server leads. */
   logTimeMs: number;
 
+  // Clients.
   readonly requests: IntegerMap<PendingRequest>;
   /** Queued operations, without reads. Some may have been answered meanwhile. */
   queued: RequestId[];
   reads: Reads;
   /** The clients that wait for an entry, by the entry's index. */
   readonly waiters: IntegerMap<Waiter[]>;
-  linked: readonly MemberId[];
+  /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
+  readonly forwarded: Set<string>;
 
-  /** The last entry that is durable here, as far as the driver has reported. */
-  durableIndex: number;
-  /** The newest batch that was handed to the driver. */
-  lastSequence: number;
-  /** The newest batch that is durable. */
-  durableSequence: number;
-  /** The newest batch that every message waits for. It changed the term or the vote, or gave away a sole vote. */
-  termSequence: number;
-  writes: WriteInFlight[];
-  /** No batch has carried the entries from this one on yet. */
-  unwrittenFrom: number;
-  /** Whether no batch has carried `snapshot` yet. */
-  unwrittenSnapshot: boolean;
-  /** The batch that carried `snapshot`. 0: it was stored before this server started. */
-  snapshotSequence: number;
-  /** The next batch lets the storage delete entries up to this one. Null: none. */
-  compactTo: number | null;
-  /** The next batch removes the stored entries from this one on. Null: none. */
-  removeFrom: number | null;
-  writtenHardState: HardState;
-
-  /** The messages and effects of this turn. */
+  // The output of this turn.
   outbox: Outgoing[];
   effects: Effect[];
 }
@@ -314,55 +367,46 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     log,
     snapshot,
     configurations: storedConfigurations(stored),
-    levels: storedVersions(stored),
-    memberLevels: new Map(),
-    suppliers: new Set(),
-    parent: null,
-    children: new Map(),
     role: 'follower',
     leader: null,
-    votes: [],
+    election: {
+      votes: [],
+      early: null,
+      timeoutRange: options.electionTimeoutTicks,
+      timeoutTicks: 0,
+      elapsedTicks: 0,
+      leaderHeardAtTick: Number.NEGATIVE_INFINITY,
+    },
     leadership: null,
     transfer: null,
-    hurry: null,
-    offer: null,
-    forwarded: new Set(),
-    removed: false,
-    joinRefusal: null,
+    membership: { isRemoved: false, joinRejection: null, linked: [] },
+    versions: { history: storedVersions(stored), ofMembers: new Map() },
+    observers: { suppliers: new Set(), parent: null, children: new Map() },
     commitIndex: Math.max(covered, Math.min(hardState.commitIndex, log.lastIndex)),
-    deliveredIndex: covered,
+    offer: null,
+    delivered: { index: covered, bytes: 0, timeMs: snapshot?.metadata.timeMs ?? 0 },
     appliedIndex: covered,
-    deliveredBytes: 0,
-    deliveredTimeMs: snapshot?.metadata.timeMs ?? 0,
     stateBytes: snapshot?.metadata.bytes ?? 0,
-    isDiskShort: false,
-    snapshotUnderWay: null,
-    isSnapshotWanted: false,
-    failedSnapshotIndex: 0,
-    incoming: null,
+    snapshots: { inFlight: null, isWanted: false, failedIndex: 0, incoming: null },
+    disk: {
+      durableIndex: log.lastIndex,
+      lastSequence: 0,
+      durableSequence: 0,
+      termSequence: 0,
+      snapshotSequence: 0,
+      writes: [],
+      writtenHardState: hardState,
+      isShort: false,
+    },
+    unwritten: { from: log.lastIndex + 1, snapshot: false, compactTo: null, removeFrom: null },
     ticks: 0,
-    timeoutTicks: options.electionTimeoutTicks,
-    electionElapsedTicks: 0,
-    electionTimeoutTicks: 0,
     heartbeatElapsedTicks: 0,
-    leaderHeardAtTick: Number.NEGATIVE_INFINITY,
     logTimeMs: storedTimeMs(stored),
     requests: new IntegerMap(),
     queued: [],
-    reads: { waiting: [], underWay: null, confirmed: [], notBeforeTick: 0 },
+    reads: { waiting: [], inFlight: null, confirmed: [], notBeforeTick: 0 },
     waiters: new IntegerMap(),
-    linked: [],
-    durableIndex: log.lastIndex,
-    lastSequence: 0,
-    durableSequence: 0,
-    termSequence: 0,
-    writes: [],
-    unwrittenFrom: log.lastIndex + 1,
-    unwrittenSnapshot: false,
-    snapshotSequence: 0,
-    compactTo: null,
-    removeFrom: null,
-    writtenHardState: hardState,
+    forwarded: new Set(),
     outbox: [],
     effects: snapshot?.data ? [{ type: 'restore', snapshot }] : [],
   };
@@ -375,8 +419,8 @@ export function isSameSnapshot(a: SnapshotMetadata, b: SnapshotMetadata): boolea
   return a.index === b.index && a.term === b.term && a.bytes === b.bytes && a.checksum === b.checksum;
 }
 
-export function isSnapshotDurable({ unwrittenSnapshot, snapshotSequence, durableSequence }: Raft): boolean {
-  return !unwrittenSnapshot && snapshotSequence <= durableSequence;
+export function isSnapshotDurable({ unwritten, disk }: Raft): boolean {
+  return !unwritten.snapshot && disk.snapshotSequence <= disk.durableSequence;
 }
 
 function storedConfigurations({ snapshot, entries }: InitialState): KnownConfiguration[] {
@@ -481,9 +525,9 @@ export function rejectStranger(raft: Raft, from: MemberId, what: string): void {
 }
 
 export function resetElectionTimer(raft: Raft): void {
-  const [min, max] = raft.timeoutTicks;
-  raft.electionElapsedTicks = 0;
-  raft.electionTimeoutTicks = nextInteger(raft.random, min, max);
+  const [min, max] = raft.election.timeoutRange;
+  raft.election.elapsedTicks = 0;
+  raft.election.timeoutTicks = nextInteger(raft.random, min, max);
 }
 
 export function setRole(raft: Raft, role: RaftRole): void {
@@ -500,13 +544,14 @@ export function setLeader(raft: Raft, leader: MemberId | null): void {
 
 /** This server no longer gets the log as an observer: it is a member now, or its parent is gone. */
 export function leaveParent(raft: Raft): void {
-  if (raft.parent === null) return;
-  raft.parent = null;
+  if (raft.observers.parent === null) return;
+  raft.observers.parent = null;
   setLeader(raft, null);
 }
 
 /** A client waits until this server has the entry. */
-export function needEntry({ parent }: Raft, index: number): void {
+export function needEntry(raft: Raft, index: number): void {
+  const { parent } = raft.observers;
   if (parent !== null) parent.neededIndex = Math.max(parent.neededIndex, index);
 }
 
@@ -525,7 +570,7 @@ export function becomeFollower(raft: Raft, term: number, leader: MemberId | null
   if (raft.role !== 'follower') resetElectionTimer(raft);
   setRole(raft, 'follower');
   setLeader(raft, leader);
-  raft.votes = [];
+  raft.election.votes = [];
   raft.leadership = null;
 }
 

@@ -27,7 +27,7 @@ export function beginTransfer(raft: Raft, origin: Origin, to: MemberId): void {
   } else if (to === raft.id) {
     respond(raft, origin, transferred(raft));
   } else {
-    const deadlineTick = raft.ticks + raft.timeoutTicks[0];
+    const deadlineTick = raft.ticks + raft.election.timeoutRange[0];
     raft.transfer = { to, origin, term: raft.term, deadlineTick, isSent: false };
     trace(raft, { kind: 'transfer', to, outcome: 'begun' });
   }

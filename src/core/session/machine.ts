@@ -35,7 +35,7 @@ export interface InnerMachine {
   owners(): Iterable<number>;
   isOwner(session: number): boolean;
   /** A snapshot of the state as it is now, after what `head` holds. The machine may change meanwhile. */
-  capture(head: Writer, clusterVersion: number, pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
+  capture(head: Writer, clusterVersion: number, chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
   /** Reads a snapshot beside the current state. */
   restoring(clusterVersion: number): ArrivingState;
 }
@@ -190,16 +190,16 @@ export class SessionMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, in pieces of about `pieceBytes`. They are encoded when they are asked for. The
+   * A snapshot of the state as it is now, in pieces of about `chunkBytes`. They are encoded when they are asked for. The
    * machine may change meanwhile.
    */
-  capture(pieceBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
+  capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
     const head = new Writer();
     writeClusterVersion(head, this.at.clusterVersion);
     head.integer(this.#timeMs);
     if (this.at.clusterVersion >= VOTING_VERSION) writeVoting(head, this.voting);
     this.writeSessions(head);
-    const body = this.inner.capture(head, this.at.clusterVersion, pieceBytes);
+    const body = this.inner.capture(head, this.at.clusterVersion, chunkBytes);
     return followedBy(
       body,
       encoded((writer) => this.epochs.snapshot(writer)),

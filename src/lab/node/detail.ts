@@ -32,15 +32,17 @@ export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): Nod
 function timerOf(raft: Raft, deferredTicks: number): NodeDetail['timer'] {
   const isVoter = findMember(configurationInForce(raft).configuration, raft.id)?.kind === 'voter';
   if (!isVoter || raft.leadership !== null) return null;
-  const { electionElapsedTicks, electionTimeoutTicks, options } = raft;
+  const { options } = raft;
+  const { elapsedTicks, timeoutTicks } = raft.election;
   return {
-    elapsedMs: (electionElapsedTicks + deferredTicks) * options.tickMs,
-    timeoutMs: electionTimeoutTicks * options.tickMs,
+    elapsedMs: (elapsedTicks + deferredTicks) * options.tickMs,
+    timeoutMs: timeoutTicks * options.tickMs,
   };
 }
 
 function summaryOf(raft: Raft): LogSummary {
-  const { log, commitIndex, appliedIndex, durableIndex } = raft;
+  const { log, commitIndex, appliedIndex } = raft;
+  const { durableIndex } = raft.disk;
   return {
     first: log.firstIndex,
     last: log.lastIndex,

@@ -190,7 +190,7 @@ export class LabNode implements HostedReplica<LabStatus> {
         if (snapshotIndex(raft) >= appliedIndex) finish(null);
       };
       const cancel = systemClock.after(timeoutMs, () => {
-        if (raft.snapshotUnderWay !== null && !driver.isPaused) finish(appliedIndex);
+        if (raft.snapshots.inFlight !== null && !driver.isPaused) finish(appliedIndex);
         else
           finish({
             outcome: 'unknown',

@@ -242,7 +242,7 @@ export class WorldView {
 }
 
 function roleOf({ id, raft, isUp }: SimNode): LiveRole {
-  if (!isUp || raft.removed) return 'stopped';
+  if (!isUp || raft.membership.isRemoved) return 'stopped';
   if (raft.role === 'leader') return 'leader';
   if (raft.role !== 'follower') return 'candidate';
   const kind = findMember(configurationInForce(raft).configuration, id)?.kind;

@@ -37,10 +37,10 @@ export class HandOver {
     const { raft, clock } = this.deps;
     const deadline = clock.now() + timeoutMs;
     let result: LeaveResult = 'failed';
-    while (!raft.removed && clock.now() < deadline) {
+    while (!raft.membership.isRemoved && clock.now() < deadline) {
       const { configuration } = configurationInForce(raft);
       if (this.#isLast()) return 'alone';
-      if (raft.parent !== null) return 'removed'; // An observer is no member.
+      if (raft.observers.parent !== null) return 'removed'; // An observer is no member.
       const hasVote = isVoter(configuration, raft.id);
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
       const isDue = raft.leader !== null && (!hasVote || !placesVotes(raft, raft.leader));
@@ -52,18 +52,18 @@ export class HandOver {
       }
       await sleep(clock, isDue ? RETRY_MS : POLL_MS);
     }
-    return raft.removed ? 'removed' : result;
+    return raft.membership.isRemoved ? 'removed' : result;
   }
 
   /** The leader may be gone, and a lost change is not repeated. The notice of the removal may also come first. */
   async #requestRemoval(deadline: number): Promise<string> {
     const { raft, clock, request } = this.deps;
-    const timeoutMs = Math.min(deadline - clock.now(), raft.timeoutTicks[0] * raft.options.tickMs);
+    const timeoutMs = Math.min(deadline - clock.now(), raft.election.timeoutRange[0] * raft.options.tickMs);
     const outcomes: string[] = [];
     request({ kind: 'change', changes: [{ kind: 'remove', id: raft.id }] }, timeoutMs, ({ outcome }) => {
       outcomes.push(outcome);
     });
-    while (outcomes.length === 0 && !raft.removed) await sleep(clock, POLL_MS);
+    while (outcomes.length === 0 && !raft.membership.isRemoved) await sleep(clock, POLL_MS);
     return outcomes[0] ?? 'ok';
   }
 
@@ -80,7 +80,9 @@ export class HandOver {
       !pinger.isReachable(id) &&
       (roster.hasSeenLeave || roster.browserOf(id) === roster.browserOf(raft.id));
     const isLeaving = (id: MemberId): boolean => roster.wishOf(id) === 'leave' && pinger.isReachable(id);
-    return configuration.outgoing === null && others.every(isExcused) && !raft.linked.some(isLeaving);
+    return (
+      configuration.outgoing === null && others.every(isExcused) && !raft.membership.linked.some(isLeaving)
+    );
   }
 
   #hasSomethingToHandOver(): boolean {

@@ -131,12 +131,13 @@ export class VotePlacer {
     const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
     // Both limits grow with the election timeout, which follows the round trips.
-    const laterMs = (raft.timeoutTicks[1] - raft.options.electionTimeoutTicks[1]) * raft.options.tickMs;
+    const laterMs =
+      (raft.election.timeoutRange[1] - raft.options.electionTimeoutTicks[1]) * raft.options.tickMs;
     if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
       roster.setAway(id, true);
       return silentMs >= GONE_MS + laterMs ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
     }
-    if (!hasResponded || silent > raft.timeoutTicks[0] || !pinger.isReachable(id)) return 'quiet';
+    if (!hasResponded || silent > raft.election.timeoutRange[0] || !pinger.isReachable(id)) return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
     return 'here';
   }

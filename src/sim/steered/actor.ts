@@ -156,7 +156,9 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       }
       if (act[0] === 'campaign') driver.campaign();
       else if (raft.leadership === null)
-        driver.skipTicks(Math.max(1, patienceTicks(raft) - raft.electionElapsedTicks - driver.deferredTicks));
+        driver.skipTicks(
+          Math.max(1, patienceTicks(raft) - raft.election.elapsedTicks - driver.deferredTicks),
+        );
       break;
     case 'pause':
     case 'resume':

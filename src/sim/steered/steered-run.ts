@@ -37,7 +37,7 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   sessionMs: 3_600_000,
   pendingRequests: 256,
   maxStateBytes: 1_000_000,
-  pieceBytes: null,
+  chunkBytes: null,
   codec: false,
   privateFiles: false,
   levels: [CLUSTER_VERSION, CLUSTER_VERSION],

@@ -37,7 +37,9 @@ export class VoteChecks {
     const sets = electorates(configurationInForce(leader).configuration);
     const stores = (voter: MemberId): boolean => {
       const raft = this.#runs.get(voter)?.replica.raft;
-      return raft !== undefined && raft.durableIndex >= index && (raft.log.termAt(index) ?? term) === term;
+      return (
+        raft !== undefined && raft.disk.durableIndex >= index && (raft.log.termAt(index) ?? term) === term
+      );
     };
     referee.check(isQuorum(sets, stores), 'majority', `entry ${index} of term ${term} is not`);
     for (const known of leader.configurations.filter((each) => each.index > this.floor.index)) {

@@ -142,13 +142,13 @@ export function renderStatus(name: string, raft: Raft): string {
   const { log } = raft;
   const snapshot = snapshotIndex(raft);
   const parts = [
-    `${name} ${raft.role}${raft.removed ? ' (removed)' : ''} term ${raft.term}`,
+    `${name} ${raft.role}${raft.membership.isRemoved ? ' (removed)' : ''} term ${raft.term}`,
     `vote ${nameOrNone(raft.votedFor)}`,
     `leader ${nameOrNone(raft.leader)}`,
     `commit ${raft.commitIndex}`,
     `applied ${raft.appliedIndex}`,
     `log ${log.firstIndex}..${log.lastIndex}@t${log.lastTerm}`,
-    `durable ${raft.durableIndex}`,
+    `durable ${raft.disk.durableIndex}`,
     snapshot > 0 ? `snapshot ${snapshot}` : null,
     renderConfiguration(configurationInForce(raft).configuration),
   ];

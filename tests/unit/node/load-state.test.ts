@@ -81,7 +81,7 @@ describe('a node that starts from a snapshot in pieces', () => {
     });
     clock.advance(0);
     expect(raft.appliedIndex).toBe(COMMITTED);
-    expect(raft.levels).toEqual([{ index: UPGRADED, level: CLUSTER_VERSION }]);
+    expect(raft.versions.history).toEqual([{ index: UPGRADED, level: CLUSTER_VERSION }]);
     expect(machine.snapshot()).toEqual(stateAt(COMMITTED));
     await driver.close('The test is over.');
   });

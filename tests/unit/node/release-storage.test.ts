@@ -55,7 +55,7 @@ class Member {
         level: clusterVersion,
         retainedEntries: 0,
         maxPendingRequests: 100,
-        ...(this.form === 'a snapshot in chunks' && { pieceBytes: 1000 }),
+        ...(this.form === 'a snapshot in chunks' && { chunkBytes: 1000, pieceBytes: 1000 }),
       }),
       storage,
       clock: this.#clock,
@@ -64,10 +64,12 @@ class Member {
       send: () => undefined,
     });
     const { raft, machine } = node;
+    // Earlier releases say `level` for `clusterVersion`, and `pieceBytes` for `chunkBytes`.
+    const name = version === 'current' ? 'clusterVersion' : 'level';
     await this.#until(
       () =>
         raft.role === 'leader' &&
-        machine.clusterVersion === clusterVersion &&
+        Reflect.get(machine, name) === clusterVersion &&
         raft.appliedIndex === raft.log.lastIndex,
     );
     return node;

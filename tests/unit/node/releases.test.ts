@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import { versionInForce } from '../../../src/core/raft/cluster-versions.ts';
 import type { Member } from '../../../src/core/raft/log-entry.ts';
-import { ReleaseCluster, type Release } from '../../support/release-cluster.ts';
+import { ReleaseCluster, versionsOf, type Release } from '../../support/release-cluster.ts';
 import { NODE_DEFAULTS } from '../../../src/config/node-config.ts';
 import { JSON_CODEC } from '../../../src/cluster/data/codec.ts';
 import { instructionsOf } from '../../../src/cluster/data/instructions.ts';
@@ -47,7 +47,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     };
     await write();
     for (const name of 'AB') {
-      expect(versionInForce(cluster.tab('C').raft)).toBe(1);
+      expect(versionInForce(versionsOf(cluster.tab('C').raft))).toBe(1);
       expect(await cluster.lock('C')).toMatchObject({
         type: 'failed',
         failure: {
@@ -59,7 +59,9 @@ describe('tabs of release 0.0.1 and of a later release', () => {
       await cluster.open(name, 2);
       await write();
     }
-    await cluster.until(() => ['A', 'B', 'C'].every((name) => versionInForce(cluster.tab(name).raft) === 2));
+    await cluster.until(() =>
+      ['A', 'B', 'C'].every((name) => versionInForce(versionsOf(cluster.tab(name).raft)) === 2),
+    );
     await write();
     expect(await cluster.lock('A')).toMatchObject({ type: 'granted' });
     await cluster.pass(1000);
@@ -82,10 +84,14 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     };
     expect(Math.min(...(await write()))).toBeGreaterThan(value.length);
     await cluster.open('A', 3);
-    await cluster.until(() => ['A', 'B', 'C'].every((name) => versionInForce(cluster.tab(name).raft) === 2));
+    await cluster.until(() =>
+      ['A', 'B', 'C'].every((name) => versionInForce(versionsOf(cluster.tab(name).raft)) === 2),
+    );
     expect(Math.min(...(await write()))).toBeGreaterThan(value.length);
     await cluster.open('B', 3);
-    await cluster.until(() => ['A', 'B', 'C'].every((name) => versionInForce(cluster.tab(name).raft) === 3));
+    await cluster.until(() =>
+      ['A', 'B', 'C'].every((name) => versionInForce(versionsOf(cluster.tab(name).raft)) === 3),
+    );
     await cluster.pass(1000);
     expect(Math.max(...(await write()))).toBeLessThan(value.length / 5);
     await cluster.pass(1000);
@@ -97,7 +103,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     expect(await cluster.put('C', 'a', '1')).toBe('ok');
     cluster.close('C');
     await cluster.open('A', 2);
-    await cluster.until(() => versionInForce(cluster.tab('B').raft) === 2);
+    await cluster.until(() => versionInForce(versionsOf(cluster.tab('B').raft)) === 2);
     expect(await cluster.put('A', 'b', '2')).toBe('ok');
     const before = await cluster.stored('C');
 
@@ -118,7 +124,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     [1, 'This cluster uses a newer version. Reload the page.'],
   ])('do not let a new tab of %s in above its level, and it stops', async (release, reason) => {
     const cluster = await clusterOf(2, 2);
-    await cluster.until(() => versionInForce(cluster.tab('B').raft) === 2);
+    await cluster.until(() => versionInForce(versionsOf(cluster.tab('B').raft)) === 2);
     await cluster.open('C', release);
     await cluster.until(() => cluster.tab('C').stopped !== null);
     expect(cluster.tab('C').stopped).toBe(reason);
@@ -155,7 +161,7 @@ describe.each<[Release, number]>([
     ]);
     expect(await cluster.transact('B', ...steps)).toEqual([true, true, true, true]);
     expect(forwards).toBeGreaterThan(steps.length);
-    expect(versionInForce(cluster.tab('B').raft)).toBe(clusterVersion);
+    expect(versionInForce(versionsOf(cluster.tab('B').raft))).toBe(clusterVersion);
   });
 
   it('matches equal JSON values, also while its own copy is behind', async () => {
@@ -182,7 +188,7 @@ describe('tabs of release 0.1.0 and of a later one', () => {
     const cluster = await clusterOf('0.1.0', '0.1.0', '0.1.0');
     const written: Record<string, string> = {};
     for (const reloaded of 'ABC') {
-      expect(versionInForce(cluster.tab('A').raft)).toBe(3);
+      expect(versionInForce(versionsOf(cluster.tab('A').raft))).toBe(3);
       await cluster.open(reloaded, 4);
       for (const name of 'ABC') {
         expect(await cluster.put(name, reloaded + name, name)).toBe('ok');
@@ -191,7 +197,10 @@ describe('tabs of release 0.1.0 and of a later one', () => {
     }
     await cluster.pass(1000);
     for (const name of 'ABC')
-      expect([versionInForce(cluster.tab(name).raft), contents(cluster, name)]).toEqual([4, written]);
+      expect([versionInForce(versionsOf(cluster.tab(name).raft)), contents(cluster, name)]).toEqual([
+        4,
+        written,
+      ]);
   });
 
   it('fail a JSON condition that was never sent, because the read before it timed out', async () => {
@@ -216,7 +225,7 @@ describe('tabs of release 0.2.0 and of this one', () => {
     const cluster = await clusterOf('0.2.0', '0.2.0', '0.2.0');
     const written: Record<string, string> = {};
     for (const reloaded of 'ABC') {
-      expect(versionInForce(cluster.tab('A').raft)).toBe(5);
+      expect(versionInForce(versionsOf(cluster.tab('A').raft))).toBe(5);
       await cluster.open(reloaded, CLUSTER_VERSION);
       for (const name of 'ABC') {
         expect(await cluster.put(name, reloaded + name, name)).toBe('ok');
@@ -225,7 +234,7 @@ describe('tabs of release 0.2.0 and of this one', () => {
     }
     await cluster.pass(1000);
     for (const name of 'ABC')
-      expect([versionInForce(cluster.tab(name).raft), contents(cluster, name)]).toEqual([
+      expect([versionInForce(versionsOf(cluster.tab(name).raft)), contents(cluster, name)]).toEqual([
         CLUSTER_VERSION,
         written,
       ]);

@@ -14,17 +14,17 @@ it.each([
   ['a log', openLogStorage(fakeFiles(), { identity, mustExist: false, maxDeadBytes: 1e9 }), 1000],
 ])(
   'a node in %s takes its snapshots in chunks only if its storage can stage them',
-  async (_, storage, pieceBytes) => {
+  async (_, storage, chunkBytes) => {
     const { raft, driver } = createReplica({
       stored: await storage.load(),
       storage,
-      options: options('A', { pieceBytes: 1000 }),
+      options: options('A', { chunkBytes: 1000 }),
       clock: new ManualClock(),
       random: createRandom(1),
       maxPausedMessages: 1,
       send: () => undefined,
     });
-    expect(raft.options.pieceBytes).toBe(pieceBytes);
+    expect(raft.options.chunkBytes).toBe(chunkBytes);
     await driver.close('closed');
   },
 );

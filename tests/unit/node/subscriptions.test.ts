@@ -17,7 +17,7 @@ function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {
   const replica = {
     values,
     lease: {},
-    raft: { removed: false },
+    raft: { membership: { isRemoved: false } },
     driver: { stoppedReason: null as string | null },
     calls: { read: vi.fn<(timeoutMs: number, done: OnRead) => void>() },
     locks: { request: vi.fn<HeldLocks['request']>(() => release) },
@@ -41,9 +41,9 @@ it('a lock’s news reach the page while the node runs, and a release is confirm
   expect(replica.locks.request).toHaveBeenCalledWith('job', wish, 70, expect.any(Function));
   const notify = (token: number) => replica.locks.request.mock.lastCall?.[3]({ type: 'granted', token });
   notify(1);
-  replica.raft.removed = true;
+  replica.raft.membership.isRemoved = true;
   notify(2);
-  replica.raft.removed = false;
+  replica.raft.membership.isRemoved = false;
   replica.driver.stoppedReason = 'stopped';
   notify(3);
   for (const id of [3, 3]) subscriptions.handle({ type: 'release', id });

@@ -28,7 +28,7 @@ function snapshotAt(index: number, data = DATA): Snapshot {
 
 /** A follower that stores snapshots in pieces. What it stores becomes durable when the test says so. */
 class Follower {
-  readonly raft: Raft = createRaft(options('C', { pieceBytes: 4 }), {
+  readonly raft: Raft = createRaft(options('C', { chunkBytes: 4 }), {
     hardState: { term: 2, votedFor: null, commitIndex: 1 },
     snapshot: null,
     entries: logOf(configuration('ABC')),
@@ -80,7 +80,7 @@ describe('a large snapshot that arrives', () => {
     expect(responses(follower.part(snapshot, 0, 3))).toEqual([0]);
     expect(responses(follower.staged(snapshot, 3))).toEqual([3]);
     expect(responses(follower.staged(snapshot, 6))).toEqual([6]);
-    expect(follower.raft.incoming?.parts).toEqual([]);
+    expect(follower.raft.snapshots.incoming?.chunks).toEqual([]);
   });
 
   it('takes the place of the log once its state is loaded, and is acknowledged once that is durable', () => {
@@ -95,9 +95,9 @@ describe('a large snapshot that arrives', () => {
       snapshot: { metadata: snapshot.metadata, data: null },
       truncateFrom: 1,
     });
-    expect(effects.at(-1)).toMatchObject({ awaits: follower.raft.lastSequence });
+    expect(effects.at(-1)).toMatchObject({ awaits: follower.raft.disk.lastSequence });
     expect(responses(effects)).toEqual([{ kind: 'accepted', matchIndex: 9 }]);
-    expect(follower.raft).toMatchObject({ incoming: null, commitIndex: 9, appliedIndex: 9 });
+    expect(follower.raft).toMatchObject({ commitIndex: 9, appliedIndex: 9, snapshots: { incoming: null } });
   });
 
   it('comes from the next leader where the one before has stopped', () => {
@@ -119,7 +119,7 @@ describe('a large snapshot that arrives', () => {
     const effects = follower.staged(snapshot, 9);
     expect(kinds(effects)).toEqual(['send']);
     expect(responses(effects)).toEqual([0]);
-    expect(follower.raft.incoming).toBeNull();
+    expect(follower.raft.snapshots.incoming).toBeNull();
   });
 
   it('is given up once entries have come instead, also if its state is loaded already', () => {
@@ -131,7 +131,7 @@ describe('a large snapshot that arrives', () => {
     const append = { type: 'appendRequest' as const, from: id('A'), to: id('C'), term: 2 };
     const place = { prevIndex: 1, prevTerm: 1, commitIndex: 3 };
     follower.input({ type: 'message', message: { ...append, ...place, entries } });
-    expect(follower.raft.incoming).toBeNull();
+    expect(follower.raft.snapshots.incoming).toBeNull();
     expect(kinds(follower.loaded(snapshot))).toEqual([]);
     expect(follower.raft.log.lastIndex).toBe(3);
   });
@@ -159,7 +159,7 @@ describe('the storage of a snapshot that arrives', () => {
     let store = (): void => undefined;
     const receiver = new SnapshotReceiver({
       machine,
-      pieceBytes: 20,
+      chunkBytes: 20,
       maxClusterVersion: CLUSTER_VERSION,
       isComing: () => isComing,
       staging: {
@@ -202,7 +202,7 @@ describe('the storage of a snapshot that arrives', () => {
       const other = new SessionMachine(new KeyValueMachine());
       const receiver = new SnapshotReceiver({
         machine: other,
-        pieceBytes: 20,
+        chunkBytes: 20,
         maxClusterVersion,
         isComing: () => true,
         staging: {

@@ -110,13 +110,13 @@ describe('ticks at which nothing is due', () => {
     driver.receive(heartbeat);
     clock.advance(0);
     expect(turns).toEqual([[...Array.from({ length: 8 }, () => 'tick'), 'message']]);
-    expect([driver.raft.ticks, driver.raft.leaderHeardAtTick]).toEqual([ticks + 8, ticks + 8]);
+    expect([driver.raft.ticks, driver.raft.election.leaderHeardAtTick]).toEqual([ticks + 8, ticks + 8]);
   });
 
   it('such ticks do not delay an election', () => {
     const { driver, clock, events } = following();
-    const { electionTimeoutTicks } = driver.raft;
-    clock.advance(10 * electionTimeoutTicks - 1);
+    const { timeoutTicks } = driver.raft.election;
+    clock.advance(10 * timeoutTicks - 1);
     expect(events.filter(({ kind }) => kind === 'role')).toEqual([]);
     clock.advance(1);
     expect(events.filter(({ kind }) => kind === 'role')).toMatchObject([{ role: 'preCandidate' }]);
@@ -304,7 +304,7 @@ describe('pause and stop', () => {
     await storage.complete();
     clock.advance(1000);
     expect(sent).toEqual([]);
-    expect(driver.raft.durableIndex).toBe(1);
+    expect(driver.raft.disk.durableIndex).toBe(1);
   });
 
   it('a write that ends during a pause lets its message leave only after the pause', async () => {

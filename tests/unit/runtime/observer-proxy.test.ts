@@ -32,7 +32,13 @@ beforeEach(() => {
   const stored = { hardState: { term: 2, votedFor: null, commitIndex: 0 }, snapshot: null, entries: [] };
   const raft = createRaft(options('B'), stored, { ...RULES, whyUnreadable });
   const times = { heardAtTick: 0, retryAtTick: 0, suppliedAtTick: 0, proposedAtTick: 0 };
-  raft.children.set(id('X'), { index: 0, isWaiting: true, isAsking: false, ...times, transfer: null });
+  raft.observers.children.set(id('X'), {
+    index: 0,
+    isWaiting: true,
+    isAsking: false,
+    ...times,
+    transfer: null,
+  });
   proxy = new ObserverProxy(
     raft,
     (operation, _, answer) => asked.push({ operation, answer }),

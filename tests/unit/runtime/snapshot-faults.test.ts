@@ -35,7 +35,7 @@ describe('the taker of a snapshot', () => {
     const taker = new SnapshotTaker({
       machine: { capture, snapshot: () => Uint8Array.of(7) },
       staging: staging as StagingStorage | null,
-      pieceBytes: 10,
+      chunkBytes: 10,
       logBytes: () => 0,
       settled: () => Promise.resolve(),
       feed: (input) => fed.push(input),
@@ -114,7 +114,7 @@ describe('the receiver of a snapshot', () => {
     const receiver = new SnapshotReceiver({
       machine: { restoring: () => restoring },
       staging: staging as StagingStorage | null,
-      pieceBytes: 10,
+      chunkBytes: 10,
       maxClusterVersion: CLUSTER_VERSION,
       isComing: () => core.isComing,
       feed: (input) => fed.push(input),

@@ -23,7 +23,7 @@ class Scene {
 
   readonly taker = new SnapshotTaker({
     machine: this.machine,
-    pieceBytes: CHUNK_BYTES,
+    chunkBytes: CHUNK_BYTES,
     logBytes: () => 0,
     settled: () => Promise.resolve(),
     staging: {
@@ -121,7 +121,7 @@ describe('taking a snapshot', () => {
           staging,
           feed,
           fail,
-          pieceBytes: CHUNK_BYTES,
+          chunkBytes: CHUNK_BYTES,
           settled: () => Promise.resolve(),
         };
         new SnapshotTaker({ ...deps, logBytes: () => perTurn * turns.length }).take(7);
@@ -189,11 +189,11 @@ describe('restoring a snapshot from pieces', () => {
     const open = encodeEnvelope({ kind: 'open', ttlMs: 1000 });
     machine.apply(open, 31, 0);
     const snapshot = machine.snapshot();
-    for (const pieceBytes of [1, 2, 7, 100, snapshot.length - 1, snapshot.length]) {
+    for (const chunkBytes of [1, 2, 7, 100, snapshot.length - 1, snapshot.length]) {
       const other = new Scene(3);
       const restoring = other.machine.restoring();
-      for (let at = 0; at < snapshot.length; at += pieceBytes) {
-        restoring.add(snapshot.slice(at, at + pieceBytes));
+      for (let at = 0; at < snapshot.length; at += chunkBytes) {
+        restoring.add(snapshot.slice(at, at + chunkBytes));
         other.put('key 1', `changed meanwhile, at ${at}`);
       }
       const before = other.machine.snapshot();

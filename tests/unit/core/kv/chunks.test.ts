@@ -18,8 +18,8 @@ function machineOf(count: number, valueBytes: (at: number) => number, raisedAt =
   return machine;
 }
 
-const chunksOf = (machine: KeyValueMachine, pieceBytes: number, clusterVersion = CLUSTER_VERSION) => [
-  ...machine.capture(new Writer(), clusterVersion, pieceBytes),
+const chunksOf = (machine: KeyValueMachine, chunkBytes: number, clusterVersion = CLUSTER_VERSION) => [
+  ...machine.capture(new Writer(), clusterVersion, chunkBytes),
 ];
 
 function restored(chunks: readonly Uint8Array[], clusterVersion: number): KeyValueMachine {
@@ -37,20 +37,20 @@ describe('the pieces of a snapshot', () => {
     ['large values', 200, 6000, 32_768],
   ])(
     'with %s have about the wanted size, and a deleted key changes few of them',
-    (_, count, valueBytes, pieceBytes) => {
+    (_, count, valueBytes, chunkBytes) => {
       const machine = machineOf(count, () => valueBytes);
-      const items = chunksOf(machine, pieceBytes).slice(1, -1);
+      const items = chunksOf(machine, chunkBytes).slice(1, -1);
       const sizes = items.slice(0, -1).map(({ length }) => length);
       const mean = sizes.reduce((sum, size) => sum + size) / sizes.length;
-      expect(mean / pieceBytes).toBeGreaterThan(0.6);
-      expect(mean / pieceBytes).toBeLessThan(1.1);
-      expect(Math.max(...sizes)).toBeLessThan(2 * pieceBytes + valueBytes + 30);
-      if (valueBytes < 100) expect(Math.min(...sizes)).toBeGreaterThanOrEqual(pieceBytes / 2);
-      else expect(Math.min(...sizes)).toBeLessThan(pieceBytes / 2);
+      expect(mean / chunkBytes).toBeGreaterThan(0.6);
+      expect(mean / chunkBytes).toBeLessThan(1.1);
+      expect(Math.max(...sizes)).toBeLessThan(2 * chunkBytes + valueBytes + 30);
+      if (valueBytes < 100) expect(Math.min(...sizes)).toBeGreaterThanOrEqual(chunkBytes / 2);
+      else expect(Math.min(...sizes)).toBeLessThan(chunkBytes / 2);
 
       machine.transact([{ op: 'SET', key: 'key 3', val: null }], entryAt(1e6));
       const known = new Set(items.map((chunk) => crc32(chunk)));
-      const changed = chunksOf(machine, pieceBytes).filter((chunk) => !known.has(crc32(chunk)));
+      const changed = chunksOf(machine, chunkBytes).filter((chunk) => !known.has(crc32(chunk)));
       expect(changed.length).toBeLessThanOrEqual(5);
     },
   );
@@ -73,8 +73,8 @@ describe('the pieces of a snapshot', () => {
   ])('%s give the same keys, whatever their size', (_, raisedAt, clusterVersion) => {
     const machine = machineOf(700, (at) => (at % 100 === 0 ? 3000 : 5), raisedAt);
     const whole = concatenate(chunksOf(machine, 1e9, clusterVersion));
-    for (const pieceBytes of [100, 5000, 1e9]) {
-      const chunks = chunksOf(machine, pieceBytes, clusterVersion);
+    for (const chunkBytes of [100, 5000, 1e9]) {
+      const chunks = chunksOf(machine, chunkBytes, clusterVersion);
       expect(chunks.every(({ length }) => length > 0)).toBe(true);
       expect(crc32(concatenate(chunks))).toBe(crc32(whole));
       const copy = restored(chunks, clusterVersion);

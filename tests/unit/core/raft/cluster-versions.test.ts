@@ -148,7 +148,7 @@ describe('a server that reads less than the cluster’s level', () => {
     const cluster = clusterWithout();
     const { disk, applied } = cluster.node('c');
     expect(() => cluster.tick(5)).toThrow(NewerVersionError);
-    const { index } = cluster.raft('A').levels[0] ?? { index: 0 };
+    const { index } = cluster.raft('A').versions.history[0] ?? { index: 0 };
     expect(disk.entries.at(-1)?.index).toBe(index - 1);
     expect(applied.at(-1)?.index).toBe(index - 1);
   });

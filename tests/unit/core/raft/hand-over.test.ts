@@ -10,7 +10,7 @@ function led(voters: string, learners: string, isApp = true): CoreCluster {
     entries: logOf(configuration(voters, learners)),
   };
   for (const name of voters + learners)
-    cluster.add(name, stored, { targetVoters: voters.length, ...(isApp && { isPlacedByDriver: true }) });
+    cluster.add(name, stored, { targetVoters: voters.length, ...(isApp && { driverPlacesVotes: true }) });
   cluster.elect('A');
   cluster.tick(4);
   return cluster;

@@ -90,7 +90,9 @@ describe('ticks that change nothing', () => {
     const leader = cluster.raft('A');
     const follower = cluster.raft('B');
     expect(uneventfulTicks(leader)).toBe(3);
-    expect(uneventfulTicks(follower)).toBe(follower.electionTimeoutTicks - follower.electionElapsedTicks - 1);
+    expect(uneventfulTicks(follower)).toBe(
+      follower.election.timeoutTicks - follower.election.elapsedTicks - 1,
+    );
     cluster.tick(2);
     expect(uneventfulTicks(leader)).toBe(1);
   });

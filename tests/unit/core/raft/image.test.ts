@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { raftImage, raftOf } from '../../../../src/core/raft/image.ts';
+import type { SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
 import { CoreCluster } from '../../../support/core-cluster.ts';
 
 it.each([
@@ -19,5 +20,24 @@ it.each([
   const raft = cluster.raft('A');
   const image = raftImage(raft);
   Reflect.deleteProperty(image, field);
-  expect(raftOf(image, raft.rules)[field]).toEqual(raft[field]);
+  expect(raftOf(image, raft.rules)).toEqual(raft);
+});
+
+it('an image keeps the names that recordings use', () => {
+  const cluster = new CoreCluster();
+  cluster.add('A', undefined, { chunkBytes: 100, driverPlacesVotes: true, commitsOnResponses: true });
+  const raft = cluster.raft('A');
+  const metadata = { index: 1, term: 1, bytes: 2 } as SnapshotMetadata;
+  const chunks = [new Uint8Array(1)];
+  raft.snapshots.incoming = { metadata, chunks, receivedBytes: 1, stagedBytes: 0, checksum: 0 };
+  const image = raftImage(raft);
+  expect(image).toMatchObject({
+    options: { pieceBytes: 100, isPlacedByDriver: true, commitsOnAnswers: true },
+    incoming: { parts: chunks },
+    reads: { underWay: null },
+    snapshotUnderWay: null,
+    durableIndex: 0,
+  });
+  expect(image).not.toHaveProperty('disk');
+  expect(raftOf(image, raft.rules)).toEqual(raft);
 });

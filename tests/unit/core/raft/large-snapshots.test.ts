@@ -13,7 +13,7 @@ import {
 } from '../../../support/core-cluster.ts';
 import { clusterOf, led, ofType, record } from '../../../paper/support/claims.ts';
 
-const OPTIONS = { snapshotEntries: 5, maxAppendBytes: 3, maxPendingRequests: 99, pieceBytes: 4 };
+const OPTIONS = { snapshotEntries: 5, maxAppendBytes: 3, maxPendingRequests: 99, chunkBytes: 4 };
 
 function write(cluster: CoreCluster, count: number): void {
   for (let value = 0; value < count; value += 1) {
@@ -112,7 +112,7 @@ describe('a snapshot of more than one piece', () => {
     const stored = { ...disk, snapshot: { metadata, data: null }, snapshotVersion: CLUSTER_VERSION };
     const raft = createRaft(options('A', OPTIONS), stored);
     expect(raft.snapshot?.data).toBeNull();
-    expect(raft.levels).toEqual([{ index: metadata.index, level: CLUSTER_VERSION }]);
+    expect(raft.versions.history).toEqual([{ index: metadata.index, level: CLUSTER_VERSION }]);
     expect(step(raft, []).map(({ type }) => type)).not.toContain('restore');
   });
 });

@@ -35,7 +35,7 @@ function join(name: string, others: string): void {
 }
 
 const parentOf = (name: string): string | null => {
-  const { parent } = cluster.raft(name);
+  const { parent } = cluster.raft(name).observers;
   return parent === null ? null : nameOf(parent.id);
 };
 
@@ -80,7 +80,7 @@ describe('a server for which the configuration has no room', () => {
     cluster.request('A', command(7));
     cluster.tick(24);
     expect(cluster.raft('V').commitIndex).toBe(3);
-    expect(cluster.raft('V').parent?.route).toEqual({ leader: id('A'), ancestors: [id('X')] });
+    expect(cluster.raft('V').observers.parent?.route).toEqual({ leader: id('A'), ancestors: [id('X')] });
   });
 
   it('looks for another parent if its own is silent', () => {

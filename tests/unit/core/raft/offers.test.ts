@@ -79,7 +79,7 @@ describe('a follower of three voters', () => {
     cluster.isolate('A', 'C');
     cluster.input('B', { type: 'campaign' });
     persist(cluster, 'B', 'B');
-    expect(cluster.raft('B').durableIndex).toBe(WRITTEN);
+    expect(cluster.raft('B').disk.durableIndex).toBe(WRITTEN);
     expect(cluster.raft('B').commitIndex).toBeLessThan(WRITTEN);
   });
 
@@ -119,7 +119,7 @@ describe('a leader makes no offer', () => {
   ])('%s', (_, cluster, writer) => {
     write(cluster, writer);
     persist(cluster, 'A');
-    expect([cluster.raft('A').durableIndex, offersOf(cluster)]).toEqual([WRITTEN, []]);
+    expect([cluster.raft('A').disk.durableIndex, offersOf(cluster)]).toEqual([WRITTEN, []]);
   });
 
   it('while a configuration is not committed', () => {
@@ -128,7 +128,7 @@ describe('a leader makes no offer', () => {
     cluster.request('A', { kind: 'change', changes: [{ kind: 'demote', id: id('C') }] });
     write(cluster);
     persist(cluster, 'A', 'A');
-    expect([cluster.raft('A').durableIndex, offersOf(cluster)]).toEqual([WRITTEN + 1, []]);
+    expect([cluster.raft('A').disk.durableIndex, offersOf(cluster)]).toEqual([WRITTEN + 1, []]);
   });
 
   it('to a follower that has not written', () => {

@@ -34,9 +34,9 @@ it.each([
 
 it('a running timeout moves with its range', () => {
   const raft = raftOf('A');
-  const before = raft.electionTimeoutTicks;
+  const before = raft.election.timeoutTicks;
   handleRoundTrip(raft, 100);
-  expect([raft.timeoutTicks, raft.electionTimeoutTicks]).toEqual([[16, 26], before + 6]);
+  expect([raft.election.timeoutRange, raft.election.timeoutTicks]).toEqual([[16, 26], before + 6]);
 });
 
 it.each([
@@ -79,9 +79,9 @@ describe('a learner among many', () => {
   );
 
   it('waits twice as long for its leader', () => {
-    expect([raftOf('B'), raftOf('D')].map((raft) => patienceTicks(raft) / raft.electionTimeoutTicks)).toEqual(
-      [1, 2],
-    );
+    expect(
+      [raftOf('B'), raftOf('D')].map((raft) => patienceTicks(raft) / raft.election.timeoutTicks),
+    ).toEqual([1, 2]);
   });
 });
 

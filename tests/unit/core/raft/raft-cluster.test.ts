@@ -150,7 +150,7 @@ describe('replication', () => {
     cluster.persistOne('C');
     cluster.settle();
     expect(cluster.raft('A').commitIndex).toBe(3);
-    expect(cluster.raft('A').durableIndex).toBe(2);
+    expect(cluster.raft('A').disk.durableIndex).toBe(2);
     expect(cluster.node('A').replies.get(request)?.outcome).toBe('ok');
   });
 
@@ -170,11 +170,11 @@ describe('replication', () => {
     append(4, 2);
     expect(cluster.node('A').writes).toHaveLength(3);
     cluster.persistOne('A');
-    expect(raft.durableIndex).toBe(1);
+    expect(raft.disk.durableIndex).toBe(1);
     cluster.persistOne('A');
-    expect(raft.durableIndex).toBe(1);
+    expect(raft.disk.durableIndex).toBe(1);
     cluster.persistOne('A');
-    expect(raft.durableIndex).toBe(2);
+    expect(raft.disk.durableIndex).toBe(2);
     expect(cluster.node('A').disk.entries.at(-1)?.term).toBe(2);
   });
 
@@ -418,7 +418,7 @@ describe('membership', () => {
     const request = cluster.request('B', { kind: 'change', changes: [{ kind: 'remove', id: id('A') }] });
     cluster.settle();
     expect(cluster.node('B').replies.get(request)?.outcome).toBe('ok');
-    expect(cluster.raft('A')).toMatchObject({ role: 'follower', removed: true });
+    expect(cluster.raft('A')).toMatchObject({ role: 'follower', membership: { isRemoved: true } });
     cluster.tick(100);
     expect(leaders(cluster)).toHaveLength(1);
     expect(memberNames(cluster, 'B')).toBe('BC');
@@ -430,7 +430,7 @@ describe('membership', () => {
     cluster.request('A', { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] });
     const { term } = cluster.raft('A');
     cluster.tick(100);
-    expect(cluster.raft('C').removed).toBe(true);
+    expect(cluster.raft('C').membership.isRemoved).toBe(true);
     expect(cluster.raft('A')).toMatchObject({ role: 'leader', term });
   });
 
@@ -544,7 +544,7 @@ describe('cases that random schedules have found', () => {
     cluster.tick(100);
     expect(members(cluster, 'A')).toBe('A:voter');
     expect(leaders(cluster)).toEqual(['A']);
-    expect(cluster.raft('B').removed).toBe(true);
+    expect(cluster.raft('B').membership.isRemoved).toBe(true);
   });
 
   it('a new node whose admission was never committed asks again', () => {
@@ -574,7 +574,7 @@ describe('cases that random schedules have found', () => {
     expect(members(cluster, 'X')).toContain('D:learner');
     cluster.request('A', { kind: 'change', changes: [{ kind: 'remove', id: id('X') }] });
     cluster.tick(60);
-    expect(cluster.raft('X').removed).toBe(true);
+    expect(cluster.raft('X').membership.isRemoved).toBe(true);
     expect(members(cluster, 'A')).toBe('A:voter B:voter C:voter');
   });
 
@@ -583,11 +583,11 @@ describe('cases that random schedules have found', () => {
     cluster.elect('A');
     cluster.request('A', { kind: 'change', changes: [{ kind: 'remove', id: id('A') }] });
     cluster.settle();
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
     cluster.restart('A');
     cluster.input('A', { type: 'links', linked: [id('B'), id('C')] });
     cluster.tick(60);
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
     expect(memberNames(cluster, 'B')).toBe('BC');
   });
 

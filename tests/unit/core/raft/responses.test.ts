@@ -19,7 +19,7 @@ it.each([
     { index: 1, term: 1, payload: { kind: 'configuration', configuration } },
     ...[2, 3].map((index): Entry => ({ index, term: 2, payload: { kind: 'noop' } })),
   ];
-  const raft = createRaft(options('B', { commitsOnAnswers: true }), {
+  const raft = createRaft(options('B', { commitsOnResponses: true }), {
     hardState: null,
     snapshot: null,
     entries,

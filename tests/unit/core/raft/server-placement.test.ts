@@ -169,7 +169,7 @@ describe('an odd number of voters', () => {
     expect(change(cluster, 'remove', 'A')).toMatchObject({ outcome: 'ok' });
     cluster.tick(50);
     expect(membersAt(cluster, 'B')).toBe('B()');
-    expect(cluster.raft('A').removed).toBe(true);
+    expect(cluster.raft('A').membership.isRemoved).toBe(true);
     expect(writes(cluster, 'B')).toBe(true);
   });
 
@@ -216,10 +216,10 @@ describe('a learner that is away', () => {
     cluster.input('D', { type: 'links', linked: [id('A')] });
     cluster.isolate('D');
     cluster.tick(150);
-    expect(cluster.raft('D').removed).toBe(false);
+    expect(cluster.raft('D').membership.isRemoved).toBe(false);
     cluster.heal();
     cluster.tick(10);
-    expect(cluster.raft('D')).toMatchObject({ removed: true });
+    expect(cluster.raft('D')).toMatchObject({ membership: { isRemoved: true } });
   });
 
   it('gets few heartbeats, lets the leader rest, and is back with the first one', () => {

@@ -32,6 +32,28 @@ function metadataOf(index: number, data: Uint8Array = DATA): SnapshotMetadata {
   return { ...position, bytes: data.length, checksum: crc32(data) };
 }
 
+const GROUPS = [
+  'election',
+  'membership',
+  'versions',
+  'observers',
+  'delivered',
+  'snapshots',
+  'disk',
+  'unwritten',
+] as const;
+type Group = (typeof GROUPS)[number];
+type Patch = Partial<Omit<Raft, Group>> & { readonly [G in Group]?: Partial<Raft[G]> };
+
+/** Sets fields of `raft`. The other fields of a group keep their values. */
+function patched(raft: Raft, ...patches: Patch[]): Raft {
+  for (const patch of patches) {
+    const groups = GROUPS.map((group) => [group, Object.assign(raft[group], patch[group])]);
+    Object.assign(raft, patch, Object.fromEntries(groups));
+  }
+  return raft;
+}
+
 /** C, with ten entries of term 1. It has applied those up to `applied`. */
 function raftOf(applied: number, overrides: Partial<RaftOptions> = {}): Raft {
   const raft = createRaft(options('C', { level: CLUSTER_VERSION, ...overrides }), {
@@ -39,7 +61,7 @@ function raftOf(applied: number, overrides: Partial<RaftOptions> = {}): Raft {
     snapshot: null,
     entries: logOf(configuration('ABC'), ...Array<number>(9).fill(1)),
   });
-  return Object.assign(raft, { appliedIndex: applied, deliveredIndex: applied, leader: id('A') });
+  return patched(raft, { appliedIndex: applied, leader: id('A'), delivered: { index: applied } });
 }
 
 /** The effects since the last call, and then the messages, in short. */
@@ -60,8 +82,8 @@ function effectsOf({ effects, outbox }: Raft): string[] {
 }
 
 describe('a snapshot is due', () => {
-  const isAsked = (raft: Raft, state: Partial<Raft> = {}): boolean => {
-    taking.askForSnapshot(Object.assign(raft, state));
+  const isAsked = (raft: Raft, state: Patch = {}): boolean => {
+    taking.askForSnapshot(patched(raft, state));
     return effectsOf(raft).includes('snapshot');
   };
   const stored = (index: number, bytes: number) => ({
@@ -69,17 +91,17 @@ describe('a snapshot is due', () => {
     data: null,
   });
 
-  it.each<[string, number, Partial<Raft>, boolean]>([
+  it.each<[string, number, Patch, boolean]>([
     ['after enough entries', 5, {}, true],
     ['not before', 4, {}, false],
-    ['after enough bytes', 2, { deliveredBytes: 1000 }, true],
-    ['not after fewer', 2, { deliveredBytes: 999 }, false],
-    ['on request', 1, { isSnapshotWanted: true }, true],
-    ['not without new entries', 2, { isSnapshotWanted: true, snapshot: stored(2, 0) }, false],
+    ['after enough bytes', 2, { delivered: { bytes: 1000 } }, true],
+    ['not after fewer', 2, { delivered: { bytes: 999 } }, false],
+    ['on request', 1, { snapshots: { isWanted: true } }, true],
+    ['not without new entries', 2, { snapshot: stored(2, 0), snapshots: { isWanted: true } }, false],
     ['counted from the last one', 6, { snapshot: stored(2, 0) }, false],
-    ['or from a failed one', 6, { failedSnapshotIndex: 2 }, false],
-    ['not while entries are being applied', 6, { deliveredIndex: 7 }, false],
-    ['not at a removed server', 6, { removed: true }, false],
+    ['or from a failed one', 6, { snapshots: { failedIndex: 2 } }, false],
+    ['not while entries are being applied', 6, { delivered: { index: 7 } }, false],
+    ['not at a removed server', 6, { membership: { isRemoved: true } }, false],
     ['not without a configuration', 6, { configurations: [] }, false],
     ['not beyond the log', 11, {}, false],
   ])('%s', (_, applied, state, expected) => {
@@ -88,8 +110,8 @@ describe('a snapshot is due', () => {
 
   it('once for a request, and not for a request that came without new entries', () => {
     const raft = raftOf(2);
-    expect(isAsked(raft, { isSnapshotWanted: true, deliveredBytes: 50, deliveredTimeMs: 33 })).toBe(true);
-    expect(raft).toMatchObject({ isSnapshotWanted: false, deliveredBytes: 0 });
+    expect(isAsked(raft, { snapshots: { isWanted: true }, delivered: { bytes: 50, timeMs: 33 } })).toBe(true);
+    expect(raft).toMatchObject({ snapshots: { isWanted: false }, delivered: { bytes: 0 } });
     const position = {
       index: 2,
       term: 1,
@@ -97,20 +119,19 @@ describe('a snapshot is due', () => {
       configuration: configuration('ABC'),
       configurationIndex: 1,
     };
-    expect(raft.snapshotUnderWay).toEqual(position);
-    expect(isAsked(raft, { isSnapshotWanted: true })).toBe(false);
+    expect(raft.snapshots.inFlight).toEqual(position);
+    expect(isAsked(raft, { snapshots: { isWanted: true } })).toBe(false);
     taking.handleSnapshotTaken(raft, 2, DATA);
     expect(isAsked(raft)).toBe(false);
-    expect(isAsked(raft, { appliedIndex: 3, deliveredIndex: 3 })).toBe(false);
+    expect(isAsked(raft, { appliedIndex: 3, delivered: { index: 3 } })).toBe(false);
   });
 
   const member = (state: Partial<Progress>) => new Map([[id('B'), { ...createProgress(1, 100), ...state }]]);
-  const leading = (state: Partial<Progress>) =>
-    ({ leadership: { progress: member(state) } }) as Partial<Raft>;
+  const leading = (state: Partial<Progress>) => ({ leadership: { progress: member(state) } }) as Patch;
   const supplying = (transfer: object | null) =>
-    ({ children: member({ transfer } as Progress) }) as unknown as Partial<Raft>;
+    ({ observers: { children: member({ transfer } as Progress) } }) as unknown as Patch;
 
-  it.each<[number, number, string, Partial<Raft>]>([
+  it.each<[number, number, string, Patch]>([
     [6, 6, 'as large as a small state', {}],
     [12, 8, 'no smaller than 8 MiB', {}],
     [40, 20, 'half of a large state', {}],
@@ -120,19 +141,19 @@ describe('a snapshot is due', () => {
     [40, 20, 'half while an observer gets entries', supplying(null)],
     [40, 40, 'all of it while an observer gets a snapshot', supplying({})],
   ])('at a state of %i MiB once the log has %i MiB: %s', (stateMebi, logMebi, _, state) => {
-    const raft = Object.assign(
+    const raft = patched(
       raftOf(9, { snapshotEntries: 1 }),
       { ticks: 100, snapshot: stored(1, stateMebi * MEBI) },
       state,
     );
-    expect(isAsked(raft, { deliveredBytes: logMebi * MEBI - 1 })).toBe(false);
-    expect(isAsked(raft, { deliveredBytes: logMebi * MEBI })).toBe(true);
+    expect(isAsked(raft, { delivered: { bytes: logMebi * MEBI - 1 } })).toBe(false);
+    expect(isAsked(raft, { delivered: { bytes: logMebi * MEBI } })).toBe(true);
   });
 });
 
 describe('a snapshot that was taken', () => {
   function begun(overrides: Partial<RaftOptions> = {}): Raft {
-    const raft = Object.assign(raftOf(8, overrides), { isSnapshotWanted: true });
+    const raft = patched(raftOf(8, overrides), { snapshots: { isWanted: true } });
     taking.askForSnapshot(raft);
     effectsOf(raft);
     return raft;
@@ -148,9 +169,12 @@ describe('a snapshot that was taken', () => {
     [{ retainedEntries: 5, snapshotBytes: 2 * size }, false, 6],
     [{ retainedEntries: 5, snapshotBytes: 2 * size - 1 }, false, 7],
   ])('with %j (full disk: %s) compacts the log up to %j', (overrides, isDiskShort, compactTo) => {
-    const raft = Object.assign(begun(overrides), { isDiskShort });
+    const raft = patched(begun(overrides), { disk: { isShort: isDiskShort } });
     taking.handleSnapshotStaged(raft, 8, { bytes: 5, checksum: 6 });
-    expect(raft).toMatchObject({ compactTo, unwrittenSnapshot: true, snapshotUnderWay: null });
+    expect(raft).toMatchObject({
+      unwritten: { compactTo: compactTo, snapshot: true },
+      snapshots: { inFlight: null },
+    });
     expect(raft.snapshot).toMatchObject({ metadata: { index: 8, bytes: 5, checksum: 6 }, data: null });
     expect([raft.log.firstIndex, raft.configurations.length]).toEqual([(compactTo ?? 0) + 1, 1]);
     expect(raft.effects).toEqual([{ type: 'trace', event: { kind: 'snapshot', index: 8, origin: 'taken' } }]);
@@ -159,7 +183,7 @@ describe('a snapshot that was taken', () => {
   it('drops the configurations before its own', () => {
     const raft = raftOf(8);
     raft.configurations.push(...[3, 9].map((index) => ({ index, configuration: configuration('ABC') })));
-    taking.askForSnapshot(Object.assign(raft, { isSnapshotWanted: true }));
+    taking.askForSnapshot(patched(raft, { snapshots: { isWanted: true } }));
     taking.handleSnapshotTaken(raft, 8, DATA);
     expect(raft.configurations.map(({ index }) => index)).toEqual([3, 9]);
   });
@@ -168,16 +192,16 @@ describe('a snapshot that was taken', () => {
     const raft = begun();
     taking.handleSnapshotTaken(raft, 7, DATA);
     taking.handleSnapshotFailed(raft, 7);
-    expect(raft).toMatchObject({ snapshot: null, snapshotUnderWay: { index: 8 }, failedSnapshotIndex: 0 });
+    expect(raft).toMatchObject({ snapshot: null, snapshots: { inFlight: { index: 8 }, failedIndex: 0 } });
     const installed = { metadata: metadataOf(8), data: null };
-    taking.handleSnapshotTaken(Object.assign(raft, { snapshot: installed }), 8, DATA);
-    expect([raft.snapshot, raft.snapshotUnderWay, raft.effects]).toEqual([installed, null, []]);
+    taking.handleSnapshotTaken(patched(raft, { snapshot: installed }), 8, DATA);
+    expect([raft.snapshot, raft.snapshots.inFlight, raft.effects]).toEqual([installed, null, []]);
   });
 });
 
 describe('the sender of a snapshot', () => {
   function sending(data: Uint8Array | null = DATA) {
-    const raft = Object.assign(raftOf(9, { maxAppendBytes: 3 }), {
+    const raft = patched(raftOf(9, { maxAppendBytes: 3 }), {
       snapshot: { metadata: metadataOf(9), data },
     });
     const progress = createProgress(1, 0);
@@ -213,11 +237,11 @@ describe('the sender of a snapshot', () => {
 
   it('waits longer for more bytes in flight, counted from the last progress', () => {
     const large = { metadata: { ...metadataOf(9), bytes: 7 * 131_072 }, data: null };
-    const raft = Object.assign(raftOf(9, { maxAppendBytes: MEBI }), { snapshot: large });
+    const raft = patched(raftOf(9, { maxAppendBytes: MEBI }), { snapshot: large });
     const progress = createProgress(1, 0);
     const respond = (chunks: number, ticks: number): void => {
       const message = { from: id('B'), to: raft.id, term: 2, index: 9, receivedBytes: chunks * 131_072 };
-      sender.advanceSnapshot(Object.assign(raft, { ticks }), progress, {
+      sender.advanceSnapshot(patched(raft, { ticks }), progress, {
         type: 'snapshotResponse',
         ...message,
       });
@@ -232,16 +256,16 @@ describe('the sender of a snapshot', () => {
   });
 
   it('waits with a large snapshot until the storage has it', () => {
-    const raft = Object.assign(raftOf(9), {
+    const raft = patched(raftOf(9), {
       snapshot: { metadata: metadataOf(9), data: null },
-      unwrittenSnapshot: true,
+      unwritten: { snapshot: true },
     });
     const progress = createProgress(1, 0);
     sender.offerSnapshot(raft, id('B'), progress);
     sender.resumeSnapshot(raft, id('B'), progress);
     expect([progress.transfer, progress.probeSent, effectsOf(raft)]).toEqual([null, true, []]);
     expect(
-      sender.snapshotToSend(Object.assign(raft, { snapshot: { metadata: metadataOf(9), data: DATA } })),
+      sender.snapshotToSend(patched(raft, { snapshot: { metadata: metadataOf(9), data: DATA } })),
     ).not.toBeNull();
   });
 
@@ -256,7 +280,7 @@ describe('the sender of a snapshot', () => {
     ]);
     const raft = {
       leadership: { progress },
-      children: new Map([['F', getting(7, null)]]),
+      observers: { children: new Map([['F', getting(7, null)]]) },
     } as unknown as Raft;
     expect(sender.snapshotsInTransfer(raft)).toEqual([5, 7]);
   });
@@ -284,7 +308,7 @@ describe('the receiver of a snapshot', () => {
   const INSTALLED = ['restore', 'trace configuration', 'trace snapshot', 'accepted 15'];
 
   it('collects a small one in order, and starts over for another one', () => {
-    const raft = raftOf(3, { pieceBytes: 20 });
+    const raft = raftOf(3, { chunkBytes: 20 });
     const responses = [
       chunk(raft, 0, 5),
       chunk(raft, 0, 5),
@@ -294,39 +318,33 @@ describe('the receiver of a snapshot', () => {
     ];
     expect(responses.flat()).toEqual([5, 5, 5, 5, 19].map((bytes) => `received ${bytes} of 15`));
     expect(chunk(raft, 19, 20, metadataOf(16))).toEqual(['received 0 of 16']);
-    expect([chunk(raft, 0, 20), raft.incoming]).toEqual([INSTALLED, null]);
+    expect([chunk(raft, 0, 20), raft.snapshots.incoming]).toEqual([INSTALLED, null]);
   });
 
   it('replaces everything that the log stood for', () => {
     const data = Uint8Array.of(...encodeVersionOnlySnapshot(3), 1);
     const metadata = { ...metadataOf(15, data), configurationIndex: 12 };
-    const raft = Object.assign(raftOf(3), {
-      removed: true,
-      compactTo: 2,
-      deliveredBytes: 9,
+    const raft = patched(raftOf(3), {
       logTimeMs: 5,
-      snapshotUnderWay: metadataOf(3),
-      writes: [{ sequence: 1, lastIndex: 10 }],
+      membership: { isRemoved: true },
+      unwritten: { compactTo: 2 },
+      delivered: { bytes: 9 },
+      snapshots: { inFlight: metadataOf(3) },
+      disk: { writes: [{ sequence: 1, lastIndex: 10 }] },
     });
     receiver.receiveChunk(raft, { ...ENVELOPE, metadata, offset: 0, part: data });
     expect(raft).toMatchObject({
       commitIndex: 15,
-      deliveredIndex: 15,
       appliedIndex: 15,
-      durableIndex: 3,
-      writes: [{ lastIndex: 3 }],
-      unwrittenSnapshot: true,
-      removeFrom: 1,
-      compactTo: null,
-      unwrittenFrom: 16,
-      snapshotUnderWay: null,
-      removed: false,
-      deliveredBytes: 0,
       stateBytes: data.length,
-      deliveredTimeMs: 700,
       logTimeMs: 700,
-      levels: [{ index: 15, level: 3 }],
       configurations: [{ index: 12, configuration: metadata.configuration }],
+      delivered: { index: 15, bytes: 0, timeMs: 700 },
+      disk: { durableIndex: 3, writes: [{ lastIndex: 3 }] },
+      unwritten: { snapshot: true, removeFrom: 1, compactTo: null, from: 16 },
+      snapshots: { inFlight: null },
+      membership: { isRemoved: false },
+      versions: { history: [{ index: 15, level: 3 }] },
     });
     expect([raft.log.firstIndex, raft.log.lastIndex, raft.log.lastTerm]).toEqual([16, 15, 2]);
     expect(raft.effects.slice(0, 3)).toEqual([
@@ -337,13 +355,17 @@ describe('the receiver of a snapshot', () => {
   });
 
   it('stays removed if the snapshot does not name it, and keeps a later log time', () => {
-    const raft = Object.assign(raftOf(3), {
-      removed: true,
+    const raft = patched(raftOf(3), {
       logTimeMs: 900,
-      levels: [{ index: 2, level: 2 }],
+      membership: { isRemoved: true },
+      versions: { history: [{ index: 2, level: 2 }] },
     });
     chunk(raft, 0, 20, { ...metadataOf(15), configuration: configuration('ABD') });
-    expect(raft).toMatchObject({ removed: true, logTimeMs: 900, levels: [] });
+    expect(raft).toMatchObject({
+      logTimeMs: 900,
+      membership: { isRemoved: true },
+      versions: { history: [] },
+    });
   });
 
   it.each([
@@ -354,7 +376,7 @@ describe('the receiver of a snapshot', () => {
     const raft = raftOf(3);
     chunk(raft, 0, 5);
     expect(chunk(raft, 0, 5, { ...metadataOf(1), ...end })).toEqual([`accepted ${commitIndex}`]);
-    expect(raft).toMatchObject({ commitIndex, incoming: null, snapshot: null });
+    expect(raft).toMatchObject({ commitIndex, snapshot: null, snapshots: { incoming: null } });
   });
 
   it('rejects one that is too large, corrupt, too new, or only a notice of a level that it reads', () => {
@@ -378,7 +400,7 @@ describe('the receiver of a snapshot', () => {
   });
 
   it('acknowledges staged bytes once, and only those of the snapshot that it expects', () => {
-    const raft = raftOf(3, { pieceBytes: 19 });
+    const raft = raftOf(3, { chunkBytes: 19 });
     const staged = (bytes: number, index = 15): string[] => {
       receiver.handleChunkStaged(raft, metadataOf(index), bytes);
       return effectsOf(raft);
@@ -401,32 +423,32 @@ describe('the receiver of a snapshot', () => {
   });
 
   it('gives up a corrupt staged one silently if it knows no leader', () => {
-    const raft = raftOf(3, { pieceBytes: 4 });
+    const raft = raftOf(3, { chunkBytes: 4 });
     const metadata = { ...metadataOf(15), checksum: 1 };
     chunk(raft, 0, 20, metadata);
-    receiver.handleChunkStaged(Object.assign(raft, { leader: null }), metadata, 20);
-    expect([raft.incoming, effectsOf(raft)]).toEqual([null, []]);
+    receiver.handleChunkStaged(patched(raft, { leader: null }), metadata, 20);
+    expect([raft.snapshots.incoming, effectsOf(raft)]).toEqual([null, []]);
   });
 
-  it.each<[string, number, Partial<Raft>, string[]]>([
+  it.each<[string, number, Patch, string[]]>([
     ['installs and confirms it', 15, {}, INSTALLED],
     ['confirms it to no leader', 15, { leader: null }, INSTALLED.slice(0, 3)],
     ['does not confirm it to itself', 15, { leader: id('C') }, INSTALLED.slice(0, 3)],
     ['only confirms it if the log has caught up', 15, { commitIndex: 15 }, ['accepted 15']],
     ['ignores it if it is of another snapshot', 16, {}, []],
   ])('with a loaded state %s', (_, index, state, expected) => {
-    const raft = raftOf(3, { pieceBytes: 4 });
+    const raft = raftOf(3, { chunkBytes: 4 });
     chunk(raft, 0, 20);
-    receiver.handleStateLoaded(Object.assign(raft, state), metadataOf(index), FIRST_CLUSTER_VERSION);
-    expect([effectsOf(raft), raft.incoming === null]).toEqual([expected, index === 15]);
+    receiver.handleStateLoaded(patched(raft, state), metadataOf(index), FIRST_CLUSTER_VERSION);
+    expect([effectsOf(raft), raft.snapshots.incoming === null]).toEqual([expected, index === 15]);
   });
 
   it('forgets a transfer exactly when its entries are committed', () => {
     const raft = raftOf(3);
     chunk(raft, 0, 5);
     const isKept = [14, 15].map((commitIndex) => {
-      receiver.forgetCovered(Object.assign(raft, { commitIndex }));
-      return raft.incoming !== null;
+      receiver.forgetCovered(patched(raft, { commitIndex }));
+      return raft.snapshots.incoming !== null;
     });
     expect(isKept).toEqual([true, false]);
   });
