@@ -50,7 +50,7 @@ class Rig {
       watchSpace: (deps: Rig['space'] & object) => {
         this.space = deps;
         return {
-          room: 'low',
+          quota: 'low',
           onState: note('check the space'),
           freeSpace: note('make room'),
           close: note('close the space'),
