@@ -1,6 +1,6 @@
 import type { Page } from 'playwright';
+import { statusOf } from '../src/tools/drive/browser.ts';
 import { interleave, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { statusOf } from './cluster-tabs.ts';
 import { latencyRows, sum } from './latency.ts';
 import { load, replication, roundTrip, warm } from './loads.ts';
 import type { Load } from './load/load.ts';

@@ -1,12 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright';
-import type { RealBrowser } from '../src/tools/drive/browser.ts';
 import type { Load } from './load/load.ts';
-import type { PageServer } from './page-server.ts';
+import { forceTurn } from './force-turn.ts';
 import type { LoadResult } from './samples.ts';
+import { Tabs } from './tabs.ts';
 
-/** As many as vote. */
-const TABS = 3;
+const VOTERS = 3;
 const POLL_MS = 50;
 const FORM_TIMEOUT_MS = 60_000;
 
@@ -17,46 +16,37 @@ export interface Link {
   readonly lossPercent: number;
 }
 
-interface AppOptions {
-  /** Each tab has storage of its own, and the tabs meet through the signaling server. */
-  readonly areApart: boolean;
+export interface AppOptions {
   readonly link?: Link;
   /** The tabs find no direct path. */
-  readonly isRelayed?: true;
+  readonly isRelayed?: boolean;
   readonly formTimeoutMs?: number | undefined;
 }
 
 /** The tabs have not become three voters with a leader in time. */
 export class NotFormedError extends Error {}
 
-/** Tabs of an app that has nothing but the library. They draw nothing. */
-export class AppTabs {
-  readonly pages: Page[] = [];
+/** Tabs of an app that has only the library and draws nothing. Tabs that are apart meet at the signaling server. */
+export class AppTabs extends Tabs {
   readonly #sessions: CDPSession[] = [];
   #roles: { readonly leader: Page; readonly follower: Page } | null = null;
 
-  private constructor(private readonly areApart: boolean) {}
+  /** Opens the pages, but no cluster. */
+  async load(count: number, { link, isRelayed }: AppOptions = {}): Promise<void> {
+    await this.addEmptyTabs(count);
+    for (const page of this.pages) await page.goto(this.url);
+    // Chromium emulates a network only for connections that start after the emulation.
+    if (link !== undefined) await this.emulate(link);
+    if (isRelayed) for (const page of this.pages) await page.evaluate(forceTurn);
+  }
 
-  static async open(
-    browser: RealBrowser,
-    server: Pick<PageServer, 'url'>,
-    { areApart, link, isRelayed, formTimeoutMs = FORM_TIMEOUT_MS }: AppOptions,
-  ): Promise<AppTabs> {
-    const tabs = new AppTabs(areApart);
+  /** Opens a cluster of three voters. */
+  async open(options: AppOptions = {}): Promise<this> {
     const timer = new AbortController();
-    try {
-      while (tabs.pages.length < TABS) await tabs.#addTab(browser, server);
-      // Chromium emulates a network only for connections that start after the emulation.
-      if (link !== undefined) await tabs.emulate(link);
-      if (isRelayed) for (const page of tabs.pages) await page.evaluate(() => window.app.blockDirect());
-      await Promise.race([tabs.#form(), failAfter(formTimeoutMs, timer.signal)]);
-      return tabs;
-    } catch (error) {
-      await tabs.close();
-      throw error;
-    } finally {
-      timer.abort();
-    }
+    return this.prepare(async () => {
+      await this.load(VOTERS, options);
+      await Promise.race([this.#form(), failAfter(options.formTimeoutMs ?? FORM_TIMEOUT_MS, timer.signal)]);
+    }).finally(() => timer.abort());
   }
 
   /** The tab that led when the cluster had formed. */
@@ -73,28 +63,25 @@ export class AppTabs {
     return this[through].evaluate((what) => window.app.putLoad(what), load);
   }
 
-  /** Changes the network of a cluster that was opened with a link. */
-  async emulate(link: Link): Promise<void> {
+  /** Sets the network of tabs that were opened with a link. */
+  async emulate({ roundTripMs, lossPercent }: Link): Promise<void> {
     for (const [at, page] of this.pages.entries()) {
       const session = (this.#sessions[at] ??= await page.context().newCDPSession(page));
-      await emulateLink(session, link);
+      await session.send('Network.enable');
+      await session.send('Network.emulateNetworkConditions', {
+        offline: false,
+        // Both ends delay a packet, on its way there and on its way back.
+        latency: roundTripMs / 4,
+        packetLoss: lossPercent,
+        downloadThroughput: -1,
+        uploadThroughput: -1,
+      });
     }
-  }
-
-  async close(): Promise<void> {
-    // Pages of a closed browser cannot be closed again.
-    await Promise.allSettled(this.pages.map((page) => (this.areApart ? page.context() : page).close()));
-  }
-
-  async #addTab(browser: RealBrowser, server: Pick<PageServer, 'url'>): Promise<void> {
-    const page = await (this.areApart ? browser.newPerson() : browser.newPage('about:blank'));
-    this.pages.push(page);
-    await page.goto(server.url);
   }
 
   /** Polls until the cluster has formed. It rejects when the tabs are closed. */
   async #form(): Promise<void> {
-    // Each cluster is a new one, though all have the same origin.
+    // All clusters share one origin, so each needs its own app name.
     const app = crypto.randomUUID();
     let invitation = '';
     for (const page of this.pages) {
@@ -102,7 +89,7 @@ export class AppTabs {
       invitation = await page.evaluate((all) => window.app.open(...all), given);
     }
     for (const page of this.pages)
-      while (!(await page.evaluate((voters) => window.app.hasVoters(voters), TABS))) await pause(POLL_MS);
+      while (!(await page.evaluate((voters) => window.app.hasVoters(voters), VOTERS))) await pause(POLL_MS);
     while (this.#roles === null) {
       const leads = await Promise.all(this.pages.map((page) => page.evaluate(() => window.app.isLeader())));
       const leader = this.pages[leads.indexOf(true)];
@@ -116,19 +103,6 @@ export class AppTabs {
     if (this.#roles === null) throw new Error('The cluster has not formed.');
     return this.#roles;
   }
-}
-
-/** Emulates one end of a link, for the WebRTC connections that the session's page makes afterwards. */
-export async function emulateLink(session: CDPSession, { roundTripMs, lossPercent }: Link): Promise<void> {
-  await session.send('Network.enable');
-  await session.send('Network.emulateNetworkConditions', {
-    offline: false,
-    // Both ends delay a packet, on its way there and on its way back.
-    latency: roundTripMs / 4,
-    packetLoss: lossPercent,
-    downloadThroughput: -1,
-    uploadThroughput: -1,
-  });
 }
 
 async function failAfter(timeoutMs: number, signal: AbortSignal): Promise<never> {

@@ -40,10 +40,11 @@ ${SAMPLE_MS} ms. It includes garbage, and for a restore the new state itself.`,
 /** Each measurement gets a browser of its own, which has no memory to reuse. */
 async function measure({ testbed, checkInterrupt }: BenchContext, megabytes: number): Promise<Costs> {
   checkInterrupt();
-  const page = await testbed.openAppPage();
-  const { pid } = await testbed.browser();
+  const browser = await testbed.browser();
+  const page = await browser.newPage('about:blank');
+  await page.goto(await testbed.urlOf('app'));
   const usedMb = async (): Promise<number> =>
-    (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0) / 1e6;
+    (await renderersUnder(browser.pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0) / 1e6;
   const costOf = async (work: () => Promise<number>): Promise<Cost> => {
     const before = await usedMb();
     const state = { isDone: false };

@@ -1,5 +1,6 @@
+import { statusOf } from '../src/tools/drive/browser.ts';
 import { interleave, rowOf, type Benchmark } from './benchmark.ts';
-import { statusOf, type ClusterTabs } from './cluster-tabs.ts';
+import type { ClusterTabs } from './cluster-tabs.ts';
 import { load } from './loads.ts';
 
 const TABS = 3;

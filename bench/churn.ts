@@ -66,15 +66,11 @@ async function pauseAfterLeader({ testbed, isQuick, checkInterrupt }: BenchConte
   const browser = await testbed.browser();
   const measure = async (end: (leader: Page) => Promise<void>): Promise<number> => {
     checkInterrupt();
-    const tabs = await testbed.openApp('people');
-    try {
-      await tabs.follower.evaluate(() => window.app.keepWriting());
-      await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
-      await end(tabs.leader);
-      return await tabs.follower.evaluate(() => window.app.longestPause());
-    } finally {
-      await tabs.close();
-    }
+    await using tabs = await testbed.openApp('people');
+    await tabs.follower.evaluate(() => window.app.keepWriting());
+    await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
+    await end(tabs.leader);
+    return await tabs.follower.evaluate(() => window.app.longestPause());
   };
   const closed: number[] = [];
   const killed: number[] = [];

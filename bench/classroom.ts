@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
+import { statusOf } from '../src/tools/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
-import { statusOf, type ClusterTabs } from './cluster-tabs.ts';
+import type { ClusterTabs } from './cluster-tabs.ts';
 import { load } from './loads.ts';
 import { renderersUnder } from './processes.ts';
 import { short } from './report.ts';
@@ -22,12 +23,8 @@ export const classroom: Benchmark = {
   name: 'classroom',
   about: 'tabs opened in turn: what each costs the others, and writes at the leader (Linux)',
   run: async (context) => {
-    const cluster = await context.testbed.serveCluster({});
-    try {
-      return await measure(context, cluster);
-    } finally {
-      await cluster.close();
-    }
+    await using cluster = await context.testbed.openCluster({ tabs: 0 });
+    return await measure(context, cluster);
   },
 };
 

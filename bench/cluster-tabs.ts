@@ -1,29 +1,19 @@
 import type { Page } from 'playwright';
-import type { RunningServer, startServer } from '../signaling/http.ts';
-import type { Status } from '../src/lab/api.ts';
+import type { RunningServer } from '../signaling/http.ts';
 import type { Config } from '../src/config/schema.ts';
-import type { RealBrowser } from '../src/tools/drive/browser.ts';
+import { statusOf, untilReady, type RealBrowser } from '../src/tools/drive/browser.ts';
 import type { Load } from './load/load.ts';
 import type { LoadResult } from './samples.ts';
+import { durationOf, Tabs, type Opening } from './tabs.ts';
 
 declare global {
   interface Window {
-    benchReady: Promise<BenchReady>;
+    benchReady: Promise<Opening & { readonly appliedIndex: number }>;
   }
 }
 
-/** When a page was requested and when it was ready, in milliseconds since the epoch. */
-interface BenchReady {
-  readonly begun: number;
-  readonly ready: number;
-  readonly appliedIndex: number;
-}
-
 const READY_TIMEOUT_MS = 60_000;
-/**
- * How long a page needs to settle after it comes to the foreground. It asks all nodes for their state and renders what it
- * missed.
- */
+/** A page that comes to the foreground needs this long to fetch the state of all nodes and render it. */
 export const SETTLE_MS = 1000;
 
 export interface ClusterOptions {
@@ -34,73 +24,51 @@ export interface ClusterOptions {
   readonly query?: string;
 }
 
-/** The parts of the testbed that a cluster uses. */
-export interface ClusterTools {
-  readonly browser: RealBrowser;
-  /** The server of the same commit as the page. */
-  readonly startServer: typeof startServer;
-  readonly productDir: string;
-  readonly configFile: string;
-  /** Gives a page its `window.bench`. */
-  readonly loadScript: string;
-}
-
-/**
- * A new cluster on its own server. This gives it its own origin, so that it shares no storage with another cluster.
- */
-export class ClusterTabs {
-  readonly pages: Page[] = [];
-
-  private constructor(
+/** Tabs of the lab on their own server. They have their own origin, and so share no storage with another cluster. */
+export class ClusterTabs extends Tabs {
+  /** `loadScript` gives a page its `window.bench`. */
+  constructor(
+    browser: RealBrowser,
     private readonly server: RunningServer,
-    private readonly tools: ClusterTools,
-    readonly url: string,
-  ) {}
+    private readonly loadScript: string,
+    query = '',
+  ) {
+    super(browser, `http://localhost:${server.port}/${query}`);
+  }
 
-  /** Starts the server and opens no tabs. */
-  static async serve(
-    tools: ClusterTools,
-    { query = '' }: Pick<ClusterOptions, 'query'>,
-  ): Promise<ClusterTabs> {
-    const { productDir, configFile } = tools;
-    const server = await tools.startServer({ port: 0, host: null, distDir: productDir, configFile });
-    return new ClusterTabs(server, tools, `http://localhost:${server.port}/${query}`);
+  /** Opens tabs one after the other, until `count` have joined. */
+  async growTo(count: number): Promise<void> {
+    while (this.pages.length < count) await this.openTab();
   }
 
   async openTab(): Promise<Page> {
     const page = await this.addTab();
-    await untilReady(page);
+    await untilReady(page, READY_TIMEOUT_MS);
     return page;
   }
 
   /** Opens a tab, and does not wait until it has joined. */
   async addTab(): Promise<Page> {
-    const page = await this.tools.browser.openTab(this.url);
+    const page = await this.browser.openTab(this.url);
     this.pages.push(page);
     return page;
   }
 
   /** Opens all tabs at once. Returns the time from the first request until all are ready, in milliseconds. */
   async timeOpening(tabs: number): Promise<number> {
-    while (this.pages.length < tabs) {
-      const page = await this.tools.browser.newPage('about:blank');
-      this.pages.push(page);
-      await watchReady(page);
-    }
+    await this.addEmptyTabs(tabs);
+    for (const page of this.pages) await watchReady(page);
     await Promise.all(this.pages.map((page) => page.goto(this.url)));
-    const times = await Promise.all(this.pages.map((page) => page.evaluate(() => window.benchReady)));
-    return Math.max(...times.map(({ ready }) => ready)) - Math.min(...times.map(({ begun }) => begun));
+    return durationOf(await Promise.all(this.pages.map((page) => page.evaluate(() => window.benchReady))));
   }
 
-  async leader(): Promise<Page> {
-    for (const page of this.pages) if ((await statusOf(page)).role === 'leader') return page;
-    throw new Error('No tab is the leader.');
+  async #withRole(role: 'leader' | 'follower'): Promise<Page> {
+    for (const page of this.pages) if ((await statusOf(page)).role === role) return page;
+    throw new Error(`No tab is a ${role}.`);
   }
 
-  async follower(): Promise<Page> {
-    for (const page of this.pages) if ((await statusOf(page)).role === 'follower') return page;
-    throw new Error('No tab is a follower.');
-  }
+  readonly leader = (): Promise<Page> => this.#withRole('leader');
+  readonly follower = (): Promise<Page> => this.#withRole('follower');
 
   /** Runs the load in a tab that is in the foreground and has settled, like the tab of a person at work. */
   async run(page: Page, load: Load): Promise<LoadResult> {
@@ -117,28 +85,16 @@ export class ClusterTabs {
 
   /** Gives a page its `window.bench`. The page loses it when it reloads. */
   async equip(page: Page): Promise<void> {
-    await page.evaluate(this.tools.loadScript);
+    await page.evaluate(this.loadScript);
   }
 
-  async close(): Promise<void> {
-    // Pages of a closed browser cannot be closed again.
-    await Promise.allSettled(this.pages.map((page) => page.close()));
+  override async close(): Promise<void> {
+    await super.close();
     await this.server.close();
   }
 }
 
-export async function statusOf(page: Page): Promise<Status> {
-  return page.evaluate(() => window.tabraft.status());
-}
-
-export async function untilReady(page: Page, timeoutMs = READY_TIMEOUT_MS): Promise<Status> {
-  return page.evaluate((ms) => window.tabraft.ready(ms), timeoutMs);
-}
-
-/**
- * Gives a page `window.benchReady` from its next load on. The page notes the times itself, because the driver would
- * notice them late.
- */
+/** Gives a page `window.benchReady` from its next load on. The page records the times, because Node would see them late. */
 export async function watchReady(page: Page): Promise<void> {
   await page.addInitScript(noteReady, READY_TIMEOUT_MS);
 }

@@ -13,14 +13,10 @@ export const compression: Benchmark = {
   name: 'compression',
   about: 'writes of JSON, which is compressed, beside values of the same size that cannot be (Linux)',
   run: async (context) => {
-    const tabs = await context.testbed.openApp();
-    try {
-      const rows: Row[] = [];
-      for (const size of SIZES_KIB) rows.push(...(await measure(context, tabs, size)));
-      return rows;
-    } finally {
-      await tabs.close();
-    }
+    await using tabs = await context.testbed.openApp();
+    const rows: Row[] = [];
+    for (const size of SIZES_KIB) rows.push(...(await measure(context, tabs, size)));
+    return rows;
   },
 };
 

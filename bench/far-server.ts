@@ -12,10 +12,9 @@ export interface Passed {
 }
 
 /** A port that leads to a server on this machine, with a delay in each direction. */
-export interface FarServer {
+export interface FarServer extends AsyncDisposable {
   readonly port: number;
   passed(): Passed;
-  close(): Promise<void>;
 }
 
 /** It has no back-pressure, so it suits only light traffic. */
@@ -45,7 +44,7 @@ export async function placeFar(serverPort: number, oneWayMs: number): Promise<Fa
   return {
     port: (proxy.address() as AddressInfo).port,
     passed: () => ({ ...counts, atMs: performance.now() }),
-    close: async () => {
+    [Symbol.asyncDispose]: async () => {
       for (const socket of sockets) socket.destroy();
       await once(proxy.close(), 'close');
     },

@@ -1,3 +1,4 @@
+import { BaselineTabs } from './baseline-tabs.ts';
 import { interleave, rowOf, type Benchmark } from './benchmark.ts';
 
 const TABS = 3;
@@ -8,14 +9,16 @@ export const form: Benchmark = {
   run: async (context) => {
     const { baselines, values } = await interleave(
       context,
-      () => context.testbed.timeBaseline(TABS),
       async () => {
-        const cluster = await context.testbed.serveCluster({});
-        try {
-          return await cluster.timeOpening(TABS);
-        } finally {
-          await cluster.close();
-        }
+        await using baseline = new BaselineTabs(
+          await context.testbed.browser(),
+          await context.testbed.urlOf('baseline'),
+        );
+        return await baseline.open(TABS);
+      },
+      async () => {
+        await using cluster = await context.testbed.openCluster({ tabs: 0 });
+        return await cluster.timeOpening(TABS);
       },
     );
     return [

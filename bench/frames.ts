@@ -17,47 +17,45 @@ export const frames: Benchmark = {
   name: 'frames',
   about: 'how long the page in the foreground takes for each frame, with five tabs under load',
   run: async (context) => {
-    const cluster = await context.testbed.openCluster({ tabs: TABS });
-    try {
-      const bare = await context.testbed.showBareAnimation();
-      const leader = await cluster.leader();
-      const follower = await cluster.follower();
-      await cluster.equip(follower);
-      const rows: Row[] = [];
-      for (const inFlight of LOADS) {
-        const measure = async (page: Page): Promise<LoadResult> => {
-          const { durationMs } = context;
-          await page.bringToFront();
-          const frameTimes = async (lengthMs: number): Promise<LoadResult> =>
-            page.evaluate((ms) => window.bench.frameTimes(ms), lengthMs);
-          const [drawn] = await Promise.all([
-            frameTimes(SETTLE_MS).then(() => frameTimes(durationMs)),
-            inFlight === 0
-              ? null
-              : cluster.runHidden(leader, load({ durationMs: SETTLE_MS + durationMs }, 'put', inFlight)),
-          ]);
-          return drawn;
-        };
-        const { baselines, values } = await interleave(
-          context,
-          () => measure(bare),
-          () => measure(follower),
-        );
-        const what = inFlight === 0 ? 'idle' : `${inFlight} in flight`;
-        const baseline = 'a bare animation';
-        rows.push(...latencyRows('frames', { what, values, baseline, baselines }));
-        rows.push(
-          rowOf('frames', {
+    await using cluster = await context.testbed.openCluster({ tabs: TABS });
+    const bare = await context.testbed.showBareAnimation();
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
+    await cluster.equip(follower);
+    const rows: Row[] = [];
+    for (const inFlight of LOADS) {
+      const measure = async (page: Page): Promise<LoadResult> => {
+        const { durationMs } = context;
+        await page.bringToFront();
+        const frameTimes = async (lengthMs: number): Promise<LoadResult> =>
+          page.evaluate((ms) => window.bench.frameTimes(ms), lengthMs);
+        const [drawn] = await Promise.all([
+          frameTimes(SETTLE_MS).then(() => frameTimes(durationMs)),
+          inFlight === 0
+            ? null
+            : cluster.runHidden(leader, load({ durationMs: SETTLE_MS + durationMs }, 'put', inFlight)),
+        ]);
+        return drawn;
+      };
+      const { baselines, values } = await interleave(
+        context,
+        () => measure(bare),
+        () => measure(follower),
+      );
+      const what = inFlight === 0 ? 'idle' : `${inFlight} in flight`;
+      const baseline = 'a bare animation';
+      rows.push(...latencyRows('frames', { what, values, baseline, baselines }));
+      rows.push(
+        rowOf('frames', {
+          ...{
             figure: `${what}: drawn`,
             unit: 'frames/s',
             values: values.map(({ perSecond }) => perSecond),
-            baseline: { what: baseline, values: baselines.map(({ perSecond }) => perSecond) },
-          }),
-        );
-      }
-      return rows;
-    } finally {
-      await cluster.close();
+          },
+          baseline: { what: baseline, values: baselines.map(({ perSecond }) => perSecond) },
+        }),
+      );
     }
+    return rows;
   },
 };

@@ -15,20 +15,16 @@ export const idle: Benchmark = {
   name: 'idle',
   about: 'CPU time of an idle cluster of three tabs, for each tab (Linux)',
   run: async (context) => {
-    const cluster = await context.testbed.openCluster({ tabs: TABS });
-    try {
-      await context.testbed.showEmptyPage();
-      const hidden = await measure(context);
-      await context.testbed.showBareAnimation();
-      const bare = await measure(context, SHORT_SETTLE_MS);
-      await cluster.pages[0]?.bringToFront();
-      return [
-        ...rowsOf('all hidden', hidden),
-        ...rowsOf('one in the foreground', await measure(context), bare),
-      ];
-    } finally {
-      await cluster.close();
-    }
+    await using cluster = await context.testbed.openCluster({ tabs: TABS });
+    await context.testbed.showEmptyPage();
+    const hidden = await measure(context);
+    await context.testbed.showBareAnimation();
+    const bare = await measure(context, SHORT_SETTLE_MS);
+    await cluster.pages[0]?.bringToFront();
+    return [
+      ...rowsOf('all hidden', hidden),
+      ...rowsOf('one in the foreground', await measure(context), bare),
+    ];
   },
 };
 

@@ -20,29 +20,25 @@ export const jank: Benchmark = {
   name: 'jank',
   about: 'writes while the main threads of all voters are blocked half of the time',
   run: async (context) => {
-    const cluster = await context.testbed.openCluster({ tabs: VOTERS + 1 });
-    try {
-      const [client] = cluster.pages.slice(-1);
-      if (client === undefined) throw new Error('The load needs a tab.');
-      const voters = cluster.pages.slice(0, VOTERS);
-      for (const page of voters)
-        await page.route(`**/${BLOCK_PATH}`, async (route) => {
-          await new Promise((resolve) => setTimeout(resolve, BLOCKED_MS));
-          await route.fulfill({ body: '' });
-        });
-      const durationMs = context.isQuick ? PERIOD_MS : Math.max(MIN_DURATION_MS, context.durationMs);
-      const measure = () => cluster.run(client, load({ durationMs }, 'put'));
-      await measure();
-      const { baselines, values } = await interleave(context, measure, async () => {
-        const timers = await Promise.all(voters.map(block));
-        const result = await measure();
-        await Promise.all(voters.map((page, at) => page.evaluate((id) => clearInterval(id), timers[at])));
-        return result;
+    await using cluster = await context.testbed.openCluster({ tabs: VOTERS + 1 });
+    const [client] = cluster.pages.slice(-1);
+    if (client === undefined) throw new Error('The load needs a tab.');
+    const voters = cluster.pages.slice(0, VOTERS);
+    for (const page of voters)
+      await page.route(`**/${BLOCK_PATH}`, async (route) => {
+        await new Promise((resolve) => setTimeout(resolve, BLOCKED_MS));
+        await route.fulfill({ body: '' });
       });
-      return latencyRows('jank', { values, baseline: 'none blocked', baselines, targets: { p50: 1.2 } });
-    } finally {
-      await cluster.close();
-    }
+    const durationMs = context.isQuick ? PERIOD_MS : Math.max(MIN_DURATION_MS, context.durationMs);
+    const measure = () => cluster.run(client, load({ durationMs }, 'put'));
+    await measure();
+    const { baselines, values } = await interleave(context, measure, async () => {
+      const timers = await Promise.all(voters.map(block));
+      const result = await measure();
+      await Promise.all(voters.map((page, at) => page.evaluate((id) => clearInterval(id), timers[at])));
+      return result;
+    });
+    return latencyRows('jank', { values, baseline: 'none blocked', baselines, targets: { p50: 1.2 } });
   },
 };
 

@@ -12,31 +12,25 @@ export const lock: Benchmark = {
   name: 'lock',
   about: 'a lock goes from one tab to another that waits for it, beside the time of a commit',
   run: async (context) => {
-    const tabs = await context.testbed.openApp();
+    await using tabs = await context.testbed.openApp();
     const { leader, follower } = tabs;
     const turns = context.isQuick ? TURNS_IF_QUICK : TURNS;
-    try {
-      await leader.bringToFront();
-      await handOver(leader, follower, TURNS_IF_QUICK); // warm-up
-      const { baselines, values } = await interleave(
-        context,
-        async () => ({
-          leader: await commits(context, leader),
-          follower: await commits(context, follower),
-        }),
-        () => handOver(leader, follower, turns),
-      );
-      return (['leader', 'follower'] as const).flatMap((from) =>
-        latencyRows('lock', {
-          what: `from the ${from}`,
-          values: values.map((one) => one[from]),
-          baseline: 'a commit',
-          baselines: baselines.map((one) => one[from]),
-        }),
-      );
-    } finally {
-      await tabs.close();
-    }
+    await leader.bringToFront();
+    await handOver(leader, follower, TURNS_IF_QUICK); // warm-up
+    const { baselines, values } = await interleave(
+      context,
+      async () => ({
+        leader: await commits(context, leader),
+        follower: await commits(context, follower),
+      }),
+      () => handOver(leader, follower, turns),
+    );
+    return (['leader', 'follower'] as const).flatMap((from) =>
+      latencyRows('lock', {
+        ...{ what: `from the ${from}`, values: values.map((one) => one[from]) },
+        ...{ baseline: 'a commit', baselines: baselines.map((one) => one[from]) },
+      }),
+    );
   },
 };
 

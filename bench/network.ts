@@ -37,19 +37,15 @@ The traffic is what one follower sends and receives on both of its connections, 
 candidate pairs. It includes DTLS and SCTP. It excludes ICE checks, signaling, and the UDP and IP headers, which add 28
 bytes to each packet with IPv4.`,
   run: async (context) => {
-    const tabs = await context.testbed.openAppOver(FAR);
-    try {
-      await write(tabs.follower, QUICK_PLAN.writes); // warm-up
-      const writes = [
-        await writeRow(context, tabs.follower, 'a follower’s write', { bound: 'at most', limit: 1.2 }),
-        await writeRow(context, tabs.leader, 'the leader’s write'),
-      ];
-      const idle = await idleRows(context, tabs.follower);
-      // Loss comes last, because it shrinks the congestion windows.
-      return [...writes, ...(await lossRows(context, tabs)), ...idle];
-    } finally {
-      await tabs.close();
-    }
+    await using tabs = await context.testbed.openApp('people', { link: FAR });
+    await write(tabs.follower, QUICK_PLAN.writes); // warm-up
+    const writes = [
+      await writeRow(context, tabs.follower, 'a follower’s write', { bound: 'at most', limit: 1.2 }),
+      await writeRow(context, tabs.leader, 'the leader’s write'),
+    ];
+    const idle = await idleRows(context, tabs.follower);
+    // Loss comes last, because it shrinks the congestion windows.
+    return [...writes, ...(await lossRows(context, tabs)), ...idle];
   },
 };
 
@@ -61,18 +57,16 @@ export const badNetwork: Benchmark = {
 ${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when the library logs that it has none, or another one.`,
   run: async (context) => {
     const { durationMs, formTimeoutMs } = context.isQuick ? QUICK_BAD_PLAN : BAD_PLAN;
-    const tabs = await context.testbed.openAppOver(BAD, formTimeoutMs).catch((error: unknown) => {
-      if (!(error instanceof NotFormedError)) throw error;
-      context.tell(error.message);
-      return null;
-    });
+    await using tabs = await context.testbed
+      .openApp('people', { link: BAD, formTimeoutMs })
+      .catch((error: unknown) => {
+        if (!(error instanceof NotFormedError)) throw error;
+        context.tell(error.message);
+        return null;
+      });
     const formed = countRow('the cluster did not form', 'times', Number(tabs === null), NONE);
     if (tabs === null) return [formed];
-    try {
-      return [formed, ...(await endure(context, tabs, durationMs))];
-    } finally {
-      await tabs.close();
-    }
+    return [formed, ...(await endure(context, tabs, durationMs))];
   },
 };
 

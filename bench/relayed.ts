@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import { WebSocketServer } from 'ws';
-import { AppTabs, emulateLink } from './app-tabs.ts';
+import { AppTabs } from './app-tabs.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { placeFar, type FarServer, type Passed } from './far-server.ts';
 import { WRITE_BYTES } from './loads.ts';
@@ -30,25 +30,14 @@ from \`openCluster\` to the end of its first write. The baseline of a write is t
 The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
 IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the idle traffic.`,
   run: async (context) => {
-    const far = await placeFar(Number(new URL(await context.testbed.appUrl()).port), ROUND_TRIP_MS / 2);
+    const { testbed } = context;
+    await using far = await placeFar(Number(new URL(await testbed.urlOf('app')).port), ROUND_TRIP_MS / 2);
     const url = `http://localhost:${far.port}/`;
-    try {
-      const joining = await joinRows(context, url);
-      const tabs = await AppTabs.open(
-        await context.testbed.browser(),
-        { url },
-        { areApart: true, isRelayed: true },
-      );
-      try {
-        await expectPath(tabs.pages, 'server');
-        const write = await writeRow(context, tabs.follower);
-        return [...joining, write, ...(await trafficRows(context, tabs.follower, far))];
-      } finally {
-        await tabs.close();
-      }
-    } finally {
-      await far.close();
-    }
+    const joining = await joinRows(context, url);
+    await using tabs = await new AppTabs(await testbed.browser(), url, true).open({ isRelayed: true });
+    await expectPath(tabs.pages, 'server');
+    const write = await writeRow(context, tabs.follower);
+    return [...joining, write, ...(await trafficRows(context, tabs.follower, far))];
   },
 };
 
@@ -77,29 +66,15 @@ async function joinRows(context: BenchContext, url: string): Promise<Row[]> {
 }
 
 async function timeJoin({ testbed }: BenchContext, url: string, path: 'direct' | 'server'): Promise<number> {
-  const browser = await testbed.browser();
-  const pages = [await browser.newPerson(), await browser.newPerson()] as const;
-  const [host, guest] = pages;
-  try {
-    for (const page of pages) {
-      await page.goto(url);
-      await emulateLink(await page.context().newCDPSession(page), {
-        roundTripMs: ROUND_TRIP_MS,
-        lossPercent: 0,
-      });
-      if (path === 'server') await page.evaluate(() => window.app.blockDirect());
-    }
-    const app = crypto.randomUUID();
-    const { invitation } = await host.evaluate((name) => window.app.openAndWrite(name, ''), app);
-    const { elapsedMs } = await guest.evaluate((all) => window.app.openAndWrite(...all), [
-      app,
-      invitation,
-    ] as const);
-    await expectPath([guest], path);
-    return elapsedMs;
-  } finally {
-    await Promise.allSettled(pages.map((page) => page.context().close()));
-  }
+  await using tabs = new AppTabs(await testbed.browser(), url, true);
+  await tabs.load(2, { link: { roundTripMs: ROUND_TRIP_MS, lossPercent: 0 }, isRelayed: path === 'server' });
+  const app = crypto.randomUUID();
+  let opened = { invitation: '', elapsedMs: 0 };
+  // The first page founds the cluster, and the second one joins it.
+  for (const page of tabs.pages)
+    opened = await page.evaluate((all) => window.app.openAndWrite(...all), [app, opened.invitation] as const);
+  await expectPath(tabs.pages.slice(1), path);
+  return opened.elapsedMs;
 }
 
 async function expectPath(pages: readonly Page[], expected: string): Promise<void> {
@@ -116,7 +91,7 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
   const echo = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   echo.on('connection', (socket) => socket.on('message', (data) => socket.send(data)));
   await once(echo, 'listening');
-  const far = await placeFar((echo.address() as AddressInfo).port, ROUND_TRIP_MS / 2);
+  await using far = await placeFar((echo.address() as AddressInfo).port, ROUND_TRIP_MS / 2);
   const given = [`ws://localhost:${far.port}/`, writes] as const;
   try {
     await write(follower, QUICK_PLAN.writes, 0); // warm-up
@@ -133,7 +108,6 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
       target: { bound: 'at most', limit: 1.2 },
     });
   } finally {
-    await far.close();
     echo.close();
   }
 }

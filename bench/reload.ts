@@ -1,6 +1,7 @@
 import type { Page } from 'playwright';
+import { statusOf } from '../src/tools/drive/browser.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { statusOf, watchReady, type ClusterOptions, type ClusterTabs } from './cluster-tabs.ts';
+import { watchReady, type ClusterOptions, type ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';
 import { load, WRITE_BYTES } from './loads.ts';
 

@@ -1,7 +1,8 @@
 import type { Page } from 'playwright';
 import type { Config } from '../src/config/schema.ts';
+import { statusOf } from '../src/tools/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
-import { statusOf, type ClusterTabs } from './cluster-tabs.ts';
+import type { ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';
 import type { Stored } from './load/stored.ts';
 import { load, replication, WRITE_BYTES } from './loads.ts';

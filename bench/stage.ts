@@ -15,8 +15,8 @@ export interface Stage {
   /** The start of each figure's name. */
   readonly name: string;
   baseline(load: BaselineLoad): Promise<LoadResult>;
-  /** Runs the load through the chosen page. */
-  cluster(load: Load): Promise<LoadResult>;
+  /** Runs the load through the chosen page. Only the library's stage can take another page. */
+  cluster(load: Load, through?: Through): Promise<LoadResult>;
 }
 
 export type Through = 'leader' | 'follower';
@@ -36,12 +36,8 @@ export async function withBaseline<T>(
   { testbed }: BenchContext,
   use: (baseline: BaselineTabs) => Promise<T>,
 ): Promise<T> {
-  const baseline = await testbed.openBaseline(TABS);
-  try {
-    return await use(baseline);
-  } finally {
-    await baseline.close();
-  }
+  await using baseline = await testbed.openBaseline(TABS);
+  return await use(baseline);
 }
 
 /** Measures through the library, in three hidden tabs that draw nothing. */
@@ -51,14 +47,12 @@ export async function inLibrary<T>(
   through: Through,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  const tabs = await context.testbed.openApp();
-  try {
-    const stage = hidden('library', context.testbed, baseline, (what) => tabs.putLoad(through, what));
-    await warm(context, stage);
-    return await measure(stage);
-  } finally {
-    await tabs.close();
-  }
+  await using tabs = await context.testbed.openApp();
+  const stage = hidden('library', context.testbed, baseline, (what, page = through) =>
+    tabs.putLoad(page, what),
+  );
+  await warm(context, stage);
+  return await measure(stage);
 }
 
 /** Measures through the lab's page of the leader, which renders in the foreground. */
@@ -67,20 +61,16 @@ export async function inForegroundLab<T>(
   baseline: BaselineTabs,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  const cluster = await context.testbed.openCluster({ tabs: TABS });
-  try {
-    const page = await cluster.leader();
-    const stage: Stage = {
-      name: 'lab in the foreground',
-      baseline: (what) => baseline.run(what),
-      cluster: (what) => cluster.run(page, what),
-    };
-    // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
-    if (!context.isQuick) await warm(context, stage);
-    return await measure(stage);
-  } finally {
-    await cluster.close();
-  }
+  await using cluster = await context.testbed.openCluster({ tabs: TABS });
+  const page = await cluster.leader();
+  const stage: Stage = {
+    name: 'lab in the foreground',
+    baseline: (what) => baseline.run(what),
+    cluster: (what) => cluster.run(page, what),
+  };
+  // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
+  if (!context.isQuick) await warm(context, stage);
+  return await measure(stage);
 }
 
 /** Names a figure that is measured on this stage. */
@@ -101,9 +91,9 @@ function hidden(name: string, testbed: Testbed, baseline: BaselineTabs, run: Sta
       await testbed.showEmptyPage();
       return baseline.runHidden(what);
     },
-    async cluster(what) {
+    async cluster(what, through) {
       await testbed.showEmptyPage();
-      return run(what);
+      return run(what, through);
     },
   };
 }

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { statusOf, untilReady } from '../src/tools/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
-import { statusOf, untilReady, watchReady, type ClusterTabs } from './cluster-tabs.ts';
+import { watchReady, type ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';
 import { collectGarbage } from './garbage.ts';
 import { load } from './loads.ts';

@@ -5,19 +5,20 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../scripts/browser.mjs';
 import { ROOT } from '../scripts/setup.mjs';
+import type * as Server from '../signaling/http.ts';
 import type { Config } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
 import { RealBrowser } from '../src/tools/drive/browser.ts';
-import { AppTabs, type Link } from './app-tabs.ts';
+import { AppTabs, type AppOptions } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
-import { ClusterTabs, type ClusterOptions, type ClusterTools } from './cluster-tabs.ts';
+import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
 import { BaselineTabs } from './baseline-tabs.ts';
 import { servePage, type PageServer } from './page-server.ts';
 
 /**
- * Runs one browser, set up like a person's, for everything that is measured in tabs. Baseline and figure then have the
- * same conditions. Each part is created on first use.
+ * Builds and serves the pages of one commit, and runs one browser for all of them. A figure and its baseline therefore
+ * have the same conditions. Each part is created on first use.
  */
 export class Testbed {
   readonly #directory: Promise<string> = mkdtemp(join(tmpdir(), 'tabraft-bench-'));
@@ -48,63 +49,27 @@ export class Testbed {
     return this.#earlier;
   }
 
-  /** Opens a cluster of `tabs` settled members. */
-  async openCluster(options: ClusterOptions): Promise<ClusterTabs> {
-    const cluster = await this.serveCluster(options);
-    try {
-      for (let tab = 0; tab < options.tabs; tab += 1) await cluster.openTab();
-    } catch (error) {
-      await cluster.close();
-      throw error;
-    }
-    return cluster;
-  }
-
-  /** Starts only the server of a cluster. Tabs can be opened later. */
-  async serveCluster(options: Omit<ClusterOptions, 'tabs'>): Promise<ClusterTabs> {
+  /** Opens a cluster of `tabs` settled members of the lab. With 0 tabs, it starts only the server. */
+  async openCluster({ tabs, amend = (config) => config, query }: ClusterOptions): Promise<ClusterTabs> {
     this.#checkOpen();
-    const productDir = await (this.#productDir ??= this.#buildProduct());
+    const distDir = await (this.#productDir ??= this.#buildProduct());
     const loadScript = await this.loadScript();
     const browser = await this.browser();
-    const configFile = await this.#writeConfig(options.amend ?? ((config) => config));
+    const configFile = await this.#writeConfig(amend);
     const { startServer } = await this.#server();
-    return ClusterTabs.serve({ browser, startServer, productDir, loadScript, configFile }, options);
+    const server = await startServer({ port: 0, host: null, distDir, configFile });
+    const cluster = new ClusterTabs(browser, server, loadScript, query);
+    return cluster.prepare(() => cluster.growTo(tabs));
   }
 
-  /** Opens a cluster of an app that has nothing but the library. All tabs vote. */
-  async openApp(of: 'one browser' | 'people' = 'one browser'): Promise<AppTabs> {
-    const server = await this.serve('app');
-    return AppTabs.open(await this.browser(), server, { areApart: of === 'people' });
-  }
-
-  /** Opens such a cluster for three people, with an emulated network between them. */
-  async openAppOver(link: Link, formTimeoutMs?: number): Promise<AppTabs> {
-    const server = await this.serve('app');
-    return AppTabs.open(await this.browser(), server, { areApart: true, link, formTimeoutMs });
-  }
-
-  /** The address of the app's page, whose server also does signaling. */
-  async appUrl(): Promise<string> {
-    return (await this.serve('app')).url;
-  }
-
-  /** Opens the page of an app, without a cluster. */
-  async openAppPage(): Promise<Page> {
-    const { url } = await this.serve('app');
-    const page = await (await this.browser()).newPage('about:blank');
-    await page.goto(url);
-    return page;
+  /** Opens three voters of an app that has only the library. */
+  async openApp(of: 'one browser' | 'people' = 'one browser', options?: AppOptions): Promise<AppTabs> {
+    return new AppTabs(await this.browser(), await this.urlOf('app'), of === 'people').open(options);
   }
 
   async openBaseline(tabs: number): Promise<BaselineTabs> {
-    const server = await this.serve('baseline');
-    return BaselineTabs.open(await this.browser(), server, tabs);
-  }
-
-  /** Returns how long the baseline's tabs take to open, in milliseconds. */
-  async timeBaseline(tabs: number): Promise<number> {
-    const server = await this.serve('baseline');
-    return BaselineTabs.timeOpening(await this.browser(), server, tabs);
+    const baseline = new BaselineTabs(await this.browser(), await this.urlOf('baseline'));
+    return baseline.prepare(() => baseline.open(tabs));
   }
 
   /** Runs `use` with a cluster and a baseline that have the same number of tabs. */
@@ -112,14 +77,17 @@ export class Testbed {
     options: ClusterOptions,
     use: (cluster: ClusterTabs, baseline: BaselineTabs) => Promise<T>,
   ): Promise<T> {
-    const baseline = await this.openBaseline(options.tabs);
-    const cluster = await this.openCluster(options);
-    try {
-      return await use(cluster, baseline);
-    } finally {
-      await cluster.close();
-      await baseline.close();
-    }
+    await using baseline = await this.openBaseline(options.tabs);
+    await using cluster = await this.openCluster(options);
+    return await use(cluster, baseline);
+  }
+
+  /** Builds and serves a page. Its server also does signaling. */
+  async urlOf(page: BenchPage): Promise<string> {
+    this.#checkOpen();
+    const server = this.#pageServers.get(page) ?? this.#serve(page);
+    this.#pageServers.set(page, server);
+    return (await server).url;
   }
 
   async browser(): Promise<RealBrowser> {
@@ -128,8 +96,8 @@ export class Testbed {
   }
 
   /**
-   * Ends the browser. The next use starts another one. A closed tab's process may live on for a while, and its memory
-   * would count as that of the tabs that are there.
+   * Ends the browser. The next use starts another one. Call it before measuring memory, because the process of a closed
+   * tab may live on for a while.
    */
   async endBrowser(): Promise<void> {
     const browser = await this.#browser;
@@ -164,13 +132,6 @@ export class Testbed {
     return (this.#loadScript ??= buildLoad());
   }
 
-  private async serve(page: BenchPage): Promise<PageServer> {
-    this.#checkOpen();
-    const server = this.#pageServers.get(page) ?? this.#serve(page);
-    this.#pageServers.set(page, server);
-    return server;
-  }
-
   /** Ends everything that is running. Nothing can be started afterwards. */
   async close(): Promise<void> {
     await (this.#closing ??= this.#close());
@@ -190,11 +151,11 @@ export class Testbed {
     if (this.#closing !== null) throw new Error('The testbed is closed.');
   }
 
-  async #server(): Promise<Pick<ClusterTools, 'startServer'>> {
+  async #server(): Promise<typeof Server> {
     // The tests bundle this command, and a bundler follows only a literal path.
     if (this.root === ROOT) return import('../signaling/http.ts');
     const url = pathToFileURL(join(this.root, SERVER_ENTRY)).href;
-    return (await import(url)) as Pick<ClusterTools, 'startServer'>;
+    return (await import(url)) as typeof Server;
   }
 
   async #launch(): Promise<RealBrowser> {

@@ -14,34 +14,27 @@ export const watch: Benchmark = {
   name: 'watch',
   about: 'from the end of a write in the leader’s tab until a watch in another tab reports the change',
   run: async (context) => {
-    const baseline = await context.testbed.openBaseline(2);
-    const tabs = await context.testbed.openApp();
+    await using baseline = await context.testbed.openBaseline(2);
+    await using tabs = await context.testbed.openApp();
     const { durationMs, isQuick } = context;
     const busy = { bytes: WRITE_BYTES, durationMs, pauseMs: 0 };
     const quiet = { ...busy, durationMs: isQuick ? durationMs : MIN_DURATION_MS, pauseMs: PAUSE_MS };
-    try {
-      await delays(tabs, busy); // warm-up
-      const rows: Row[] = [];
-      for (const [what, load] of Object.entries({
-        'one write after the other': busy,
-        'quiet cluster': quiet,
-      })) {
-        context.tell(what);
-        const { baselines, values } = await interleave(
-          context,
-          () => baseline.run(roundTrip(context)),
-          () => delays(tabs, load),
-        );
-        const halves = baselines.map(({ p50, p99 }) => ({ p50: p50 / 2, p99: p99 / 2 }));
-        rows.push(
-          ...latencyRows('watch', { what, values, baseline: 'half a round trip', baselines: halves }),
-        );
-      }
-      return rows;
-    } finally {
-      await tabs.close();
-      await baseline.close();
+    await delays(tabs, busy); // warm-up
+    const rows: Row[] = [];
+    for (const [what, load] of Object.entries({
+      'one write after the other': busy,
+      'quiet cluster': quiet,
+    })) {
+      context.tell(what);
+      const { baselines, values } = await interleave(
+        context,
+        () => baseline.run(roundTrip(context)),
+        () => delays(tabs, load),
+      );
+      const halves = baselines.map(({ p50, p99 }) => ({ p50: p50 / 2, p99: p99 / 2 }));
+      rows.push(...latencyRows('watch', { what, values, baseline: 'half a round trip', baselines: halves }));
     }
+    return rows;
   },
 };
 

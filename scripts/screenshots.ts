@@ -6,7 +6,7 @@ import { chromium, type BrowserContext, type Page } from 'playwright';
 import { BROWSER_ARGS, findOrInstallBrowser } from './browser.mjs';
 import { build, ROOT } from './setup.mjs';
 import { startServer } from '../signaling/http.ts';
-import { untilLoaded } from '../src/tools/drive/browser.ts';
+import { untilLoaded, untilReady } from '../src/tools/drive/browser.ts';
 import { exitStatusOf } from '../src/tools/cli/usage.ts';
 
 const HELP = `Usage: npm run screenshots [-- --output DIR]
@@ -75,7 +75,7 @@ async function somethingToSee(context: BrowserContext, url: string): Promise<Pag
     page = await context.newPage();
     await page.goto(url);
     await untilLoaded(page);
-    await page.evaluate((ms) => window.tabraft.ready(ms), READY_TIMEOUT_MS);
+    await untilReady(page, READY_TIMEOUT_MS);
   }
   if (page === null) throw new Error('There are no tabs.');
   await page.evaluate(async () => {

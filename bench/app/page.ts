@@ -52,8 +52,6 @@ export interface AppApi {
   open(app: string, invitation: string, isApart: boolean): Promise<string>;
   /** Opens the cluster through the signaling server, and measures the time until its first write has ended. */
   openAndWrite(app: string, invitation: string): Promise<{ invitation: string; elapsedMs: number }>;
-  /** The connections that this page makes from now on find no ICE candidates. */
-  blockDirect(): void;
   paths(): Promise<(string | null)[]>;
   timeEchoes(url: string, count: number): Promise<number[]>;
   /** Writes one value after the other, until another tab leads. */
@@ -123,14 +121,6 @@ window.app = {
     cluster = await openCluster({ app, invitation, signaling: '/signaling' });
     await cluster.put(KEY, 'first', { timeoutMs: 60_000 });
     return { invitation: cluster.invitation, elapsedMs: now() - start };
-  },
-
-  blockDirect() {
-    window.RTCPeerConnection = class extends RTCPeerConnection {
-      constructor(configuration?: RTCConfiguration) {
-        super({ ...configuration, iceTransportPolicy: 'relay' });
-      }
-    };
   },
 
   paths: async () => (await theCluster().diagnose()).links.map(({ path }) => path),

@@ -5,17 +5,9 @@ import type { LoadResult } from '../samples.ts';
  * and answer.
  */
 export type BaselineLoad =
-  /** Bare replication. The requests come from the worker, or from the page through a port. */
+  /** Bare replication, or round trips between two workers. The requests come from the worker or from the page. */
   | {
-      readonly kind: 'replicate';
-      readonly inFlight: number;
-      readonly bytes: number;
-      readonly durationMs: number;
-      readonly from: 'worker' | 'page';
-    }
-  /** Round trips between two workers over one channel. The requests come from the same places. */
-  | {
-      readonly kind: 'round-trip';
+      readonly kind: 'replicate' | 'round-trip';
       readonly inFlight: number;
       readonly bytes: number;
       readonly durationMs: number;

@@ -1,4 +1,5 @@
-import { resultOf, type LoadResult } from '../samples.ts';
+import type { LoadResult } from '../samples.ts';
+import { closedLoop } from './closed-loop.ts';
 import type {
   BaselineApi,
   BaselineLoad,
@@ -48,40 +49,17 @@ async function end(): Promise<void> {
   await ended;
 }
 
-/** The worker's closed loop, driven from the page. It includes the way to the worker and back. */
-async function ask({
-  inFlight,
-  bytes,
-  durationMs,
-}: Extract<BaselineLoad, { from: string }>): Promise<LoadResult> {
-  const latencies: number[] = [];
-  const askedAt: number[] = [];
-  const begun = performance.now();
+/** Sends the requests from the page, so their time includes the way to the worker and back. */
+async function ask(load: Extract<BaselineLoad, { from: string }>): Promise<LoadResult> {
   const post = together<PageRequest>((all) => requests.postMessage(all));
-  const next = (number: number): void => {
-    askedAt[number] = performance.now();
-    post({ number, command: new Uint8Array(bytes).fill(7) });
-  };
-  await new Promise<void>((resolve) => {
-    let left = inFlight;
-    const onDone = (number: number): void => {
-      const now = performance.now();
-      latencies.push(now - (askedAt[number] ?? now));
-      if (now - begun < durationMs) {
-        next(number);
-        return;
-      }
-      left -= 1;
-      if (left === 0) resolve();
-    };
+  const result = await closedLoop(load, (onDone) => {
     requests.onmessage = ({ data: numbers }: MessageEvent<readonly number[]>) => {
       numbers.forEach(onDone);
     };
-    for (let number = 0; number < inFlight; number += 1) next(number);
+    return (number) => post({ number, command: new Uint8Array(load.bytes).fill(7) });
   });
-  const elapsed = performance.now() - begun;
   requests.postMessage([]);
-  return resultOf(latencies, elapsed);
+  return result;
 }
 
 function tell(message: ToBaselineWorker, transfer: Transferable[] = []): void {

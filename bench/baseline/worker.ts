@@ -1,5 +1,6 @@
 import { valueOf } from '../load/values.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
+import { closedLoop } from './closed-loop.ts';
 import type {
   BaselineLoad,
   BaselinePlace,
@@ -14,11 +15,12 @@ import { Replication } from './replication.ts';
 import { together } from './together.ts';
 
 type Load<K extends BaselineLoad['kind']> = Extract<BaselineLoad, { kind: K }>;
+type Requests = Extract<BaselineLoad, { from: string }>;
 
 /** Handles the requests of the page. It calls `answer` for each completed one. */
 type Serve = (requests: readonly PageRequest[], answer: (number: number) => void) => void;
 
-/** The size of the records that are written only to be read: that of the pieces of a snapshot. */
+/** The load `read` stores records of the size of a snapshot's chunks. */
 const RECORD_BYTES = 131_072;
 
 /** One tab of the baseline: its disk, its channels and, in tab 0, the load. */
@@ -75,7 +77,7 @@ class BaselineWorker {
     await this.disk.delete();
   }
 
-  async #replicate(load: Load<'replicate'>): Promise<LoadResult | null> {
+  async #replicate(load: Requests): Promise<LoadResult | null> {
     const peers = [...this.#links.keys()];
     const replication = new Replication(this.disk, [...this.#links.values()], this.#nextBatch);
     this.#onFrame = (peer, { kind, number }) => {
@@ -86,7 +88,7 @@ class BaselineWorker {
         replication.add({ command, onCommit: () => answer(number) });
       replication.flush();
     };
-    const result = load.from === 'page' ? await this.#serve(serve) : await closedLoop(replication, load);
+    const result = load.from === 'page' ? await this.#serve(serve) : await replicateOwn(replication, load);
     this.#nextBatch = replication.next;
     return result;
   }
@@ -107,7 +109,7 @@ class BaselineWorker {
     return null;
   }
 
-  async #roundTrip({ inFlight, bytes, durationMs, from }: Load<'round-trip'>): Promise<LoadResult | null> {
+  async #roundTrip({ inFlight, bytes, durationMs, from }: Requests): Promise<LoadResult | null> {
     const link = this.#links.get(1);
     if (link === undefined) throw new Error('A round trip needs two tabs.');
     if (from === 'page')
@@ -118,52 +120,24 @@ class BaselineWorker {
         for (const { number, command } of requests) link.send(Kind.Ping, number, command);
       });
     const body = new Uint8Array(bytes).fill(7);
-    const latencies: number[] = [];
-    const begun = performance.now();
-    const sentAt: number[] = [];
-    const ping = (slot: number): void => {
-      sentAt[slot] = performance.now();
-      link.send(Kind.Ping, slot, body);
-    };
-    await new Promise<void>((resolve) => {
-      let left = inFlight;
+    return closedLoop({ inFlight, durationMs }, (onDone) => {
       this.#onFrame = (_, { kind, number }) => {
-        if (kind !== Kind.Pong) return;
-        const now = performance.now();
-        latencies.push(now - (sentAt[number] ?? now));
-        if (now - begun < durationMs) {
-          ping(number);
-          return;
-        }
-        left -= 1;
-        if (left === 0) resolve();
+        if (kind === Kind.Pong) onDone(number);
       };
-      for (let slot = 0; slot < inFlight; slot += 1) ping(slot);
+      return (slot) => link.send(Kind.Ping, slot, body);
     });
-    return resultOf(latencies, performance.now() - begun);
   }
 
   async #write({ bytes, durationMs }: Load<'write'>): Promise<LoadResult> {
     const body = new Uint8Array(bytes).fill(7);
-    const latencies: number[] = [];
-    const begun = performance.now();
-    await new Promise<void>((resolve) => {
-      const next = (): void => {
-        const from = performance.now();
-        this.disk.write(body, () => {
-          const now = performance.now();
-          latencies.push(now - from);
-          if (now - begun < durationMs) next();
-          else resolve();
-        });
-      };
-      next();
-    });
-    return resultOf(latencies, performance.now() - begun);
+    return closedLoop(
+      { inFlight: 1, durationMs },
+      (onDone) => (slot) => this.disk.write(body, () => onDone(slot)),
+    );
   }
 
   async #read({ bytes }: Load<'read'>): Promise<LoadResult> {
-    // Like the values of the cluster. The browser compresses equal bytes, and would read almost nothing from its disk.
+    // The records are noise, like the cluster's values, because the browser would compress equal bytes.
     const noise = new TextEncoder().encode(valueOf('noise', RECORD_BYTES));
     for (let left = bytes; left > 0; left -= RECORD_BYTES) {
       const record = noise.slice(0, left);
@@ -193,34 +167,15 @@ class BaselineWorker {
   }
 }
 
-/** Starts another request when one is committed, until the time is over. */
-async function closedLoop(
-  replication: Replication,
-  { inFlight, bytes, durationMs }: Load<'replicate'>,
-): Promise<LoadResult> {
-  const command = new Uint8Array(bytes).fill(7);
-  const latencies: number[] = [];
-  const begun = performance.now();
-  await new Promise<void>((resolve) => {
-    let left = inFlight;
-    const add = (): void => {
-      const from = performance.now();
-      const onCommit = (): void => {
-        const now = performance.now();
-        latencies.push(now - from);
-        if (now - begun < durationMs) {
-          add();
-          return;
-        }
-        left -= 1;
-        if (left === 0) resolve();
-      };
-      replication.add({ command, onCommit });
-    };
-    for (let number = 0; number < inFlight; number += 1) add();
-    replication.flush();
-  });
-  return resultOf(latencies, performance.now() - begun);
+async function replicateOwn(replication: Replication, load: Requests): Promise<LoadResult> {
+  const command = new Uint8Array(load.bytes).fill(7);
+  const result = closedLoop(
+    load,
+    (onDone) => (slot) => replication.add({ command, onCommit: () => onDone(slot) }),
+  );
+  // The loop has added its first requests, which form one batch.
+  replication.flush();
+  return result;
 }
 
 function tell(message: FromBaselineWorker): void {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
+import { forceTurn } from '../../bench/force-turn.ts';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from './support/app-site.ts';
 import { firefoxPath } from './support/firefox.ts';
 import { expect, MAIN } from './support/fixtures.ts';
@@ -188,12 +189,7 @@ test('tabs of 0.1.0 share a cluster with this release, and one tab takes over wh
 test('both sides say so if the server shows a peer and no connection opens', async ({ newPage }) => {
   const [host] = await gather([await newPage()]);
   const guest = new AppTab(await newPage());
-  // Without a TURN server, a connection that must use one finds no path.
-  await guest.page.evaluate(() => {
-    window.RTCPeerConnection = new Proxy(RTCPeerConnection, {
-      construct: (Real, [given]: [RTCConfiguration?]) => new Real({ ...given, iceTransportPolicy: 'relay' }),
-    });
-  });
+  await guest.page.evaluate(forceTurn);
   const advice = guest.page.waitForEvent('console', (message) => message.type() === 'warning');
   await guest.open({ invitation: await host.page.evaluate(() => appCluster.invitation), relay: false });
   expect((await advice).text()).toMatch(/relay: false.*iceServers/);

@@ -1,15 +1,9 @@
+import { forceTurn } from '../../bench/force-turn.ts';
 import { createTurnCredentials } from '../../signaling/index.ts';
 import { startTurnServer, TURN_SERVER, turnRecipe } from '../support/turn-server.ts';
 import { gather, test } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
 import { isOwnNetwork, OWN_ADDRESS, repeatInOwnNetwork } from './support/own-network.ts';
-
-/** Runs in the page. The tabs share a machine, so their own addresses must not count. */
-function useOnlyTurn(): void {
-  window.RTCPeerConnection = new Proxy(RTCPeerConnection, {
-    construct: (Real, [given]: [RTCConfiguration?]) => new Real({ ...given, iceTransportPolicy: 'relay' }),
-  });
-}
 
 test('the diagnosis tells a wrong TURN secret from a server that does not answer', async ({
   newPage,
@@ -24,7 +18,8 @@ test('the diagnosis tells a wrong TURN secret from a server that does not answer
       { urls: `turn:${OWN_ADDRESS}:3999`, ...createTurnCredentials('SECRET') },
     ];
     const pages = [await newPage(), await newPage(), await newPage()] as const;
-    for (const page of pages) await page.evaluate(useOnlyTurn);
+    // The tabs share a machine, so their own addresses must not count.
+    for (const page of pages) await page.evaluate(forceTurn);
     const warning = pages[1].waitForEvent('console', (message) => message.type() === 'warning');
     await gather(pages, (at) => ({ iceServers: servers.slice(at, at + 1) }));
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
+import { forceTurn } from '../../bench/force-turn.ts';
 import { RealBrowser } from '../../src/tools/drive/browser.ts';
 import { gather, test, type Driven } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
@@ -55,15 +56,6 @@ test('relayed tabs stay linearizable under the nemesis', async ({ newPage, tabra
   expect((await tabraft.verify()).operations).toBeGreaterThan(15);
 });
 
-/** Runs in the page. Without a TURN server, its connections find no candidate. */
-function withoutDirectPaths(): void {
-  window.RTCPeerConnection = class extends RTCPeerConnection {
-    constructor(configuration?: RTCConfiguration) {
-      super({ ...configuration, iceTransportPolicy: 'relay' });
-    }
-  };
-}
-
 test('hidden tabs keep their circuits and their leader, and write over the relay', async ({
   profile,
   site,
@@ -75,7 +67,7 @@ test('hidden tabs keep their circuits and their leader, and write over the relay
     for (const name of ['a', 'b', 'c']) {
       const page = await browser.newPage('about:blank');
       await page.goto(site.url.replace('localhost', `${name}.localhost`));
-      await page.evaluate(withoutDirectPaths);
+      await page.evaluate(forceTurn);
       pages.push(page);
     }
     await browser.newPage('about:blank');

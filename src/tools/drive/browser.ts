@@ -3,6 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser, CDPSession, Page } from 'playwright';
 import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
+import type { Status } from '../../lab/api.ts';
 import { loadPlaywright } from './playwright.ts';
 
 const START_TIMEOUT_MS = 60_000;
@@ -36,7 +37,7 @@ export class RealBrowser {
       // The browser gets its own process group, so that one signal kills all of it.
       { stdio: 'ignore', detached: true },
     );
-    // Kills the browser when this process ends for any reason. Otherwise its tabs would use the processor forever.
+    // Kills the browser when this process ends for any reason. Otherwise its tabs would use the CPU forever.
     const killAtExit = (): void => {
       killGroup(child);
     };
@@ -128,6 +129,15 @@ export async function untilLoaded(page: Page): Promise<void> {
       { cause: error },
     );
   }
+}
+
+/** Waits until the node of a loaded page is a settled member. */
+export async function untilReady(page: Page, timeoutMs: number): Promise<Status> {
+  return page.evaluate((ms) => window.tabraft.ready(ms), timeoutMs);
+}
+
+export async function statusOf(page: Page): Promise<Status> {
+  return page.evaluate(() => window.tabraft.status());
 }
 
 /** Reads the port from the file that the browser writes once it listens. */

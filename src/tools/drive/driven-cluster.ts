@@ -6,7 +6,7 @@ import type { FaultRule, LinkCounters, NodeAction, Status, Tabraft } from '../..
 import type { ClusterPort, MemberAction } from '../../lab/consistency/cluster.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../lab/consistency/endpoint.ts';
 import { messageOf } from '../../core/error-text.ts';
-import { RealBrowser, untilLoaded } from './browser.ts';
+import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 
 declare global {
   interface Window {
@@ -113,7 +113,7 @@ export class DrivenCluster implements ClusterPort {
   }
 
   async status(): Promise<Status> {
-    return this.#anywhere((page) => page.evaluate(() => window.tabraft.status()));
+    return this.#anywhere(statusOf);
   }
 
   async call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> {
@@ -139,7 +139,7 @@ export class DrivenCluster implements ClusterPort {
   }
 
   async links(): Promise<LinkCounters[]> {
-    // Asks every tab. What one tab knows of the others is a second old, and is lost with its page.
+    // Asks every tab, because a tab's counters of the others are a second old and end with its page.
     const pages = this.#tabs.flatMap(({ page, isFrozen }) => (page === null || isFrozen ? [] : [page]));
     const asked = pages.map(async (page) => {
       const links = page.evaluate(() => window.tabraft.faults.links()).catch(() => null); // still loading
@@ -180,7 +180,7 @@ export class DrivenCluster implements ClusterPort {
     }
   }
 
-  /** Opens a tab again. It gets any free member. This is its own one unless other tabs are closed as well. */
+  /** Opens a tab again. It takes any free member, which is its former one unless other tabs are closed too. */
   async #reopen(tab: Tab): Promise<void> {
     await this.#settle(tab, await this.#openPage(tab));
   }
@@ -195,7 +195,7 @@ export class DrivenCluster implements ClusterPort {
 
   async #settle(tab: Tab, page: Page): Promise<void> {
     await untilLoaded(page);
-    const { name } = await page.evaluate((ms) => window.tabraft.ready(ms), READY_TIMEOUT_MS);
+    const { name } = await untilReady(page, READY_TIMEOUT_MS);
     tab.name = name;
     for (const line of tab.unnamed.splice(0)) this.options.onLine(name, line);
   }

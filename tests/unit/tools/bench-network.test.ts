@@ -21,7 +21,7 @@ it('a follower loses its leader once, however long it has none', () => {
 });
 
 it('bad-network reports a cluster that does not form as a missed target', async () => {
-  const testbed = { openAppOver: () => Promise.reject(new NotFormedError('too late')) } as unknown as Testbed;
+  const testbed = { openApp: () => Promise.reject(new NotFormedError('too late')) } as unknown as Testbed;
   const rows = await badNetwork.run({
     isQuick: true,
     runs: 1,
