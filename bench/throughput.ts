@@ -1,5 +1,5 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { load, PAGE_REPLICATION, pageReplication, WRITE_BYTES } from './loads.ts';
+import { load, PAGE_REPLICATION, pageReplication, warmUp, WRITE_BYTES } from './loads.ts';
 import { inForegroundLab, inLibrary, named, withBaseline, type Stage } from './stage.ts';
 
 interface Depth {
@@ -15,11 +15,15 @@ const DEPTHS: readonly Depth[] = [
   { inFlight: 2048, bytes: WRITE_BYTES, limit: 0.6 },
   { inFlight: 256, bytes: 4096, limit: 0.7 },
 ];
-const LAB_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
+/** The load through a follower, and through the lab. */
+const USUAL_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
+
+const THROUGH_FOLLOWER = `${nameOf(USUAL_DEPTH)} through a follower`;
 
 export const throughput: Benchmark = {
   name: 'throughput',
-  about: 'writes a second through the leader, with 16, 256 and 2,048 in flight, and 256 of 4 KiB',
+  about:
+    'writes a second with 16, 256 and 2,048 in flight, with 256 of 4 KiB, and with 256 through a follower',
   comparison: {
     through: 'leader',
     loads: DEPTHS.map((depth) => ({ ...depth, figure: nameOf(depth), of: 'perSecond' })),
@@ -29,9 +33,10 @@ export const throughput: Benchmark = {
       const rows: Row[] = [];
       await inLibrary(context, baseline, 'leader', async (stage) => {
         for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
+        rows.push(await followerRow(context, stage));
       });
       const [rate] = await inForegroundLab(context, baseline, (stage) =>
-        throughputRows(context, stage, LAB_DEPTH),
+        throughputRows(context, stage, USUAL_DEPTH),
       );
       return [...rows, rate];
     }),
@@ -66,4 +71,24 @@ async function throughputRows(context: BenchContext, stage: Stage, depth: Depth)
       baseline: { what: PAGE_REPLICATION, values: baselines.map(({ p99 }) => p99) },
     }),
   ];
+}
+
+/** The baseline is the same load through the leader of the same cluster. */
+async function followerRow(context: BenchContext, stage: Stage): Promise<Row> {
+  const figure = named(stage, THROUGH_FOLLOWER);
+  context.tell(figure);
+  const writes = load(context, 'put', USUAL_DEPTH.inFlight, USUAL_DEPTH.bytes);
+  await stage.cluster(warmUp(context), 'follower');
+  const { baselines, values } = await interleave(
+    context,
+    async () => (await stage.cluster(writes, 'leader')).perSecond,
+    async () => (await stage.cluster(writes, 'follower')).perSecond,
+  );
+  return rowOf('throughput', {
+    figure,
+    unit: 'writes/s',
+    values,
+    baseline: { what: 'through the leader', values: baselines },
+    target: { bound: 'at least', limit: 0.8 },
+  });
 }
