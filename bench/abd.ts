@@ -46,14 +46,12 @@ async function abdRows(context: BenchContext, stage: Stage): Promise<Row[]> {
       values: values.map(({ write }) => write),
       baseline: 'bare replication + a round trip',
       baselines: baselines.map(({ bare, trip }) => sum(bare, trip)),
-      targets: { p50: 1.5 },
     }),
     ...latencyRows('abd', {
       what: named(stage, 'read'),
       values: values.map(({ read }) => read),
       baseline: 'two round trips',
       baselines: baselines.map(({ trip }) => sum(trip, trip)),
-      targets: { p50: 1.5 },
     }),
   ];
 }

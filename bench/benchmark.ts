@@ -8,22 +8,19 @@ export interface Benchmark {
   readonly isLong?: true;
   /** Explains the saved table. */
   readonly note?: string;
-  /** The file that records these figures. The saved page links to it and has no copy. */
-  readonly recordedIn?: string;
-  /** Absent: `--against` cannot compare this benchmark. */
-  readonly comparison?: Comparison;
+  /** The writes that `--against` runs in pairs. Absent: it runs the whole benchmark in each build. */
+  readonly pairedLoads?: readonly PairedLoad[];
+  /** The benchmark imports the code that it measures. `--against` therefore runs the commit's own benchmark. */
+  readonly importsSources?: true;
   readonly run: (context: BenchContext) => Promise<Row[]>;
 }
 
-/** The writes that `--against` runs in two builds. */
-export interface Comparison {
+export interface PairedLoad {
+  readonly figure: string;
   readonly through: 'leader' | 'follower';
-  readonly loads: readonly {
-    readonly figure: string;
-    readonly inFlight: number;
-    readonly bytes: number;
-    readonly of: 'p50' | 'perSecond';
-  }[];
+  readonly inFlight: number;
+  readonly bytes: number;
+  readonly of: 'p50' | 'perSecond';
 }
 
 export interface BenchContext {
@@ -33,10 +30,12 @@ export interface BenchContext {
   readonly runs: number;
   /** How long each measurement of a load lasts. */
   readonly durationMs: number;
+  /** Of the large states, only those are measured whose name contains this text. */
+  readonly state?: string | undefined;
   readonly testbed: Testbed;
   /** Reports progress in one line. */
   readonly tell: (text: string) => void;
-  /** Throws after the person has interrupted the run. */
+  /** Throws after the user has interrupted the run. */
   readonly checkInterrupt: () => void;
 }
 
@@ -50,6 +49,8 @@ export interface Row extends Spread {
   readonly ratio?: number;
   /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
   readonly ratios?: Spread;
+  /** Only with `--against`: the figure is clearly worse than the commit's. */
+  readonly isRegression?: boolean;
   readonly target?: string;
   readonly met?: boolean;
 }

@@ -26,7 +26,7 @@ import { signaling } from './signaling.ts';
 import { sim } from './sim.ts';
 import { size } from './size.ts';
 import { soak } from './soak.ts';
-import { state } from './state.ts';
+import { state, writePauses } from './state.ts';
 import { testNetwork } from './test-network.ts';
 import { throughput } from './throughput.ts';
 import { trace } from './trace.ts';
@@ -67,6 +67,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   check,
   size,
   soak,
+  writePauses,
   state,
   backup,
 ];

@@ -24,6 +24,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 export const check: Benchmark = {
   name: 'check',
   about: 'the checker: CPU time for each operation of short and long histories, with reading the file',
+  importsSources: true,
   run: async ({ isQuick, runs, tell, checkInterrupt }) => {
     const rows: Row[] = [];
     for (const [name, load] of Object.entries(LOADS)) {

@@ -25,6 +25,7 @@ on average, and a tenth of them go without a goodbye. People may come back. The 
 of more than 250 ms counts as an outage. Quiet stretches are skipped.
 
 The last row is measured in real tabs of three people, each in a browser context of its own, which keeps IndexedDB in memory.`,
+  importsSources: true,
   run: async (context) => {
     const pause = await pauseAfterLeader(context);
     const rows: Row[] = [];

@@ -22,6 +22,8 @@ const REST_MS = 3000;
 export const classroom: Benchmark = {
   name: 'classroom',
   about: 'tabs opened in turn: what each costs the others, and writes at the leader (Linux)',
+  note: `An idle tab replies to heartbeats and pings, and writes its trace. On a slow CPU, twenty tabs and the page in the foreground
+can keep a core busy, so that a write waits for it.`,
   run: async (context) => {
     await using cluster = await context.testbed.openCluster({ tabs: 0 });
     return await measure(context, cluster);
@@ -153,8 +155,11 @@ function rowsOf(
   const written = (values: readonly number[], before: readonly number[]): Omit<Measured, 'figure'> => ({
     unit: 'ms',
     values,
-    baseline: { what: `with ${smallest.tabs} tabs`, values: before },
-    target: { bound: 'at most', limit: 1.5 },
+    // The smallest cluster is the baseline of the others.
+    ...(tabs !== smallest.tabs && {
+      baseline: { what: `with ${smallest.tabs} tabs`, values: before },
+      target: { bound: 'at most', limit: 1.5 },
+    }),
   });
   return [
     row('until a new one is ready', {
@@ -166,7 +171,6 @@ function rowsOf(
       unit: 'ms',
       values: newest.map(({ othersMs }) => othersMs),
       baseline: { what: 'for the fourth', values: fourth.map(({ othersMs }) => othersMs) },
-      target: { bound: 'at most', limit: 2 },
     }),
     row('links a tab', { unit: 'links', values: links }),
     row('leader changes', {

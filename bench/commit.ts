@@ -9,7 +9,7 @@ const ONE_WRITE = { figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50' } 
 export const commit: Benchmark = {
   name: 'commit',
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
-  comparison: { through: 'leader', loads: [ONE_WRITE] },
+  pairedLoads: [{ ...ONE_WRITE, through: 'leader' }],
   run: (context) =>
     withBaseline(context, async (baseline) => [
       ...(await inLibrary(context, baseline, 'leader', (stage) => libraryRows(context, stage))),
@@ -20,7 +20,7 @@ export const commit: Benchmark = {
 export const commitFollower: Benchmark = {
   name: 'commit-follower',
   about: 'one write at a time through a follower',
-  comparison: { through: 'follower', loads: [ONE_WRITE] },
+  pairedLoads: [{ ...ONE_WRITE, through: 'follower' }],
   run: (context) =>
     throughLibrary(context, 'follower', async (stage) => {
       const { baselines, values } = await interleave(

@@ -10,15 +10,15 @@ import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 interface Way {
   readonly what: string;
   readonly inFlight: number;
-  /** How many proposals the leader handles in one turn. */
+  /** How many requests the leader handles in one turn. */
   readonly perTurn: number;
   readonly entries: number;
 }
 
 const WAYS: readonly Way[] = [
   { what: 'one at a time', inFlight: 1, perTurn: 1, entries: 100_000 },
-  { what: '64 in flight, each its own proposal', inFlight: 64, perTurn: 1, entries: 200_000 },
-  { what: '64 in flight, 64 to a proposal', inFlight: 64, perTurn: 64, entries: 500_000 },
+  { what: '64 in flight, one request a turn', inFlight: 64, perTurn: 1, entries: 200_000 },
+  { what: '64 in flight, 64 requests a turn', inFlight: 64, perTurn: 64, entries: 500_000 },
 ];
 /** The part of the entries that a quick run uses. */
 const QUICK_PART = 0.1;
@@ -42,6 +42,7 @@ interface Node {
 export const core: Benchmark = {
   name: 'core',
   about: 'three nodes in one process, memory for disks, calls for a network: entries of 100 bytes',
+  importsSources: true,
   run: async ({ runs, isQuick, checkInterrupt }) => {
     const rows: Row[] = [];
     for (const way of WAYS) {

@@ -47,11 +47,9 @@ export const frames: Benchmark = {
       rows.push(...latencyRows('frames', { what, values, baseline, baselines }));
       rows.push(
         rowOf('frames', {
-          ...{
-            figure: `${what}: drawn`,
-            unit: 'frames/s',
-            values: values.map(({ perSecond }) => perSecond),
-          },
+          figure: `${what}: drawn`,
+          unit: 'frames/s',
+          values: values.map(({ perSecond }) => perSecond),
           baseline: { what: baseline, values: baselines.map(({ perSecond }) => perSecond) },
         }),
       );

@@ -1,41 +1,45 @@
-export interface Headline {
-  readonly label: string;
-  readonly benchmark: string;
-  readonly figure: string;
-}
+/** A line of the short page. If a pattern matches several figures, the line shows the largest. */
+export type Headline = readonly [label: string, benchmark: string, figure: string | RegExp];
 
-/** The rows at the top of the saved page. */
-export const HEADLINES: readonly Headline[] = [
-  { label: 'A write through the leader, on one machine: p50', benchmark: 'commit', figure: 'library: p50' },
-  {
-    label: 'Throughput, with 256 writes in flight',
-    benchmark: 'throughput',
-    figure: 'library, 256 in flight',
-  },
-  {
-    label: 'A linearizable read through a follower: p50',
-    benchmark: 'read',
-    figure: 'library, follower, 1 in flight: p50',
-  },
-  {
-    label: 'A follower’s write over a round trip of 200 ms: p50',
-    benchmark: 'network',
-    figure: 'a follower’s write: p50',
-  },
-  {
-    label: 'A follower’s write with 2 % loss at each end: p95',
-    benchmark: 'network',
-    figure: 'a follower’s write, 2 % loss: p95',
-  },
-  {
-    label: 'A follower loses its leader, in ten minutes at 600 ms and 5 % loss',
-    benchmark: 'bad-network',
-    figure: 'a follower lost its leader',
-  },
-  { label: 'The traffic of an idle follower', benchmark: 'network', figure: 'an idle follower: traffic' },
-  {
-    label: 'The time without a commit after the leader crashes',
-    benchmark: 'failover',
-    figure: 'without a commit',
-  },
-];
+/** The lines of the short page, by subject. */
+export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
+  'Latency, p50': [
+    ['A write through the leader', 'commit', 'library: p50'],
+    ['A write through a follower', 'commit-follower', 'library: p50'],
+    ['A write through a follower, over a round trip of 200 ms', 'network', 'a follower’s write: p50'],
+    ['A linearizable read through a follower', 'read', 'library, follower, 1 in flight: p50'],
+  ],
+  Throughput: [
+    ['256 writes in flight', 'throughput', 'library, 256 in flight'],
+    ['2,048 writes in flight', 'throughput', 'library, 2,048 in flight'],
+    ['256 writes of 4 KiB in flight', 'throughput', 'library, 256 in flight, 4 KiB'],
+    ['256 writes in flight through a follower', 'throughput', 'library, 256 in flight through a follower'],
+  ],
+  'Size and memory': [
+    ['The library and its worker, with gzip', 'size', 'library and worker together'],
+    ['The memory of three tabs with 100 MB of state', 'state', '100 MB of 60 KB values: memory'],
+    [
+      'The memory of one tab for each of a million small keys',
+      'state',
+      '1,000,000 keys: memory for each key',
+    ],
+    ['The traffic of an idle follower', 'network', 'an idle follower: traffic'],
+  ],
+  'Joining and reloading': [
+    ['Three tabs of the lab form a cluster', 'form', 'until ready'],
+    ['A tab joins over a relay and writes', 'relayed', 'a guest’s first write'],
+    ['A wiped member gets 50 MB and votes again', 'catch-up', 'until it votes'],
+    ['A tab with 100,000 keys reloads', 'reload', 'with snapshots: until caught up'],
+    ['A tab with 100 MB reloads', 'state', '100 MB of 60 KB values: a reload until it has caught up'],
+  ],
+  Pauses: [
+    ['The leader’s tab closes', 'churn', 'the pause after the leader’s tab closes'],
+    ['The leader’s tab crashes', 'failover', 'without a commit'],
+    [
+      'The time without writes in meetings, with `dynamic` and five voters',
+      'churn',
+      /^dynamic, 5 voters: time/,
+    ],
+    ['The longest pause while a large state is written', 'write-pauses', /longest pause/],
+  ],
+};

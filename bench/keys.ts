@@ -27,6 +27,7 @@ interface MachineCosts extends Costs {
 export const keys: Benchmark = {
   name: 'keys',
   about: 'the state machine alone with up to a million keys, beside a plain Map: CPU time',
+  importsSources: true,
   run: async ({ runs, isQuick, tell, checkInterrupt }) => {
     const rows: Row[] = [];
     for (const size of isQuick ? SIZES_IF_QUICK : SIZES) {

@@ -27,8 +27,10 @@ export const lock: Benchmark = {
     );
     return (['leader', 'follower'] as const).flatMap((from) =>
       latencyRows('lock', {
-        ...{ what: `from the ${from}`, values: values.map((one) => one[from]) },
-        ...{ baseline: 'a commit', baselines: baselines.map((one) => one[from]) },
+        what: `from the ${from}`,
+        values: values.map((one) => one[from]),
+        baseline: 'a commit',
+        baselines: baselines.map((one) => one[from]),
       }),
     );
   },

@@ -1,22 +1,26 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../scripts/setup.mjs';
-import { against } from './against.ts';
+import { messageOf } from '../src/core/error-text.ts';
+import { parseJson } from '../src/text/json.ts';
+import { readWhole } from '../src/tools/cli/read-text.ts';
+import { durationOf, exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
+import { against, REGRESSION_FACTOR } from './against.ts';
 import type { BenchContext, Benchmark, Row } from './benchmark.ts';
 import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
 import type { Testbed } from './testbed.ts';
 import { comparisonOf, machine, tableOf, type Results } from './report.ts';
-import { messageOf } from '../src/core/error-text.ts';
-import { parseJson } from '../src/text/json.ts';
-import { readWhole } from '../src/tools/cli/read-text.ts';
-import { durationOf, exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
+import { save, writePages } from './save.ts';
+import { statesOf } from './state.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
-const COMPARABLE = BENCHMARKS.filter(({ comparison }) => comparison !== undefined);
+const PAIRED = BENCHMARKS.filter(({ pairedLoads }) => pairedLoads !== undefined);
+const PAGES = join(ROOT, 'docs/performance');
 
-const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save] [NAME...]]
-       npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [NAME...]
+const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save] [--all | NAME...]]
+       npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [--all | NAME...]
+       npm run bench -- --pages
 
 Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
 the median of its runs, with their range. Beside it is its baseline, such as the same tabs without Raft. Both
@@ -26,22 +30,26 @@ ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')
 
 Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the other.
 
+  --all           run all benchmarks, also the long ones
+  --state TEXT    in write-pauses and state, measure only the states whose name contains TEXT, such as "100 MB"
   --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
   --runs N        the number of runs for each figure (default: 7; with --quick: 3)
   --duration TIME the length of one run of a load, such as 1s (default: 1500ms; with --quick: 300ms)
   --json          print one JSON object instead of the table (with npm run -s, nothing else)
   --compare FILE  add the ratio of each figure to the one in FILE, which --json wrote
-  --save          write the results, a page and its charts to docs/performance, after each benchmark; saved
-                  results of benchmarks that did not run stay
+  --save          write results.json and its pages to docs/performance, after each benchmark; saved results of
+                  benchmarks that did not run stay
+  --pages         write only the pages, from results.json, and measure nothing
   --against COMMIT
-                  build COMMIT in a temporary folder, with this checkout's packages, and run the same writes in both
-                  builds in turn. The ratio is this checkout's figure divided by the commit's, for each pair of runs.
-                  Both builds use the library, or the lab if COMMIT has no library. Needs git.
-                  It compares ${namesOf(COMPARABLE)}; without a NAME, all of them
+                  build COMMIT in a temporary folder, with this checkout's packages, and measure both builds. The
+                  ratio is this checkout's figure divided by the commit's. Needs git.
+                  ${namesOf(PAIRED)} run their writes in pairs; they are the default.
+                  Any other benchmark runs whole in each build. A figure is a regression if it is worse by a factor of
+                  more than ${REGRESSION_FACTOR}, outside the commit's range, in two measurements. --quick judges nothing
   --help          print this text
 
 It builds the page first. Progress goes to standard error.
-Exit status: 0 success; 1 a benchmark failed; 2 bad usage; 130 interrupted.`;
+Exit status: 0 success; 1 a benchmark failed, or --against found a regression; 2 bad usage; 130 interrupted.`;
 
 interface Options {
   readonly chosen: readonly Benchmark[];
@@ -51,7 +59,9 @@ interface Options {
   readonly json: boolean;
   readonly before: Results | null;
   readonly commit: Commit | null;
+  readonly state: string | undefined;
   readonly isSaved: boolean;
+  readonly isPagesOnly: boolean;
 }
 
 const STARTED_AT = new Date().toISOString();
@@ -66,13 +76,19 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
+  if (options.isPagesOnly) {
+    await writePages(PAGES, BENCHMARKS);
+    return 0;
+  }
   const { rows, hasFailed } = await inTestbed((testbed) => runAll(testbed, options));
   if (isInterrupted) {
     tell('interrupted');
     return 130;
   }
   report(rows, options);
-  return hasFailed ? 1 : 0;
+  const regressions = rows.filter(({ isRegression }) => isRegression);
+  for (const { benchmark, figure } of regressions) tell(`Regression: ${benchmark}: ${figure}`);
+  return hasFailed || regressions.length > 0 ? 1 : 0;
 }
 
 /** Loads the browser and the bundler only when something is measured. */
@@ -103,6 +119,9 @@ function readOptions(): Options | null {
       json: { type: 'boolean', default: false },
       compare: { type: 'string' },
       against: { type: 'string' },
+      all: { type: 'boolean', default: false },
+      state: { type: 'string' },
+      pages: { type: 'boolean', default: false },
       save: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
@@ -112,25 +131,33 @@ function readOptions(): Options | null {
   const isAgainst = values.against !== undefined;
   if (isAgainst && (values.save || values.compare !== undefined))
     throw new UsageError('--against cannot be combined with --save or --compare');
+  if (values.pages && process.argv.length > 3) throw new UsageError('--pages takes no other arguments');
+  if (values.all && positionals.length > 0) throw new UsageError('--all cannot be combined with a NAME');
+  if (values.state !== undefined) checkState(values.state, values);
   return {
-    chosen: choose(positionals, isAgainst),
+    chosen: values.all ? BENCHMARKS : choose(positionals, isAgainst),
     isQuick: values.quick,
     runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
     durationMs: durationOf('--duration', values.duration ?? (values.quick ? '300ms' : '1500ms'), 300, 60_000),
     json: values.json,
     before: values.compare === undefined ? null : readResults(values.compare),
     commit: values.against === undefined ? null : findCommit(values.against),
+    state: values.state,
     isSaved: values.save,
+    isPagesOnly: values.pages,
   };
 }
 
 function choose(names: readonly string[], isAgainst: boolean): readonly Benchmark[] {
-  if (names.length === 0) return isAgainst ? COMPARABLE : BENCHMARKS.filter(({ isLong }) => !isLong);
-  const chosen = [...new Set(names)].map(benchmarkNamed);
-  const others = isAgainst ? chosen.filter((benchmark) => !COMPARABLE.includes(benchmark)) : [];
-  if (others.length > 0)
-    throw new UsageError(`--against cannot compare ${namesOf(others)}, only ${namesOf(COMPARABLE)}`);
-  return chosen;
+  if (names.length > 0) return [...new Set(names)].map(benchmarkNamed);
+  return isAgainst ? PAIRED : BENCHMARKS.filter(({ isLong }) => !isLong);
+}
+
+function checkState(text: string, options: { readonly quick: boolean; readonly save: boolean }): void {
+  if (options.save) throw new UsageError('--state cannot be combined with --save, which keeps whole tables');
+  if (statesOf(options.quick, text).length > 0) return;
+  const names = statesOf(options.quick).map(({ what }) => `"${what}"`);
+  throw new UsageError(`--state: "${text}" is in none of ${names.join(', ')}`);
 }
 
 function namesOf(benchmarks: readonly Benchmark[]): string {
@@ -156,7 +183,7 @@ function readResults(file: string): Results {
 /** Runs the chosen benchmarks. If one fails, the others still run. */
 async function runAll(
   testbed: Testbed,
-  { chosen, isQuick, runs, durationMs, commit, isSaved }: Options,
+  { chosen, isQuick, runs, durationMs, state, commit, isSaved }: Options,
 ): Promise<{ rows: Row[]; hasFailed: boolean }> {
   const rows: Row[] = [];
   let hasFailed = false;
@@ -165,8 +192,9 @@ async function runAll(
     const context: BenchContext = {
       isQuick,
       runs,
-      testbed,
       durationMs,
+      state,
+      testbed,
       tell: (text) => tell(`${name}: ${text}`),
       checkInterrupt: () => {
         if (isInterrupted) throw new Error('interrupted');
@@ -184,7 +212,7 @@ async function runAll(
       continue;
     }
     // An interrupted run keeps what it has measured.
-    if (isSaved) await saveResults(resultsOf(rows, isQuick));
+    if (isSaved) await save(PAGES, resultsOf(rows, isQuick), BENCHMARKS);
   }
   return { rows, hasFailed };
 }
@@ -209,11 +237,6 @@ function report(rows: readonly Row[], { isQuick, json, before, commit }: Options
 /** Programs that read `--json` may use the former names of two fields. */
 function withFormerFields(row: Row): object {
   return { ...row, floor: row.baseline, aim: row.target };
-}
-
-async function saveResults(results: Results): Promise<void> {
-  const { save } = await import('./save.ts');
-  await save(join(ROOT, 'docs/performance'), results, BENCHMARKS);
 }
 
 function tell(text: string): void {

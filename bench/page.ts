@@ -6,6 +6,7 @@ import type { LoadResult } from './samples.ts';
 export const page: Benchmark = {
   name: 'page',
   about: 'the same writes with the leader’s page rendering in the foreground, and hidden',
+  note: 'Without a GPU, the browser renders on the CPU cores that also run the nodes.',
   run: (context) =>
     context.testbed.withBoth({ tabs: 3 }, async (cluster, baseline) => {
       await warm(context, cluster, baseline);
@@ -28,7 +29,7 @@ export const page: Benchmark = {
         const baseline = 'hidden';
         const pages = values.map(({ page: drawing }) => drawing);
         rows.push(
-          ...latencyRows('page', { what, values: pages, baseline, baselines, targets: { p50: 1.1 } }),
+          ...latencyRows('page', { what, values: pages, baseline, baselines }),
           rowOf('page', {
             figure: `${what}, hidden behind a bare animation: p50`,
             unit: 'ms',

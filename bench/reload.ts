@@ -24,6 +24,9 @@ const VARIANTS: readonly { readonly what: string; readonly amend?: NonNullable<C
 export const reload: Benchmark = {
   name: 'reload',
   about: `a follower's tab is reloaded, with ${ENTRIES.toLocaleString('en')} entries of different keys, until it has caught up`,
+  note: `The reload of a small state is mostly the page's own load. The browser loads and compiles the page and its worker, opens a
+database and makes two connections. The node then verifies each chunk, indexes each key and applies the entries after the snapshot.
+The baseline only reads the bytes. The ratio falls as values and states grow.`,
   run: async (context) => {
     const rows: Row[] = [];
     for (const { what, amend } of VARIANTS) {

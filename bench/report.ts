@@ -11,7 +11,7 @@ export interface MeasuredRow extends Row {
 export interface Results {
   readonly machine: string;
   /** When the run started, in ISO format. Older files lack it. */
-  readonly startedAt?: string;
+  readonly startedAt?: string | undefined;
   readonly isQuick: boolean;
   readonly rows: readonly MeasuredRow[];
 }
@@ -29,6 +29,9 @@ const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
   [/^idle: one in front/, 'idle: one in the foreground'],
   [/^commit: p50$/, 'commit: lab in the foreground: p50'],
   [/^throughput: 256 in flight$/, 'throughput: lab in the foreground, 256 in flight'],
+  [/^state(: .* while it is written)$/, 'write-pauses$1'],
+  [/each its own proposal$/, 'one request a turn'],
+  [/64 to a proposal$/, '64 requests a turn'],
 ];
 
 /** `before`: earlier results. Their ratios get a separate column. */
@@ -41,19 +44,19 @@ export function tableOf(rows: readonly Row[], before: Results | null): string[] 
 export function comparisonOf(rows: readonly Row[], commit: string): string[] {
   const range = ({ min, max }: Spread): string => `${short(min)} – ${short(max)}`;
   const lines = rows.map((row) => {
-    const { benchmark, figure, unit, value, baseline, ratios } = row;
-    if (baseline === undefined || ratios === undefined) throw new Error(`${figure} was not compared.`);
+    const { benchmark, figure, unit, value, baseline, ratio, ratios, isRegression } = row;
     return [
       `${benchmark}: ${figure}`,
       `${short(value)} ${unit}`,
       range(row),
-      `${short(baseline.value)} ${unit}`,
-      range(baseline),
-      `${ratios.value.toFixed(2)} ×`,
-      `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`,
+      baseline === undefined ? 'new' : `${short(baseline.value)} ${unit}`,
+      baseline === undefined ? '' : range(baseline),
+      times(ratios?.value ?? ratio),
+      ratios === undefined ? '' : `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`,
+      isRegression ? 'regression' : '',
     ];
   });
-  return aligned([['', 'this checkout', 'range', commit, 'range', 'ratio', 'range'], ...lines]);
+  return aligned([['', 'this checkout', 'range', commit, 'range', 'ratio', 'range', ''], ...lines]);
 }
 
 /** The first line has the headings. */
@@ -78,19 +81,29 @@ function cellsOf(row: Row, before: Results | null): string[] {
     short(min),
     short(max),
     baseline === undefined ? '' : `${short(baseline.value)}  (${baseline.what})`,
-    ratio === undefined ? '' : `${ratio.toFixed(2)} ×`,
+    times(ratio),
     target ?? '',
     met === undefined ? '' : met ? 'met' : 'not met',
   ];
   if (before === null) return cells;
-  const earlier = before.rows.find((other) => namesOf(other).includes(`${benchmark}: ${figure}`));
-  return [...cells, earlier === undefined ? 'new' : `${(value / earlier.value).toFixed(2)} ×`];
+  const earlier = findSame(before.rows, row);
+  return [...cells, earlier === undefined ? 'new' : times(value / earlier.value)];
 }
 
-/** The name of a row in its file, and the name that it has today. */
-function namesOf({ benchmark, figure }: Row): string[] {
-  const name = `${benchmark}: ${figure}`;
-  return [name, RENAMED.reduce((text, [former, current]) => text.replace(former, current), name)];
+/** Finds the same figure in earlier results, also under a former name. */
+export function findSame(earlier: readonly Row[], row: Row): Row | undefined {
+  const wanted = `${row.benchmark}: ${row.figure}`;
+  return earlier.find(({ benchmark, figure }) => {
+    const name = `${benchmark}: ${figure}`;
+    return [name, RENAMED.reduce((text, [former, current]) => text.replace(former, current), name)].includes(
+      wanted,
+    );
+  });
+}
+
+/** Formats a ratio. A baseline of zero has none: the ratio is then infinite, or null in JSON. */
+export function times(ratio: number | undefined): string {
+  return ratio !== undefined && Number.isFinite(ratio) ? `${ratio.toFixed(2)} ×` : '';
 }
 
 /** Rounds to three digits, because the measurements are less precise than that. */

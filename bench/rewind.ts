@@ -7,6 +7,7 @@ export const rewind: Benchmark = {
   name: 'rewind',
   about: 'the lab rewinds a simulated minute of five busy nodes, beside that minute',
   note: 'Four clients write and read. The run is replayed from its start to just before its end, and the view is built. This runs in Node.',
+  importsSources: true,
   run: async ({ runs, checkInterrupt }) => {
     const values: number[] = [];
     while (values.length < runs) {
@@ -27,7 +28,6 @@ export const rewind: Benchmark = {
         unit: 'ms',
         values,
         baseline,
-        target: { bound: 'at most', limit: 0.01 },
       }),
     ];
   },

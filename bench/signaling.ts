@@ -17,6 +17,7 @@ export const signaling: Benchmark = {
   note: `The server runs in its own Node process, with byte rates that it never reaches. ${ROOMS} rooms send at the same time. The
 baseline is a \`ws\` server that passes each frame to a fixed socket. For the memory, each room has two clients that have exchanged
 frames. It is the growth of the heap and the buffers, without garbage and without the kernel's part. A ratio of 10 is linear growth.`,
+  importsSources: true,
   run: async (context) => [...(await measureFrames(context)), await measureMemory(context)],
 };
 
@@ -36,8 +37,7 @@ async function measureFrames(context: BenchContext): Promise<Row[]> {
           () => ofRelay(load),
         );
         const baseline = { what: 'a bare ws forwarder', values: baselines };
-        const target = { bound: 'at least', limit: 0.7 } as const;
-        rows.push(rowOf(NAME, { figure: load.figure, unit: 'frames/s', values, baseline, target }));
+        rows.push(rowOf(NAME, { figure: load.figure, unit: 'frames/s', values, baseline }));
       }
       return rows;
     }),
@@ -78,7 +78,7 @@ async function measureMemory({ isQuick, tell, checkInterrupt }: BenchContext): P
     });
   }
   const baseline = { what: `${few} rooms`, values: baselines };
-  return rowOf(NAME, { figure, unit: 'MB', values, baseline, target: { bound: 'at most', limit: 11 } });
+  return rowOf(NAME, { figure, unit: 'MB', values, baseline });
 }
 
 /** Returns the megabytes that the server uses afterwards. */

@@ -8,6 +8,7 @@ const SEEDS_IF_QUICK = 4;
 export const sim: Benchmark = {
   name: 'sim',
   about: 'the simulator: virtual seconds of a cluster in a real one',
+  importsSources: true,
   run: async ({ runs, isQuick, checkInterrupt }) => {
     const values: number[] = [];
     while (values.length < runs) {

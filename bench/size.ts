@@ -5,7 +5,7 @@ import { ROOT } from '../scripts/setup.mjs';
 import { rowOf, type Benchmark } from './benchmark.ts';
 
 interface Sizes {
-  readonly parts: readonly { readonly part: string; readonly gzip: number; readonly limit: number }[];
+  readonly parts: readonly { readonly part: string; readonly gzip: number }[];
 }
 
 const KB = 1024;
@@ -14,8 +14,9 @@ const APP_TARGET_KB = 110;
 
 export const size: Benchmark = {
   name: 'size',
-  about: 'JavaScript that the lab’s page loads at first, and what an app gets of the library, compressed',
-  recordedIn: 'scripts/size.mjs',
+  about: 'the JavaScript that the lab’s page loads first, and that the library adds to an app',
+  note: 'Each file is minified and compressed with gzip. `npm run size` fails if a part exceeds its limit in `scripts/size.mjs`.',
+  importsSources: true,
   run: async () => {
     // The script fails if a size is over its limit, but prints the sizes all the same.
     const command = [join(ROOT, 'scripts/size.mjs'), '--json'];
@@ -32,13 +33,8 @@ export const size: Benchmark = {
       values: [appBytes / KB],
       target: { bound: 'at most', limit: APP_TARGET_KB, of: 'value' },
     });
-    const rows = parts.map(({ part, gzip, limit }) =>
-      rowOf('size', {
-        figure: part,
-        unit: 'KB',
-        values: [gzip / KB],
-        target: { bound: 'at most', limit: limit / KB, of: 'value' },
-      }),
+    const rows = parts.map(({ part, gzip }) =>
+      rowOf('size', { figure: part, unit: 'KB', values: [gzip / KB] }),
     );
     return [...rows, app];
   },

@@ -42,28 +42,33 @@ const STATES: readonly State[] = [
 ];
 const STATES_IF_QUICK: readonly State[] = [{ what: '20 MB of 60 KB values', keys: 333, ...LARGE }];
 
-/** Fills a cluster with each state once: writing a million keys takes minutes. */
+export const writePauses: Benchmark = {
+  name: 'write-pauses',
+  about: 'the longest pause of a worker, and leader changes, while a large state is written',
+  isLong: true,
+  run: (context) => measureStates(context, writePauses.name, [watchWrites]),
+};
+
 export const state: Benchmark = {
   name: 'state',
-  about:
-    'large states: pauses and leader changes while they are written, memory, a snapshot, a reload and a new tab',
+  about: 'large states: memory, a reload, a snapshot and a new tab, each with its pauses',
   isLong: true,
   note: `The targets for memory and reloads apply to states from ${LARGE_STATE_BYTES / 1e6} MB on, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
-values, the table has the bytes that one tab needs for each key.`,
-  run: async (context) => {
-    const rows: Row[] = [];
-    for (const each of context.isQuick ? STATES_IF_QUICK : STATES) {
-      context.checkInterrupt();
-      await context.testbed.endBrowser();
-      rows.push(
-        ...(await context.testbed.withBoth({ tabs: TABS }, (cluster, baseline) =>
-          measure(context, cluster, baseline, each),
-        )),
-      );
-    }
-    return rows;
-  },
+values, the table has the bytes that one tab needs for each key. These are mostly overhead ([decision 43](../decisions/0043-keys-as-bytes.md)).
+
+- **Memory** is that of whole tabs, with the lab's page, its traces and the load. It is measured after the writes, not at its peak.
+  The baseline counts only the bytes of keys and values.
+- **A starting node** restores its state and applies its log in short tasks. It builds the log itself in one task, which grows
+  with the number of entries. The node has no links at that time. The benchmark does not measure OPFS, whose log is read in one task.
+- **A new tab** is in the foreground while it receives the state. A hidden tab pauses several times as long while it catches up
+  with many small entries.`,
+  run: (context) => measureStates(context, state.name, [memory, reload, snapshot, join]),
 };
+
+/** Returns the states whose name contains `text`. */
+export function statesOf(isQuick: boolean, text = ''): State[] {
+  return (isQuick ? STATES_IF_QUICK : STATES).filter(({ what }) => what.includes(text));
+}
 
 interface Scene {
   readonly context: BenchContext;
@@ -74,45 +79,56 @@ interface Scene {
   readonly bytes: number;
 }
 
-async function measure(
+/** Each state is written only once, by the first step, because a million keys take minutes. */
+async function measureStates(
   context: BenchContext,
-  cluster: ClusterTabs,
-  baseline: BaselineTabs,
-  state: State,
+  benchmark: string,
+  steps: readonly ((scene: Scene) => Promise<Measured[]>)[],
 ): Promise<Row[]> {
-  const scene = { context, cluster, baseline, state, bytes: state.keys * (KEY_BYTES + state.valueBytes) };
+  const { testbed } = context;
   const rows: Row[] = [];
-  for (const step of [write, reload, snapshot, join]) {
-    for (const measured of await step(scene)) {
-      const figure = `${state.what}: ${measured.figure}`;
-      context.tell(`${figure}: ${measured.values.map(short).join(', ')} ${measured.unit}`);
-      rows.push(rowOf('state', { ...measured, figure }));
+  for (const state of statesOf(context.isQuick, context.state)) {
+    context.checkInterrupt();
+    await testbed.endBrowser();
+    await using baseline = await testbed.openBaseline(TABS);
+    await using cluster = await testbed.openCluster({ tabs: TABS });
+    await addIdleWorker(await testbed.showEmptyPage());
+    const scene = { context, cluster, baseline, state, bytes: state.keys * (KEY_BYTES + state.valueBytes) };
+    for (const step of steps) {
+      for (const measured of await step(scene)) {
+        const figure = `${state.what}: ${measured.figure}`;
+        context.tell(`${figure}: ${measured.values.map(short).join(', ')} ${measured.unit}`);
+        rows.push(rowOf(benchmark, { ...measured, figure }));
+      }
     }
   }
   return rows;
 }
 
-async function write(scene: Scene): Promise<Measured[]> {
-  const { context, cluster, state } = scene;
-  const leader = await cluster.leader();
-  const { term } = await statusOf(leader);
-  await addIdleWorker(await context.testbed.showEmptyPage());
-  const empty = await memoryOf(scene);
-  const pauses = await pausesDuring(scene, 'while it is written', async () => {
-    await cluster.run(leader, {
-      ...load(context, 'put', state.inFlight, state.valueBytes),
-      durationMs: null,
-      count: state.keys,
-      keys: state.keys,
-      isRepeated: true,
-    });
-    await untilIdle(context);
+async function write({ context, cluster, state }: Scene): Promise<void> {
+  await cluster.run(await cluster.leader(), {
+    ...load(context, 'put', state.inFlight, state.valueBytes),
+    durationMs: null,
+    count: state.keys,
+    keys: state.keys,
+    isRepeated: true,
   });
-  const changes = (await statusOf(leader)).term - term;
+  await untilIdle(context);
+}
+
+async function watchWrites(scene: Scene): Promise<Measured[]> {
+  const leader = await scene.cluster.leader();
+  const { term } = await statusOf(leader);
+  await untilIdle(scene.context);
+  const pauses = await pausesDuring(scene, 'while it is written', () => write(scene));
+  return [pauses, termsOf('while it is written', (await statusOf(leader)).term - term)];
+}
+
+async function memory(scene: Scene): Promise<Measured[]> {
+  const empty = await memoryOf(scene);
+  await write(scene);
   const full = await memoryOf(scene);
   return [
-    pauses,
-    termsOf('while it is written', changes),
     memoryFigure(scene, 'memory', full.residentBytes - empty.residentBytes),
     memoryFigure(scene, 'memory without garbage', full.keptBytes - empty.keptBytes),
   ];

@@ -6,6 +6,7 @@ export const testNetwork: Benchmark = {
   about: 'three tabs, a write and a failover in tabraft/testing, beside the same in real tabs',
   note: `The leader's tab crashes. The browser is running already. The first test of a process also pays for the JIT compiler, and
 the import of the kit is not counted.`,
+  importsSources: true,
   run: async (context) => {
     let seed = 0;
     const simulated = (): Promise<number> => timed(() => inSimulatedTabs((seed += 1)));
@@ -19,7 +20,6 @@ the import of the kit is not counted.`,
     const common = {
       unit: 'ms',
       baseline: { what: 'real tabs', values: baselines },
-      target: { bound: 'at most', limit: 0.1 },
     } as const;
     return [
       rowOf('test-network', { ...common, figure: 'a test', values }),

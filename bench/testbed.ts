@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../scripts/browser.mjs';
 import { ROOT } from '../scripts/setup.mjs';
@@ -10,6 +12,7 @@ import type { Config } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
 import { RealBrowser } from '../src/tools/drive/browser.ts';
 import { AppTabs, type AppOptions } from './app-tabs.ts';
+import type { BenchContext, Row } from './benchmark.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
@@ -28,6 +31,7 @@ export class Testbed {
   readonly #pageServers = new Map<BenchPage, Promise<PageServer>>();
   #productDir: Promise<string> | null = null;
   #loadScript: Promise<string> | null = null;
+  readonly #children = new AbortController();
   #closing: Promise<void> | null = null;
   #earlier: Testbed | null = null;
   #configs = 0;
@@ -80,6 +84,29 @@ export class Testbed {
     await using baseline = await this.openBaseline(options.tabs);
     await using cluster = await this.openCluster(options);
     return await use(cluster, baseline);
+  }
+
+  /** Runs `npm run bench` of these sources in another process. */
+  async runOwnBenchmark(name: string, { isQuick, runs, durationMs }: BenchContext): Promise<readonly Row[]> {
+    const { scripts } = JSON.parse(await readFile(join(this.root, 'package.json'), 'utf8')) as {
+      scripts: { bench: string };
+    };
+    const entry = scripts.bench.replace(/^tsx /, '');
+    const options = [
+      '--json',
+      `--runs=${runs}`,
+      `--duration=${durationMs}ms`,
+      ...(isQuick ? ['--quick'] : []),
+    ];
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ['--import', 'tsx', entry, ...options, name],
+      {
+        cwd: this.root,
+        signal: this.#children.signal,
+      },
+    );
+    return (JSON.parse(stdout) as { rows: Row[] }).rows;
   }
 
   /** Builds and serves a page. Its server also does signaling. */
@@ -138,6 +165,7 @@ export class Testbed {
   }
 
   async #close(): Promise<void> {
+    this.#children.abort();
     await this.#earlier?.close();
     const [browser, ...servers] = await Promise.allSettled([this.#browser, ...this.#pageServers.values()]);
     if (browser.status === 'fulfilled') await browser.value?.kill();

@@ -24,10 +24,12 @@ export const throughput: Benchmark = {
   name: 'throughput',
   about:
     'writes a second with 16, 256 and 2,048 in flight, with 256 of 4 KiB, and with 256 through a follower',
-  comparison: {
-    through: 'leader',
-    loads: DEPTHS.map((depth) => ({ ...depth, figure: nameOf(depth), of: 'perSecond' })),
-  },
+  pairedLoads: [
+    ...DEPTHS.map(
+      (depth) => ({ ...depth, figure: nameOf(depth), through: 'leader', of: 'perSecond' }) as const,
+    ),
+    { ...USUAL_DEPTH, figure: THROUGH_FOLLOWER, through: 'follower', of: 'perSecond' },
+  ],
   run: (context) =>
     withBaseline(context, async (baseline) => {
       const rows: Row[] = [];

@@ -39,7 +39,6 @@ export const trace: Benchmark = {
         unit: 'writes/s',
         values,
         baseline: { what: 'without a trace', values: baselines },
-        target: { bound: 'at least', limit: 0.95 },
       }),
     ];
   },

@@ -49,15 +49,15 @@ async function bundle(name: string): Promise<string> {
   const file = join(BUNDLES, `${name}.js`);
   const own = join(BUNDLES, `${name}-${process.pid}.js`);
   await build({
-    ...{ absWorkingDir: ROOT, entryPoints: [entryOf(name)], outfile: own },
-    ...{
-      bundle: true,
-      packages: 'external',
-      platform: 'node',
-      format: 'esm',
-      target: 'node20',
-      logLevel: 'error',
-    },
+    absWorkingDir: ROOT,
+    entryPoints: [entryOf(name)],
+    outfile: own,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    logLevel: 'error',
     // They find the project by their own place.
     external: [join(ROOT, 'scripts/*')],
   });

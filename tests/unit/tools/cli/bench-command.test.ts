@@ -2,13 +2,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { inPairs } from '../../../../bench/against.ts';
+import { against, inPairs } from '../../../../bench/against.ts';
 import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
 import { keys } from '../../../../bench/keys.ts';
 import type { Testbed } from '../../../../bench/testbed.ts';
+import { pagesOf } from '../../../../bench/pages.ts';
 import { comparisonOf, tableOf, type Results } from '../../../../bench/report.ts';
-import { save } from '../../../../bench/save.ts';
+import { readSaved, save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
@@ -36,7 +37,7 @@ describe('npm run bench', () => {
     [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
     [['--compare', 'package.json'], /--compare: package.json holds no results/],
     [['--quick', '--save'], /--save: what --quick measures is not worth keeping/],
-    [['--against', 'HEAD', 'commit', 'idle'], /--against cannot compare idle, only commit, /],
+    [['--state', '3 MB', 'state'], /--state: "3 MB" is in none of "10,000 keys", /],
     [['--against', 'HEAD', '--save'], /--against cannot be combined with --save/],
     // The last two reasons are for a copy of the sources without git or its history.
     [
@@ -142,6 +143,38 @@ describe('a figure', () => {
   });
 });
 
+describe('--against', () => {
+  /** Each list has the runs of one measurement, in the order: commit, checkout, checkout, commit. */
+  async function compare(unit: string, ...measurements: number[][]): Promise<Row[]> {
+    const endBrowser = (): Promise<void> => Promise.resolve();
+    const testbed = { endBrowser, earlier: () => Promise.resolve({ endBrowser }) } as unknown as Testbed;
+    const run = (): Promise<Row[]> =>
+      Promise.resolve([rowOf('any', { figure: 'one', unit, values: measurements.shift() ?? [] })]);
+    const context = { isQuick: false, runs: 1, durationMs: 0, testbed };
+    const rows = await against(
+      { ...context, tell: () => undefined, checkInterrupt: () => undefined },
+      { name: 'any', about: '', run },
+      { name: 'main', hash: '', hasLibrary: true },
+    );
+    expect(measurements).toEqual([]);
+    return rows;
+  }
+
+  it.each<[string, boolean, string, number[][]]>([
+    ['a longer time in both measurements', true, 'ms', [[10], [13], [13], [10]]],
+    ['a lower rate in both measurements', true, 'writes/s', [[13], [10], [10], [13]]],
+    ['a count that was zero', true, 'terms', [[0], [1], [1], [0]]],
+    ['a longer time in one measurement', false, 'ms', [[10], [13], [10], [10]]],
+    ['a small difference', false, 'ms', [[10], [12]]],
+    ['a higher rate', false, 'writes/s', [[10], [20]]],
+    ['a difference within the range', false, 'ms', [[9, 10, 21], [20]]],
+  ])('%s is a regression: %s', async (_, isRegression, unit, measurements) => {
+    const rows = await compare(unit, ...measurements);
+    expect(rows.map((row) => row.isRegression === true)).toEqual([isRegression]);
+    expect(comparisonOf(rows, 'main')[1]?.endsWith('regression')).toBe(isRegression);
+  });
+});
+
 it('the state machine is measured with and without ranges, beside a Map', async () => {
   const rows = await keys.run({
     isQuick: true,
@@ -167,7 +200,7 @@ describe('what is saved', () => {
     isQuick: false,
     rows: rows.map((row) => ({ ...row, measured: '2026-11-25' })),
   });
-  const row = (benchmark: string, value: number, figure = 'p50 & <more>'): Row =>
+  const row = (benchmark: string, value: number, figure = 'p50'): Row =>
     rowOf(benchmark, {
       figure,
       unit: 'ms',
@@ -175,6 +208,7 @@ describe('what is saved', () => {
       baseline: { what: 'bare', values: [1] },
       target: { bound: 'at most', limit: 2 },
     });
+  const page = (file: string): string => readFileSync(join(directory, file), 'utf8');
   const saved = (): string[] =>
     (JSON.parse(readFileSync(join(directory, 'results.json'), 'utf8')) as Results).rows.map(
       ({ benchmark, value }) => `${benchmark} ${value}`,
@@ -187,54 +221,43 @@ describe('what is saved', () => {
     await save(directory, resultsOf('another', row('read', 5)), BENCHMARKS);
     await save(directory, resultsOf('a third', row('members', 6)), BENCHMARKS);
     expect(saved()).toEqual(['commit 3', 'read 5', 'members 6']);
-    const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page.match(/, on [a-z ]+\./g)).toEqual([', on this.', ', on another.', ', on a third.']);
+    expect(page('results.md').match(/, on [a-z ]+\./g)).toEqual([
+      ', on this.',
+      ', on another.',
+      ', on a third.',
+    ]);
   });
 
-  it('the page states its run once, and flags the sections and headlines of other runs', async () => {
-    const first = row('commit', 3, 'library: p50');
-    const second = row('failover', 4, 'without a commit');
-    const main = resultsOf('this', first, row('read', 1));
-    await save(directory, { ...main, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
+  it('each section of the results states its run, or that it has none', async () => {
+    const results = resultsOf('this', row('members', 3, '3: 256 in flight'));
+    await save(directory, { ...results, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
+    expect(readdirSync(directory).sort()).toEqual(['README.md', 'results.json', 'results.md']);
+    expect(page('results.md')).toContain('Measured on 2026-11-25 at 10:00 UTC, on this.');
+    expect(page('results.md')).toContain(
+      '| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: **not met** |',
+    );
+    expect(page('results.md')).toContain('No figures are saved. `npm run bench -- watch`');
+  });
+
+  it('the short page has the headlines and every other missed target', async () => {
+    const pauses = [4, 6, 1].map((ms) => row('write-pauses', ms, `${ms}: longest pause`));
+    const others = [row('idle', 5, 'missed'), row('idle', 1, 'reached')];
     await save(
       directory,
-      { ...resultsOf('this', second), startedAt: '2026-11-25T11:30:00.000Z' },
+      resultsOf('this', row('commit', 3, 'library: p50'), ...pauses, ...others),
       BENCHMARKS,
     );
-    const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page.match(/^.*2026-11-25.*$/gm)).toEqual([
-      'Measured on 2026-11-25 at 10:00 UTC, on this. Figures from another run say so.',
-      '**From another run:** 2026-11-25 at 11:30 UTC, on the same machine. The code may differ.',
+    expect(page('README.md').match(/\(results\.md#[\w-]+\) \| \d.*/g)).toEqual([
+      '(results.md#commit) | 3 ms | 3.00 × (bare) | ≤ 2 ×: **not met** |',
+      '(results.md#write-pauses) | 6 ms | 6.00 × (bare) | ≤ 2 ×: **not met** |',
+      '(results.md#idle) | 5 ms | 5.00 × (bare) | ≤ 2 ×: **not met** |',
     ]);
-    expect(page).toContain('(#commit) | 3 ms | 3.00 × bare | ≤ 2 ×: not met |');
-    expect(page).toContain('(#failover) | 4 ms (another run) |');
-    expect(page).toContain('(#network) | not measured |');
+    expect(page('README.md')).toContain('(results.md#network) | not measured |');
   });
 
-  it('the page names what was not measured, and links to the sizes instead of copying them', async () => {
-    await save(directory, resultsOf('this', row('read', 1), row('size', 2)), BENCHMARKS);
-    expect(saved()).toEqual(['read 1']);
-    const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page).toContain('No figures are saved. `npm run bench -- watch`');
-    expect(page).toContain('(../../scripts/size.mjs)');
-  });
-
-  it('saving writes a page with charts', async () => {
-    const figures = ['3: p50', '5: p50', '3: 256 in flight', '5: 256 in flight', '5: p50 & <more>'];
-    const rows = figures.map((figure, position) => row('members', position + 1, figure));
-    await save(directory, resultsOf('this', ...rows), BENCHMARKS);
-    expect(readdirSync(directory).sort()).toEqual([
-      'README.md',
-      'members-curve.svg',
-      'members.svg',
-      'results.json',
-    ]);
-    const page = readFileSync(join(directory, 'README.md'), 'utf8');
-    expect(page).toContain('| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: not met |');
-    const bars = readFileSync(join(directory, 'members.svg'), 'utf8');
-    expect(bars).toContain('5: p50 &amp; &lt;more&gt;');
-    expect(bars).toContain('3: 256 in flight: 3 ms; bare 1 ms, 3.00 ×, target ≤ 2 × not met');
-    const curves = readFileSync(join(directory, 'members-curve.svg'), 'utf8');
-    expect(curves.match(/<polyline class="figure-line"/g)).toHaveLength(2);
+  it('the pages in docs/performance are what `npm run bench -- --pages` writes', async () => {
+    const docs = join(import.meta.dirname, '../../../../docs/performance');
+    for (const [file, text] of Object.entries(pagesOf(await readSaved(docs), BENCHMARKS)))
+      expect(readFileSync(join(docs, file), 'utf8')).toBe(text);
   });
 });
