@@ -89,10 +89,10 @@ module.exports = {
     {
       name: 'server-stands-alone',
       comment:
-        'The signaling server knows the configuration schema, how to read its file, and nothing else of the page.',
+        'The signaling server knows the configuration schema, how to read its file, and nothing else of the project.',
       severity: 'error',
       from: { path: '^signaling/' },
-      to: { path: '^(src|tests)/', pathNot: ['^src/config/', TEXT] },
+      to: { path: '^(src|scripts|tests)/', pathNot: ['^src/config/', TEXT] },
     },
     {
       name: 'protocol-is-for-both-ends',

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { build, ROOT, setUp } from './setup.mjs';
-import { runCommand } from './start-options.mjs';
+import { commandLine, runCommand } from './start-options.mjs';
 
 await runCommand('start', async (options) => {
   setUp();
@@ -13,7 +13,7 @@ await runCommand('start', async (options) => {
   await serve({
     ...options,
     config: options.config ?? join(ROOT, 'config.json'),
-    command: 'start',
+    commandLine: (args) => commandLine('start', args),
     distDir: join(ROOT, 'dist'),
     certificatesDir: join(ROOT, '.certificates'),
   });

@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
-import { commandLine, type CommandName, type StartOptions } from '../scripts/start-options.mjs';
 import { OWN_NAMES, type Reach, reachOf, urlOf } from './addresses.ts';
 import { type Certificate, certificateFor } from './certificate.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
@@ -8,9 +7,32 @@ import { MissingClient } from './redis.ts';
 import { SIGNALING_PATH } from './protocol.ts';
 import { jsonLog, type Log, messageOf, textLog } from './log.ts';
 
-/** The options of the command line, and the places of the command's files. */
-export interface ServeOptions extends Omit<StartOptions, 'help'> {
-  command: CommandName;
+/** The options of the command line. */
+export interface CommandOptions {
+  https: boolean;
+  /** Null: only this machine. */
+  host: string | null;
+  port: number;
+  /** The sites whose pages may use the server, besides its own. `*`: all. */
+  origins: string[];
+  /** The file given with `--config`. Null: there was none. */
+  config: string | null;
+  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
+  turnSecret: string | null;
+  /** The Redis over which several servers share their rooms. Null: the configuration's. */
+  redis: string | null;
+  /** The folder given with `--serve`. Null: the server serves the lab. */
+  appDir: string | null;
+  /** False: the relay is off, whatever the configuration says. */
+  relay: boolean;
+  /** The server's STUN port. Null: none. A `host` of null means all addresses. */
+  stun: { port: number; host: string | null } | null;
+  log: 'text' | 'json';
+}
+
+export interface ServeOptions extends CommandOptions {
+  /** Returns the command that starts the server with these arguments, for advice in an error message. */
+  commandLine: (args: string) => string;
   /** The directory of the built page. */
   distDir: string;
   /** The directory for the certificate of `--https`. */
@@ -23,7 +45,7 @@ export async function serve(options: ServeOptions): Promise<void> {
   try {
     await start(options, log);
   } catch (error) {
-    if (error instanceof StartProblem) log.error(adviceOn(error, options.command));
+    if (error instanceof StartProblem) log.error(adviceOn(error, options.commandLine));
     else log.error(error instanceof MissingClient ? error.message : stackOf(error));
     process.exitCode = 1;
   }
@@ -61,8 +83,8 @@ function stackOf(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }
 
-function adviceOn({ message, wayOut }: StartProblem, command: CommandName): string {
-  return wayOut === null ? message : `${message}, as in ${commandLine(command, wayOut)}`;
+function adviceOn({ message, wayOut }: StartProblem, commandLine: ServeOptions['commandLine']): string {
+  return wayOut === null ? message : `${message}, as in ${commandLine(wayOut)}`;
 }
 
 async function stop(server: RunningServer, log: Log): Promise<void> {

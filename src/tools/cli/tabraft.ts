@@ -52,7 +52,12 @@ async function runServer(): Promise<void> {
     command,
     async (options) => {
       const { serve } = await import('../../../signaling/main.ts');
-      await serve({ ...options, command, distDir: PAGE_DIR, certificatesDir: resolve('.certificates') });
+      await serve({
+        ...options,
+        commandLine: (args) => commandLine(command, args),
+        distDir: PAGE_DIR,
+        certificatesDir: resolve('.certificates'),
+      });
     },
     TOOLS,
   );
