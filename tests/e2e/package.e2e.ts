@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { type InstalledPackage, installPackage } from '../../scripts/install-package.mjs';
+import { brokenLinks } from '../support/links.ts';
 import { type CommandResult, runNode } from './support/command.ts';
 import { expect, openCluster, ROOT, Tab, test } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
@@ -77,6 +78,15 @@ test('an installation holds no development package', async () => {
     for (const name of ['tsx', 'vite', 'typescript', 'lit', '@redis', 'playwright-core'])
       expect(packages).not.toContain(name);
   }
+});
+
+test('every link of the installed manual leads to a file and a heading in the package', async () => {
+  const root = join(installed.fromTarball, 'node_modules/tabraft');
+  const pages = (await readdir(root, { recursive: true })).filter((path) =>
+    /^(?!.*node_modules).*\.md$/.test(path),
+  );
+  expect(pages).toContain('README.md');
+  expect(brokenLinks(root, pages)).toEqual([]);
 });
 
 test('npx tabraft --redis names the package that it needs', async () => {

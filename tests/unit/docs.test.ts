@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { brokenLinks } from '../support/links.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const FOLDERS = ['bench', 'docs', 'mutate', 'scripts', 'signaling', 'src', 'tests'];
@@ -17,12 +18,12 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 const EXAMPLES = ['src/lab/texts-de'];
 
 /** The first groups of all matches that do not exist, each with its page. */
-function missing(pattern: RegExp, exists: (name: string, page: string) => boolean): string[] {
+function missing(pattern: RegExp, exists: (name: string) => boolean): string[] {
   const named = PAGES.flatMap((page) =>
     Array.from(readFileSync(join(ROOT, page), 'utf8').matchAll(pattern), ([, name = '']) => ({ page, name })),
   );
   expect(named).not.toEqual([]);
-  return named.filter(({ page, name }) => !exists(name, page)).map(({ page, name }) => `${page}: ${name}`);
+  return named.filter(({ name }) => !exists(name)).map(({ page, name }) => `${page}: ${name}`);
 }
 
 test('the paths that the docs name exist', () => {
@@ -37,7 +38,8 @@ test('the source files that the docs name exist in some folder', () => {
   expect(missing(files, (file) => PATHS.some((path) => `/${path}`.endsWith(`/${file}`)))).toEqual([]);
 });
 
-test('the relative links of the docs lead to files', () => {
-  const links = /\]\(([\w./-]+)[#)]/g;
-  expect(missing(links, (target, page) => existsSync(join(ROOT, dirname(page), target)))).toEqual([]);
+test('the relative links of the docs lead to files and headings', () => {
+  expect(brokenLinks(ROOT, PAGES)).toEqual([]);
+  // The check finds links that leave its root.
+  expect(brokenLinks(join(ROOT, 'docs/performance'), ['unmet.md'])).not.toEqual([]);
 });
