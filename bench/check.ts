@@ -7,7 +7,7 @@ import { cpuMs } from './cpu-time.ts';
 
 const LENGTHS = [1000, 10_000, 100_000, 1_000_000];
 const QUICK_LENGTHS = [1000, 10_000];
-/** Short histories are judged again and again until so many operations are judged. */
+/** A run checks several short histories, until it has checked this many operations. */
 const LEAST_OPERATIONS = 10_000;
 /** A longer history has only one run, because it averages over enough operations. */
 const MOST_REPEATED_OPERATIONS = 100_000;
@@ -31,7 +31,7 @@ export const check: Benchmark = {
       for (const length of isQuick ? QUICK_LENGTHS : LENGTHS) {
         const figure = `${name}: ${length.toLocaleString('en')} operations`;
         tell(figure);
-        // The engine compiles the checker while it judges the first operations.
+        // Warms up the JIT compiler.
         measure(load, LEAST_OPERATIONS, 0);
         const values: number[] = [];
         for (let run = 1; run <= (length > MOST_REPEATED_OPERATIONS ? 1 : runs); run += 1) {
@@ -46,7 +46,7 @@ export const check: Benchmark = {
   },
 };
 
-/** Microseconds of the CPU for each operation. */
+/** Returns the CPU time for each operation, in microseconds. */
 function measure(load: Load, length: number, run: number): number {
   let elapsedMs = 0;
   const rounds = Math.ceil(LEAST_OPERATIONS / length);
@@ -55,7 +55,7 @@ function measure(load: Load, length: number, run: number): number {
   return (1000 * elapsedMs) / (rounds * length);
 }
 
-/** Returns the milliseconds of reading and judging, without those of drawing. */
+/** Returns the milliseconds of reading and checking the history, without the time to generate it. */
 function judge(events: Iterable<HistoryEvent>): number {
   const reader = new HistoryReader();
   let elapsedMs = 0;

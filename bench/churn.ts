@@ -9,10 +9,10 @@ const POLICIES: readonly MeetingPolicy[] = [
 ];
 const MEETINGS = { count: 100, durationMs: 3_600_000 };
 const MEETINGS_IF_QUICK = { count: 1, durationMs: 300_000 };
-/** A longer outage is no election: the quorum was lost. */
+/** An election is shorter than this, so a longer outage means a lost quorum. */
 const LOST_MS = 30_000;
 const DEPARTURES = 10;
-/** Time for some writes before the leader goes. */
+/** Time for some writes before the leader leaves. */
 const LEAD_MS = 500;
 
 export const churn: Benchmark = {

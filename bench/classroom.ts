@@ -9,7 +9,10 @@ import { short } from './report.ts';
 
 const SIZES = [3, 6, 12, 20];
 const SIZES_IF_QUICK = [3, 6];
-/** Joins whose median is a figure: those of the last tabs up to each size, and of the fourth tab and its neighbours. */
+/**
+ * A figure is the median of this many joins: the last ones up to its size. The baseline's are those around the fourth
+ * tab.
+ */
 const JOINS = 3;
 const FOURTH = 4;
 const RUNS = 3;
@@ -40,7 +43,7 @@ interface Join {
 
 interface Size {
   readonly tabs: number;
-  /** Of single writes, with the leader's tab in the foreground, and with all tabs hidden. */
+  /** The latencies of single writes, with the leader's tab in the foreground, and with all tabs hidden. */
   readonly shownMs: readonly number[];
   readonly hiddenMs: readonly number[];
   readonly links: readonly number[];
@@ -97,7 +100,8 @@ async function join(
   const others = [...tabs];
   const idleMs = isMeasured ? (used(others, first, before) * lastedMs) / periodMs : 0;
   const othersMs = Math.max(0, used(others, before, after) - idleMs);
-  // The browser keeps a process ready for the next tab. So the new tab's is the one that has worked, old or new.
+  // The browser keeps a process ready for the next tab. So the new tab's process may be an old one. It is the unknown
+  // process with the most CPU time.
   const [own] = [...after.keys()]
     .filter((process) => !tabs.has(process))
     .sort((a, b) => used([b], before, after) - used([a], before, after));
@@ -111,7 +115,7 @@ async function renderers(browser: number): Promise<Map<number, number>> {
   return new Map((await renderersUnder(browser)).map(({ pid, cpuMs }) => [pid, cpuMs]));
 }
 
-/** What these processes have used between two looks. */
+/** Returns the CPU time that these processes have used between two samples. */
 function used(
   processes: readonly number[],
   before: ReadonlyMap<number, number>,
@@ -120,7 +124,7 @@ function used(
   return processes.reduce((sum, pid) => sum + (after.get(pid) ?? 0) - (before.get(pid) ?? 0), 0);
 }
 
-/** The other tabs are hidden and idle. */
+/** Measures single writes at the leader, while the other tabs are hidden and idle. */
 async function write(context: BenchContext, cluster: ClusterTabs, isShown: boolean): Promise<number[]> {
   const leader = await cluster.leader();
   if (isShown) await leader.bringToFront();

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
-/** What has passed a `FarServer` so far. */
+/** The traffic through a `FarServer` so far. */
 export interface Passed {
   readonly atMs: number;
   /** The TCP payload that the server has sent. */
@@ -17,7 +17,7 @@ export interface FarServer extends AsyncDisposable {
   passed(): Passed;
 }
 
-/** It has no back-pressure, so it suits only light traffic. */
+/** Starts a `FarServer`. It has no back-pressure, so it suits only light traffic. */
 export async function placeFar(serverPort: number, oneWayMs: number): Promise<FarServer> {
   const counts = { sentBytes: 0, receivedBytes: 0, sentPieces: 0 };
   const sockets = new Set<Socket>();

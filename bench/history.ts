@@ -1,13 +1,13 @@
 import type { HistoryEvent, OperationName } from '../src/check/history.ts';
 import { createRandom, nextFraction, nextInteger } from '../src/core/random.ts';
 
-/** What clients do. */
+/** The behaviour of the clients. */
 export interface Load {
   readonly clients: number;
   readonly keys: number;
-  /** The part of the operations that are reads. The others are puts, each with a value of its own. */
+  /** The share of the operations that are reads. The others are puts, each with a value of its own. */
   readonly reads: number;
-  /** The part of the puts whose client gets no answer. Half of them take effect, sooner or later. */
+  /** The share of the puts whose client gets no response. Half of them take effect, sooner or later. */
   readonly unknown: number;
 }
 
@@ -23,8 +23,8 @@ interface Pending {
 }
 
 /**
- * Draws a linearizable history. Randomly chosen clients take steps: they call, the operation takes effect at once, they
- * get the answer.
+ * Generates a linearizable history. In each step, a random client makes a call, applies it atomically, or gets its
+ * response.
  */
 export function* drawHistory(shape: Load & { operations: number; seed: number }): Generator<HistoryEvent> {
   const random = createRandom(shape.seed);

@@ -10,7 +10,7 @@ const WRITES = 10_000;
 const RANGES = 100;
 const RANGE_KEYS = 100;
 
-/** CPU time in milliseconds, for all that belongs to a figure. */
+/** The CPU time of all operations of a figure, in milliseconds. */
 interface Costs {
   readonly created: number;
   readonly changed: number;
@@ -19,7 +19,7 @@ interface Costs {
 interface MachineCosts extends Costs {
   readonly firstRange: number;
   readonly ranges: number;
-  /** After ranges were read. */
+  /** The cost of new keys after ranges were read. */
   readonly createdLater: number;
 }
 
@@ -110,7 +110,7 @@ function time(run: () => void): number {
   return cpuMs() - begun;
 }
 
-/** Names in no order, each once. Keys of entries are flat strings of their own, as these are. */
+/** Returns distinct names in random order. Each is a flat string, like a key that was decoded from an entry. */
 function nameOf(at: number): string {
   const mixed = Math.imul(at ^ (at >>> 16), 0x85ebca6b);
   return Buffer.from(`item/${((mixed ^ (mixed >>> 13)) >>> 0).toString(16).padStart(8, '0')}`).toString();

@@ -49,7 +49,10 @@ async function handOver(leader: Page, follower: Page, turns: number): Promise<Fr
   return { leader: delays(own, others), follower: delays(others, own) };
 }
 
-/** From each release until the other tab has the lock. The last one does not count: perhaps nobody waited. */
+/**
+ * Measures from each release until the other tab has the lock. The last release does not count, because the other tab
+ * may have finished.
+ */
 function delays({ released }: Turns, { got }: Turns): Percentiles {
   const ends = released.slice(0, -1);
   const next = ends.map((end) => got.find((time) => time > end) ?? Number.NaN);

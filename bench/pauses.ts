@@ -1,6 +1,6 @@
 import type { Page, Worker } from 'playwright';
 
-/** How often a watched thread wakes. A pause is what it wakes late. */
+/** How often a watched thread wakes. A pause is the delay of a wake-up. */
 const PERIOD_MS = 5;
 
 interface Watched {
@@ -8,13 +8,16 @@ interface Watched {
   takeLongestPause(): number;
 }
 
-/** Watches how long the worker of a page does nothing else, because one piece of work or the system holds it up. */
+/**
+ * Measures how long one task or the system blocks a page's worker. The returned function ends that, and returns the
+ * longest pause.
+ */
 export async function watchPauses(page: Page): Promise<() => Promise<number>> {
-  // The driver may hear of a worker later than its page.
+  // Playwright may report a worker later than its page.
   return watchWorker(page.workers()[0] ?? (await page.waitForEvent('worker')));
 }
 
-/** The same for the worker that the page starts next. */
+/** Measures the pauses of the worker that the page starts next. */
 export async function watchNextPauses(page: Page): Promise<() => Promise<number>> {
   return watchWorker(await page.waitForEvent('worker'));
 }

@@ -5,7 +5,7 @@ export interface ProcessUse {
   readonly pid: number;
   readonly isRenderer: boolean;
   readonly residentBytes: number;
-  /** The part of that which is no file. The system takes the others away as it likes. */
+  /** The resident memory without mapped files, which the system may evict at any time. */
   readonly anonymousBytes: number;
   /** User and system time since the process started. */
   readonly cpuMs: number;
@@ -27,14 +27,14 @@ export async function processesUnder(root: number): Promise<ProcessUse[] | null>
   return all.filter(({ pid }) => own.has(pid)).map(({ use }) => use);
 }
 
-/** The same for a benchmark that is nothing without them. Throws an error where the system does not report them. */
+/** Returns a process and all its descendants. Throws if the system does not report them. */
 export async function reportedUnder(root: number): Promise<ProcessUse[]> {
   const processes = await processesUnder(root);
   if (processes === null) throw new Error('This benchmark reads /proc, which only Linux has.');
   return processes;
 }
 
-/** Those that can run a tab. */
+/** Returns the descendants that can run a tab. */
 export async function renderersUnder(root: number): Promise<ProcessUse[]> {
   return (await reportedUnder(root)).filter(({ isRenderer }) => isRenderer);
 }

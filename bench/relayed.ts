@@ -10,7 +10,10 @@ import { WRITE_BYTES } from './loads.ts';
 import { spreadOf } from './statistics.ts';
 
 const NAME = 'relayed';
-/** The round trip between a person and the server, and of a direct path. A relayed one is then as far as in `network`. */
+/**
+ * The round trip between a person and the server, and of a direct path. A relayed path then has the round trip of
+ * `network`.
+ */
 const ROUND_TRIP_MS = 100;
 
 /** Each run for traffic spans a whole attempt at WebRTC and the pause after it. */
@@ -114,7 +117,7 @@ async function writeRow(context: BenchContext, follower: Page): Promise<Row> {
 
 async function trafficRows(context: BenchContext, follower: Page, far: FarServer): Promise<Row[]> {
   const { countedWrites: writes, settleMs, idleMs, trafficRuns } = planOf(context);
-  /** What passes in each run of `work`. */
+  /** Returns the traffic of each run of `work`. */
   const during = async (what: string, work: () => Promise<unknown>): Promise<Passed[]> => {
     context.tell(what);
     const runs: Passed[] = [];

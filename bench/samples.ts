@@ -26,7 +26,7 @@ export function percentile(sorted: ArrayLike<number>, part: number): number {
   return sorted[Math.max(0, Math.ceil(part * sorted.length) - 1)] ?? Number.NaN;
 }
 
-/** From each time to the one at the same place of the other list. */
+/** Returns `to[i] - from[i]` for each index. */
 export function delaysOf(from: readonly number[], to: readonly number[]): number[] {
   if (from.length !== to.length)
     throw new Error(`${from.length} times have ${to.length} others beside them.`);

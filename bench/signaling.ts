@@ -71,7 +71,7 @@ async function measureMemory({ isQuick, tell, checkInterrupt }: BenchContext): P
   while (values.length < (isQuick ? 1 : MEMORY_RUNS)) {
     checkInterrupt();
     await Forwarder.with('relay', async (relay) => {
-      // The first rooms also make the engine compile code, which is no memory of theirs.
+      // The first rooms also make the engine compile code, whose memory must not count.
       const start = await addRooms(relay, 3 * few);
       baselines.push((await addRooms(relay, few)) - start);
       values.push((await addRooms(relay, 9 * few)) - start);

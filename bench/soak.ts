@@ -13,7 +13,7 @@ const WRITES = 1_000_000;
 const WRITES_IF_QUICK = 20_000;
 const IN_FLIGHT = 256;
 const SAMPLES = 20;
-/** A quarter of the samples. The first quarter only fills what has a limit. */
+/** A quarter of the samples. In the first quarter, the bounded logs and traces still grow. */
 const PART = SAMPLES / 4;
 /** The limit for the trace of each tab. It is so low that it is reached before the second quarter. */
 const TRACE_BYTES = 2 * 1024 * 1024;
@@ -85,9 +85,9 @@ function withBounds(config: Config): Config {
 }
 
 /**
- * Compares the last quarter with the second, because the first only fills what has a limit. Databases and traces are
- * compared with their limits. A database holds up to a whole log. It may hold as much again until the browser
- * compacts it.
+ * Compares the last quarter with the second, because bounded logs and traces still grow in the first. Databases and
+ * traces are compared with their limits. A database holds up to a whole log. It may hold as much again until the
+ * browser compacts it.
  */
 function rowsOf(samples: readonly Sample[]): Row[] {
   const before = samples.slice(PART, 2 * PART);

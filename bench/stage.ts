@@ -10,7 +10,7 @@ import type { LoadResult } from './samples.ts';
 
 const TABS = 3;
 
-/** The measured tabs and their place, in the foreground or hidden. The baseline's tabs have the same place. */
+/** Runs loads in the measured tabs and in the baseline's. Both are in the foreground, or both are hidden. */
 export interface Stage {
   /** The start of each figure's name. */
   readonly name: string;

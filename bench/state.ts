@@ -158,7 +158,7 @@ function targetOfLarge({ state, bytes }: Scene): Pick<Measured, 'target'> {
   return isLarge ? { target: { bound: 'at most', limit: 2 } } : {};
 }
 
-/** The log is as long as the writes have left it. */
+/** Reloads with the log that the writes have left, without a new snapshot. */
 async function reload(scene: Scene): Promise<Measured[]> {
   const { context, cluster, baseline, bytes } = scene;
   const page = await cluster.follower();
@@ -172,7 +172,7 @@ async function reload(scene: Scene): Promise<Measured[]> {
     values.push(await reloadUntilCaughtUp(page));
     await untilIdle(context);
   }
-  // The watch takes time, so it has a reload of its own.
+  // Measuring pauses slows a reload down, so it gets a separate one.
   const endIdle = await watchPauses(await context.testbed.showEmptyPage());
   await page.bringToFront();
   const [end] = await Promise.all([watchNextPauses(page), reloadUntilCaughtUp(page)]);
@@ -188,7 +188,7 @@ async function reload(scene: Scene): Promise<Measured[]> {
   ];
 }
 
-/** One tab after the other, as if each had a device of its own. */
+/** The tabs take their snapshots in turn, because on separate devices they would not compete for the CPU. */
 async function snapshot(scene: Scene): Promise<Measured[]> {
   const { context, cluster } = scene;
   // Without a new entry, a node that has just taken a snapshot would take none.
@@ -236,7 +236,7 @@ function termsOf(when: string, changes: number): Measured {
   return { figure: `new terms ${when}`, unit: 'terms', values: [changes], target };
 }
 
-/** The worst of all workers counts. */
+/** Returns the longest pause of any worker. */
 async function pausesDuring(
   { context, cluster }: Scene,
   when: string,
@@ -273,7 +273,7 @@ async function untilIdle({ testbed }: BenchContext): Promise<void> {
   throw new Error('The browser does not become idle.');
 }
 
-/** The resident memory of all tabs without their files, before and after their garbage is collected. */
+/** The resident memory of all tabs without mapped files, before and after their garbage is collected. */
 interface Memory {
   readonly residentBytes: number;
   readonly keptBytes: number;

@@ -28,7 +28,7 @@ the import of the kit is not counted.`,
   },
 };
 
-/** `work` resolves with what cleans up after it, which is not counted. */
+/** `work` resolves with its clean-up function, whose time does not count. */
 async function timed(work: () => Promise<() => unknown>): Promise<number> {
   const start = performance.now();
   const cleanUp = await work();

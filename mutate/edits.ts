@@ -33,7 +33,7 @@ export interface Edit {
   readonly site: Site;
 }
 
-/** An edit of more lines is no subtle bug. */
+/** An edit of more lines is too obvious to be a useful mutant. */
 const MAX_LINES = 6;
 
 const OPERATORS: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 
 export interface Limits {
   readonly cpuMs: number;
-  /** A process that uses almost no CPU for this long waits for something that never comes. */
+  /** A process that uses almost no CPU for this long is blocked. */
   readonly idleMs: number;
 }
 
@@ -17,7 +17,7 @@ export interface Run {
 }
 
 const REPORT_MS = 500;
-/** A process that wants to run gets more than this between two reports, also on a busy machine. */
+/** A runnable process gets more CPU time than this between two reports, also on a busy machine. */
 const IDLE_CPU_MS = 3;
 const MAX_WALL_MS = 20 * 60_000;
 const MAX_OUTPUT = 100_000;

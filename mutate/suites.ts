@@ -7,7 +7,7 @@ import type { Sources } from './sources.ts';
 /** A test, as the baseline saw it. */
 export interface Test {
   readonly file: string;
-  /** With the names of its suites. */
+  /** The name includes those of its suites. */
   readonly name: string;
   readonly cpuMs: number;
   /** The ids of the edits whose sites it runs. */
@@ -24,7 +24,9 @@ const LEFT_OUT = [
 /** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
 const ISOLATED =
   /\/((browser|mesh)\/[\w-]+|outside-browser|supervisor|claim|link-table|clock|private-files)\.test\.ts$/;
-/** A process is started for the tests of each span of CPU time. Most edits fail in the first. */
+/**
+ * The tests run in stages, each in its own process, up to these totals of CPU time. Most edits fail in the first stage.
+ */
 const STAGES_MS = [1000, 6000, Infinity];
 
 /** The test files of a file or folder that run in Node. */

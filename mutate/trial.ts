@@ -15,10 +15,13 @@ export interface Verdict {
   readonly cpuMs: number;
 }
 
-/** What the tests do without an edit. */
+/** The results of the tests without an edit. */
 export interface Baseline {
   readonly tests: readonly Test[];
-  /** The ids of the edits whose sites run outside any test, such as constants. If no test runs such a site, it may affect each. */
+  /**
+   * The ids of the edits whose sites run outside any test, such as constants. If no test runs such a site, the edit may
+   * affect any test.
+   */
   readonly loaded: readonly string[];
 }
 

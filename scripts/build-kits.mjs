@@ -1,4 +1,5 @@
-// Builds `tabraft/testing` and `tabraft/playwright`, and the two scripts that the latter brings into the browser.
+// Builds `tabraft/testing` and `tabraft/playwright`, and the two scripts that `tabraft/playwright` loads into the
+// browser.
 
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';

@@ -52,7 +52,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   // With this directive, a server component can render the provider.
   await react.write({ file: join(outDir, 'react.js'), format: 'esm', banner: "'use client';" });
   await react.close();
-  // Apps do not import these files. Without declarations, TypeScript would still refuse their names.
+  // Apps do not import these files. Without declarations, TypeScript would still reject their names.
   for (const name of ['worker', 'worker-opfs']) await writeFile(join(outDir, `${name}.d.ts`), 'export {};\n');
   await writeFile(join(outDir, 'licenses.md'), licences([...packages].sort()));
 }

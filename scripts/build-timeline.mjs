@@ -12,7 +12,7 @@ export async function buildTimeline() {
     configFile: false,
     root: ROOT,
     logLevel: 'error',
-    // Vite leaves this value open in a library build. This page needs it set.
+    // Vite does not replace this value in a library build, but this page needs it.
     define: { 'process.env.NODE_ENV': '"production"' },
     build: {
       write: false,

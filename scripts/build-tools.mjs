@@ -1,4 +1,4 @@
-// What the tools of src/tools/cli need to run from the installed package, where there are no sources and no Vite.
+// Prepares the tools of src/tools/cli for the installed package, which has no sources and no Vite.
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -8,9 +8,8 @@ const KEPT_MS = 7 * 24 * 3_600_000;
 const KEPT_FILES = 200;
 
 /**
- * Keeps what tabs of former builds may still load: the files of `assets/`, whose names tell their content. Each is kept
- * for a week from the build that no longer has it. The folder is never emptied, so that nothing is missing while a build
- * is being written.
+ * Keeps the hashed files of `assets/` that tabs of former builds may still load. Each stays for a week after the first
+ * build without it. The folder is never emptied, so that nothing is missing while a build is being written.
  */
 export function keepFormerBuilds(): Plugin {
   return {
@@ -40,11 +39,11 @@ async function lastBuild(dir: string): Promise<string[]> {
   const list = join(dir, 'build.json');
   if (!existsSync(list)) return []; // the first build here
   const text = await readFile(list, 'utf8');
-  // An interrupted build may have left a part of the list. Its names are still good.
+  // An interrupted build may have left a part of the list. The names in that part are still valid.
   return [...text.matchAll(/"assets\/([^"]+)"/g)].map(([, name = '']) => name);
 }
 
-/** A retired file has the time of its retirement. */
+/** The modification time of a retired file says when it was retired. */
 async function retire(folder: string, names: readonly string[]): Promise<void> {
   const now = new Date();
   for (const name of names) await utimes(join(folder, name), now, now);

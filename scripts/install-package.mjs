@@ -16,13 +16,13 @@ import { ROOT } from './setup.mjs';
 
 const run = promisify(execFile);
 
-/** Records the place of the last installation, and the state of the project that it has. */
+/** Records the folder of the last installation, and the git tree that it was built from. */
 const RECORD_FILE = join(ROOT, 'logs', 'installed-package.json');
 /** The folder is outside the project. From a folder inside, npm would install into the project. */
 const FOLDER_PREFIX = join(tmpdir(), 'tabraft-installed-');
 
 /**
- * Returns the places of the tarball and the installed packages. Installs nothing if the project has not changed since
+ * Returns the paths of the tarball and the installed packages. Installs nothing if the project has not changed since
  * the last time.
  */
 export async function installPackage() {

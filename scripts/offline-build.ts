@@ -6,12 +6,12 @@ import type { Plugin } from 'vite';
 import { ROOT } from './setup.mjs';
 
 const SERVICE_WORKER = join(ROOT, 'src/lab/offline/service-worker.ts');
-/** Files of `public/` that index.html loads. Vite puts hashes only into the names of its own. */
+/** Files of `public/` that index.html loads. Their names have no hashes. */
 const UNHASHED = /(?<=\b(?:href|src)="\.\/)[\w-][\w.-]*(?=")/g;
 
 /**
- * Completes a build so that browsers can keep it: `sw.js` is the service worker, and `build.json` lists the files that
- * the page may load, with their hashes. docs/internals/lab.md has the design.
+ * Completes a build so that it works offline: `sw.js` is the service worker, and `build.json` lists the files that the
+ * page may load, with their hashes. docs/internals/lab.md has the design.
  */
 export function offlineBuild(): Plugin {
   return {

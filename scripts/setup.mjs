@@ -1,4 +1,4 @@
-// Prepares what everything else needs. This file uses only what comes with Node.
+// Checks Node, installs packages and builds the page. This file uses only what comes with Node.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -34,8 +34,8 @@ export function setUp() {
 }
 
 /**
- * Builds `dist/` with Vite, in this process, so that no child process remains when it is stopped. `emptyOutDir`: nothing
- * of former builds stays there.
+ * Builds `dist/` with Vite, in this process, so that no child process remains when it is stopped. `emptyOutDir`:
+ * deletes the files of former builds.
  */
 export async function build({ emptyOutDir = false } = {}) {
   const vite = await import('vite');

@@ -11,9 +11,9 @@ import { reportUsageError, USAGE_STATUS } from './usage-error.mjs';
 
 const KB = 1024;
 /**
- * The size of each part, in KB, when it was last set here. Each part has a separate limit, so that it cannot use what
- * another has saved. A change that makes a part grow by more than `ROOM` also sets its new size here, in the same
- * commit.
+ * The size of each part, in KB, when it was last set here. Each part has a separate limit, so that one part's savings
+ * cannot hide another's growth. A change that makes a part grow by more than `ROOM` also sets its new size here, in the
+ * same commit.
  */
 const USUAL_KB = {
   page: 105.4,

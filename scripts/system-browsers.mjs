@@ -28,8 +28,7 @@ const FIREFOX = {
 const DISABLED_FEATURES = [
   // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
   'WebRtcHideLocalIpsWithMdns',
-  // Pages of the browser itself, behind an invisible address bar. In each window they cost as much as one of our
-  // pages.
+  // These features load hidden pages for the address bar. In each window they cost as much as a page of the lab.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',
@@ -46,8 +45,8 @@ export const BROWSER_ARGS = [
 ];
 
 /**
- * The preferences of every Firefox under test. A Firefox that is driven by a program has already switched off all that
- * uses a network on its own.
+ * The preferences of every Firefox under test. An automated Firefox already has its background network use switched
+ * off.
  */
 export const FIREFOX_PREFS = {
   // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
@@ -80,7 +79,7 @@ export function findFirefox() {
 function findNamed({ variable }) {
   const named = process.env[variable];
   if (named === undefined || named === '') return undefined;
-  // A missing browser in the variable is an error. Another browser would test something else than was asked for.
+  // A missing browser in the variable is an error. A fallback would test a browser that the user did not choose.
   if (!isExecutable(named)) throw new Error(`${variable} is ${named}, which is not an executable file`);
   return named;
 }

@@ -30,7 +30,7 @@ set the browsers. Tests in Firefox are skipped if there is none.`;
 /** The groups of vitest.config.ts. */
 const projects = (...names) => names.map((name) => `--project=${name}`);
 const MAIN = projects('node', 'isolated');
-/** A run that names files gets them, however long they take. */
+/** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
   ...MAIN,
   ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'sweeps'] : [])),
@@ -96,7 +96,7 @@ async function main(suites, needsBrowser) {
       findOrInstallBrowser();
     }
     if ('e2e' in suites) await build();
-    // One after the other. Side by side they take longer: the clusters of waiting tests use the processor, too.
+    // The suites run in turn. In parallel they take longer, because the clusters of waiting tests also use the CPU.
     for (const [name, args] of Object.entries(suites)) {
       const counts = await runSuite(name, args);
       for (const key of Object.keys(total)) total[key] += counts[key];

@@ -1,4 +1,4 @@
-/** What people read or hear of an element, besides its content. */
+/** The attributes whose values users read or hear. */
 const ATTRIBUTES = 'aria-label|aria-roledescription|aria-description|alt|title|placeholder|label|hint';
 const ATTRIBUTE = new RegExp(`\\s(?:${ATTRIBUTES})="([^"]*)"`, 'g');
 const TAG = /<[^>]*>/;
@@ -10,8 +10,8 @@ const WORD = /\b(?!tabraft\b)\w*[a-z]{2}/;
 const SENTENCE = /^[A-Z][^ ]* [a-z]/;
 
 /**
- * An ESLint rule: the texts of a component stand in the `texts` folder of its feature, where somebody can translate them. It finds every
- * text in a template, and whole sentences elsewhere, except those of errors.
+ * An ESLint rule: a component's texts belong in the `texts` folder of its feature, so that they can be translated. It
+ * finds every text in a template, and whole sentences elsewhere, except those of errors.
  */
 export const textsApart = {
   meta: {

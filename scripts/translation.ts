@@ -33,7 +33,7 @@ export function translation(folder: string): Plugin {
     return english.has(path) ? `${MERGED}${path}.js` : `${root}/${path}`;
   };
 
-  /** A translated module imports as the English one does, or as that did in its former place. */
+  /** Resolves the imports of a translated module relative to the English one, or relative to its former path. */
   const importOf = (path: string, source: string): string | undefined => {
     const sibling = moduleAt(posix.join(posix.dirname(path), source));
     const places = [english.get(path) ?? [], `${FORMER_TEXTS}/${path}`].flat();
@@ -68,7 +68,10 @@ export function translation(folder: string): Plugin {
   };
 }
 
-/** Where a file may be now. The folders `components`, `lessons` and `class` have become features. */
+/**
+ * Returns the present paths that a former path may have. The folders `components`, `lessons` and `class` have become
+ * features.
+ */
 function currentPlaces(file: string): string[] {
   const [, folder, rest = ''] = /^(components|lessons|class)\/(.+)/.exec(posix.relative(LAB, file)) ?? [];
   if (folder === undefined) return [file];
@@ -108,7 +111,7 @@ function merged(englishFile: string, translatedFile: string): string {
   ].join('\n');
 }
 
-/** An older translation's `banners.ts` builds whole banners. The page chooses which appear, and takes those. */
+/** An older translation's `banners.ts` builds whole banners. The page still chooses which banners appear. */
 function formerBanners(translatedFile: string): string {
   return [
     `import { bannersOf as english } from ${JSON.stringify(BANNERS)};`,

@@ -4,7 +4,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import type { Log } from './log.ts';
 import type { RefusalCode } from './protocol.ts';
 
-/** Why a request is refused. The reason says what to configure. */
+/** Why a request is rejected. The reason says what to configure. */
 export interface Rejection {
   readonly code: RefusalCode;
   readonly reason: string;
@@ -18,14 +18,14 @@ interface AdmissionOptions {
    * subdomains. Null: any, because an app's server cannot know its public names.
    */
   readonly names: readonly string[] | null;
-  /** What the server's operator does to add an origin to the list, as the end of a sentence. */
+  /** Advice on how to add an origin to the list. It ends a sentence of the rejection. */
   readonly advice: (origin: string) => string;
-  /** The same for a name of the server. Absent: the operator adds the origin with that name. */
+  /** Advice on how to add a name of the server. Absent: the operator adds the origin with that name. */
   readonly nameAdvice?: (name: string) => string;
   readonly log: Log;
 }
 
-/** A client may send anything, and neither the log nor an answer may grow without end. */
+/** Bounds what a client can put into the log or into a response. */
 const MAX_LOGGED = 20;
 const MAX_SHOWN = 120;
 
@@ -33,14 +33,14 @@ const MAX_SHOWN = 120;
  * Decides which web pages may use a server. Without it, every page of the internet could use a server that only its
  * visitor can reach, such as one at localhost.
  *
- * Programs other than browsers send no `Origin`, and they could send any. They are not kept out.
+ * It admits programs other than browsers, because they can send any `Origin` or none.
  */
 export class Admission {
   readonly #logged = new Set<string>();
 
   constructor(private readonly options: AdmissionOptions) {}
 
-  /** Judges an upgrade to signaling. Null: it is admitted. */
+  /** Checks an upgrade to signaling. Null: it is admitted. */
   judgePage(request: IncomingMessage): Rejection | null {
     const { origin } = request.headers;
     if (origin === undefined) return null;
@@ -48,7 +48,7 @@ export class Admission {
     if (listed.includes('*') || listed.includes(originOf(origin) ?? '')) return null;
     const page = nameIn(origin);
     if (page !== null && isOfThisMachine(page)) return null;
-    // The page comes from where it connects to. That proves nothing if a foreign site has chosen the name.
+    // The page has the host name that it connects to. That proves nothing if a foreign site controls the name.
     if (page !== null && ownNames(request).includes(page)) return this.judgeHost(request);
     const shown = origin.slice(0, MAX_SHOWN);
     const reason = `pages of ${shown} may not use this server; to let them, ${this.options.advice(shown)}`;
@@ -56,8 +56,8 @@ export class Admission {
   }
 
   /**
-   * Judges the name by which a request reached the server. A foreign site can point a name of its own at this machine,
-   * and then read what the server answers (DNS rebinding). It cannot do so with an address. Null: the name is known.
+   * Checks the name by which a request reached the server. A foreign site can point a name of its own at this machine,
+   * and then read the server's responses (DNS rebinding). It cannot do so with an address. Null: the name is known.
    */
   judgeHost({ headers: { host } }: IncomingMessage): Rejection | null {
     const { names, origins, advice, nameAdvice } = this.options;
@@ -75,7 +75,7 @@ export class Admission {
     return this.#log({ code: 'unknown-host', reason });
   }
 
-  /** Tells the server's operator once of each refusal. */
+  /** Logs each distinct rejection once. */
   #log(rejection: Rejection): Rejection {
     const { reason } = rejection;
     if (this.#logged.size < MAX_LOGGED && !this.#logged.has(reason)) {
@@ -108,7 +108,9 @@ function nameIn(address: string): string | null {
   return name.replace(/\.$/, '') || null;
 }
 
-/** Also `localhost` of another machine: what is served there is a program of its user, and no site of the internet. */
+/**
+ * Includes `localhost` of another machine. A page from there belongs to that machine's user, and not to a public site.
+ */
 function isOfThisMachine(name: string): boolean {
   if (name === 'localhost' || name.endsWith('.localhost') || name === '::1' || /^127(\.\d+){3}$/.test(name))
     return true;

@@ -9,7 +9,7 @@ import { respond } from './services.ts';
 /** The error codes for a path that leads to no file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
 
-/** A part of the path starts with a dot. `.well-known` is public by its nature. */
+/** A part of the path starts with a dot. `.well-known` is exempt, because it is public. */
 const HIDDEN = /\/\.(?!well-known\/)/;
 
 /** The files of an app's build, with `index.html` for the routes that the app handles in the page. */
@@ -53,7 +53,10 @@ export class AppFiles {
     return false;
   }
 
-  /** Null: it is no file, or a link to one that is hidden or outside. The folder may be a link that each deploy replaces. */
+  /**
+   * Returns null unless the path leads to a visible file inside the folder. The folder may be a link that each deploy
+   * replaces.
+   */
   async #find(name: string): Promise<string | null> {
     if (name.includes('\0')) return null;
     try {
@@ -82,7 +85,7 @@ function decode(path: string): string {
   }
 }
 
-/** Browsers keep each file, and ask whether it has changed. A name does not prove that it has a hash of the content. */
+/** Browsers must revalidate each file, because the server cannot tell whether a name contains a hash of the content. */
 async function sendFile(
   file: string,
   type: string,
@@ -126,7 +129,7 @@ function tagOf({ size, mtimeMs, ctimeMs }: Stats): string {
   return `"${size}-${mtimeMs}-${ctimeMs}"`;
 }
 
-/** Safari plays audio and video only from a server that sends parts. Null: the header asks for no single part. */
+/** Safari plays audio and video only from a server that supports ranges. Null: the header names no single range. */
 function partIn(range: string | undefined, size: number): { start: number; end: number } | null {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(range ?? '') ?? [];
   if (first === '') return last === '' ? null : { start: Math.max(0, size - Number(last)), end: size - 1 };

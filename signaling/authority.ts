@@ -4,9 +4,9 @@ import { hostname } from 'node:os';
 import type * as X509 from '@peculiar/x509';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** Devices trust the authority by hand, so it lasts. */
+/** The authority has a long life, because users install it by hand on each device. */
 const AUTHORITY_DAYS = 3650;
-/** Apple's systems refuse more than 825 days. Public certificates have at most 398. */
+/** Apple's systems reject more than 825 days. Public certificates have at most 398. */
 const SERVER_DAYS = 365;
 /** How much earlier a certificate starts, because the clock of another device may be behind. */
 const BACKDATED_DAYS = 1;
@@ -16,8 +16,8 @@ const SIGNATURE = { name: 'ECDSA', hash: 'SHA-256' } as const;
 const NAME_CONSTRAINTS = '2.5.29.30';
 
 /**
- * The domains that exist in local networks only. The authority can vouch for names in them and for bare addresses. If
- * somebody steals its key, no other site can be forged.
+ * The domains that exist in local networks only. The authority can sign only for names in them and for IP addresses. A
+ * stolen key therefore cannot forge a public site.
  */
 const LOCAL_DOMAINS = ['localhost', 'local', 'lan', 'home.arpa', 'internal', 'test'];
 
@@ -27,7 +27,7 @@ export interface Pair {
   readonly key: string;
 }
 
-/** Whether the authority can vouch for a host name or an address. */
+/** Whether the authority may sign for a host name or an address. */
 export function isLocal(name: string): boolean {
   return isIP(name) !== 0 || LOCAL_DOMAINS.some((domain) => name === domain || name.endsWith(`.${domain}`));
 }
@@ -52,7 +52,7 @@ export async function makeAuthority(nowMs: number): Promise<Pair> {
   return toPem(certificate, keys);
 }
 
-/** Makes a server's certificate for all of `names`. Without an authority, it vouches for itself. */
+/** Makes a server's certificate for all of `names`. Without an authority, it is self-signed. */
 export async function issueFor(
   names: readonly string[],
   authority: Pair | null,
@@ -70,7 +70,7 @@ export async function issueFor(
     signingKey: authority === null ? keys.privateKey : await importKey(authority.key),
     signingAlgorithm: SIGNATURE,
     extensions: [
-      // This is no authority's certificate, so a stolen key cannot vouch for other sites.
+      // The certificate is not a CA, so a stolen key cannot sign for other sites.
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),

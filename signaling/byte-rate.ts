@@ -1,16 +1,16 @@
 import { MAX_CIRCUIT_FRAME_BYTES } from './circuit-frames.ts';
 
-/** After a quiet time, the bytes of this many milliseconds pass at once. */
+/** The burst size, in milliseconds of the rate. */
 const BURST_MS = 1000;
-/** A key is forgiven what it owes beyond this. Otherwise senders that keep reconnecting could run up any debt. */
+/** The largest debt of a key. Without this cap, senders that keep reconnecting could run up any debt. */
 const MAX_DEBT_MS = 60_000;
 
 /**
  * One byte rate for each key, such as a room. It is a token bucket that goes into debt.
  *
- * The sender of a largest frame waits until the whole debt is paid, and that of a smaller frame for its share of that
- * time. The debt therefore settles at one frame for each heavy sender. Heavy senders get equal shares of the rate, and a
- * light sender waits for almost nothing.
+ * The sender of a frame of the maximum size waits until the whole debt is paid. The wait for a smaller frame is
+ * proportionally shorter. The debt therefore settles at one frame for each heavy sender. Heavy senders get equal shares
+ * of the rate, and a light sender waits for almost nothing.
  */
 export class ByteRate {
   /** The time at which a key's bucket is full again. A key with a full bucket needs no entry. */

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { isLocal, issueFor, makeAuthority, type Pair } from './authority.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** A certificate that ends within this time is renewed at the start, because a server may run for days. */
+/** A certificate that expires within this time is renewed at the start, because a server may run for days. */
 export const RENEW_DAYS = 14;
-/** An authority that ends earlier is replaced, because a server's certificate must not outlive it. */
+/** An authority that expires sooner is replaced, because a server's certificate must not outlive it. */
 const AUTHORITY_LEFT_DAYS = 366;
 
 export interface Certificate extends Pair {
   /** The SHA-256 fingerprint, as browsers show it. */
   readonly fingerprint: string;
   /**
-   * The certificate of the local authority that vouches for this one, in PEM. A device that trusts it gives no warnings.
+   * The certificate of the local authority that has signed this one, in PEM. A device that trusts it gives no warnings.
    * Null: the certificate is self-signed, or comes from elsewhere.
    */
   readonly authority: string | null;
@@ -62,7 +62,7 @@ export async function certificateFor(
   return describe(made, authority, madeBecause);
 }
 
-/** Returns the directory's authority. Makes one if there is none, or if it cannot vouch for a certificate from now on. */
+/** Returns the directory's authority. Makes one if there is none, or if it cannot sign a new certificate. */
 async function authorityIn(files: PairFiles, nowMs: number): Promise<Pair> {
   const kept = await readPair(files);
   if (kept !== null && validityDefectOf(kept, nowMs, AUTHORITY_LEFT_DAYS) === null) {

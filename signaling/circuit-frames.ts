@@ -3,7 +3,7 @@
  * the receiver, and the server replaces that id with the sender's. Only the two pages can read the payload
  * (`src/cluster/mesh/circuit.ts`).
  *
- * An empty payload closes the circuit between the two pages. The server answers with one if it drops a frame.
+ * An empty payload closes the circuit between the two pages. The server responds with one if it drops a frame.
  */
 
 /** A frame of a link has up to 64 KiB. The rest is room for the id, the headers and the authentication tag. */
@@ -17,7 +17,7 @@ export function writeCircuitFrame(peer: string, payload: Uint8Array): Uint8Array
   return frame;
 }
 
-/** Does not check the id. That of a damaged frame is the id of no peer. */
+/** Does not check the id, because the id of a corrupt frame matches no peer. */
 export function readCircuitFrame<B extends ArrayBufferLike>(
   frame: Uint8Array<B>,
 ): { readonly peer: string; readonly payload: Uint8Array<B> } {

@@ -17,7 +17,7 @@ const POLICY_VIOLATION = 1008;
 /** The least time between two notices with the same code. */
 const NOTICE_MS = 5000;
 
-/** The connection of one page, with what the page has used of its limits. */
+/** The connection of one page, with its counters for the limits. */
 export class Connection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
@@ -26,7 +26,7 @@ export class Connection {
   readonly throttle: Throttle;
   /** When the page last got the ICE servers, by the clock that their credentials use. Infinity: never. */
   iceAtMs = Infinity;
-  /** Messages that a correct client never sends. */
+  /** Counts the messages that a correct client never sends. */
   violations = 0;
   #isDismissed = false;
   /** Pings since the last message from the client. */
@@ -45,7 +45,8 @@ export class Connection {
     private readonly counts: Counts,
   ) {
     this.#tokens = limits.messagesBurst;
-    // Neither end may take a pause for a dead connection. The page's ping may be unread, so this answers it in advance.
+    // Neither end may take a pause for a dead connection. The page's ping may be unread, so this sends the pong in
+    // advance.
     this.throttle = new Throttle(socket, () => {
       this.hear();
       this.send({ type: 'pong' });
@@ -67,14 +68,14 @@ export class Connection {
     return this.#isDismissed;
   }
 
-  /** The client has sent something, so it is there. */
+  /** Records that the client is alive. */
   hear(): void {
     this.#unansweredPings = 0;
   }
 
   /** Pings the client. Terminates the connection if the client seems to be gone. */
   ping(): void {
-    // One unanswered ping is not enough: after a pause of this process, answers may still wait to be read.
+    // One unanswered ping is not enough: after a pause of this process, pongs may still wait to be read.
     if (this.#unansweredPings >= 2) this.socket.terminate();
     else this.socket.ping();
     this.#unansweredPings += 1;
@@ -103,17 +104,17 @@ export class Connection {
     clearTimeout(this.#timer);
   }
 
-  /** Whether a message of this length fits into what waits for the client. The relay's frames have their own bound. */
+  /** Whether a message of this length fits into the client's queue. The relay's frames have their own bound. */
   hasRoomFor(length: number): boolean {
     return (
       Math.max(0, this.socket.bufferedAmount - this.relayQueueBytes) + length <= this.limits.sendBufferBytes
     );
   }
 
-  /** Sends what the server itself says: a message, or the frame that closes a circuit. */
+  /** Sends a message of the server, or the frame that closes a circuit. */
   send(message: ServerMessage | Uint8Array): void {
     if (this.#isDismissed) return;
-    // The queue is full although relays were refused, so the client does not read at all.
+    // The queue is full although relayed messages were rejected, so the client does not read at all.
     if (this.hasRoomFor(0))
       this.socket.send(message instanceof Uint8Array ? message : JSON.stringify(message));
     else this.socket.terminate();
@@ -124,7 +125,7 @@ export class Connection {
     this.send({ type: 'refused', code, reason });
   }
 
-  /** Sends a refusal that many frames in a row may cause, unless the page has just had it. */
+  /** Sends a rejection, unless the page has just received the same one. Many frames in a row may cause it. */
   notify(rejection: Rejection): void {
     const nowMs = performance.now();
     if (nowMs - (this.#noticedAtMs[rejection.code] ?? -Infinity) < NOTICE_MS) return;
@@ -132,7 +133,7 @@ export class Connection {
     this.reject(rejection);
   }
 
-  /** Sends a refusal and closes the connection. Terminates it if it does not close in time. */
+  /** Sends a rejection and closes the connection. Terminates it if it does not close in time. */
   dismiss(rejection: Rejection): void {
     if (this.#isDismissed) return;
     this.reject(rejection);

@@ -9,7 +9,7 @@ export interface SignalingHealth {
   rooms: number;
   /** Pages in all rooms together. */
   peers: number;
-  /** Refusals since the start, by code. */
+  /** Rejections since the start, by code. */
   refused: Partial<Record<RefusalCode, number>>;
   relay: RelayCounts;
   stun: StunCounts;
@@ -18,19 +18,19 @@ export interface SignalingHealth {
 /** The three byte rates of the relay. */
 export type RelayRate = 'room' | 'address' | 'server';
 
-/** What the relay has done since the start. */
+/** The relay's counters since the start. */
 export interface RelayCounts {
   /** The frames that pages have sent to this server. */
   frames: number;
   /** The bytes of those frames. */
   bytes: number;
-  /** Dropped frames: the receiver takes none, its queue is full, or Redis has not taken the frame. */
+  /** Dropped frames: the receiver accepts no frames, its queue is full, or Redis has not taken the frame. */
   drops: Record<DropReason, number>;
-  /** How often a sender was paused, by the rate that it was over. */
+  /** How often a sender was paused, by the rate that it exceeded. */
   pauses: Record<RelayRate, number>;
   /** Connections that were closed for having the longest queue when all queues together were full. */
   closedReaders: number;
-  /** What waits for receivers now. */
+  /** The bytes that are queued for receivers now. */
   queuedBytes: number;
 }
 
@@ -43,7 +43,7 @@ export interface StunCounts {
   ignored: number;
 }
 
-/** What a server has done since its start. */
+/** A server's counters since its start. */
 export class Counts {
   readonly relay: RelayCounts = {
     frames: 0,

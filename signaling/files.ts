@@ -28,11 +28,11 @@ interface Copy {
 }
 
 /**
- * The files of a built page. A build may delete, replace and write them at any time. An answer therefore holds either a
- * whole file as it was at one moment, or the reason why there is none.
+ * The files of a built page. A build may delete, replace and write them at any time. A response therefore has one
+ * complete version of a file, or an error.
  */
 export class PageFiles {
-  /** Clients that read slowly share one copy of a file. It is gone with the last of them. */
+  /** Clients that read slowly share one copy of a file. The copy is freed when the last of them ends. */
   readonly #copies = new Map<string, { readonly tag: string; readonly content: WeakRef<Buffer> }>();
 
   constructor(private readonly folder: string) {}

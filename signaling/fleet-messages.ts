@@ -2,10 +2,10 @@ import * as v from 'valibot';
 import { readCircuitFrame, writeCircuitFrame } from './circuit-frames.ts';
 import { Id, Payload, REJECTION_CODES } from './protocol.ts';
 
-/** What the servers of one fleet tell each other. A server ignores types that it does not know. */
+/** The messages between the servers of one fleet. A server ignores types that it does not know. */
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-/** A page in a room, and the time at which it joined. `circuits`: it and its server take the relay's frames. */
+/** A page in a room, and the time at which it joined. `circuits`: the page and its server accept the relay's frames. */
 const PlaceSchema = v.object({
   room: Id,
   peer: Id,
@@ -14,23 +14,23 @@ const PlaceSchema = v.object({
 });
 export type PeerPlace = v.InferOutput<typeof PlaceSchema>;
 
-/** The way of one frame of the relay. */
+/** The route of one frame of the relay. */
 export interface Route {
   readonly room: string;
   readonly sender: string;
   readonly to: string;
 }
 
-/** Why the relay drops a frame: no such page takes frames, its queue is full, or Redis does not take the frame. */
+/** Why the relay drops a frame: no such page accepts frames, its queue is full, or Redis does not take the frame. */
 const DROP_REASONS = ['absent', 'busy', 'redis'] as const;
 export type DropReason = (typeof DROP_REASONS)[number];
 
 const FleetMessageSchema = v.variant('type', [
-  /** Sent to all from time to time. `count`: how many changes the server has told. */
+  /** A periodic heartbeat to all servers. `count`: how many changes the sender has announced. */
   v.object({ type: v.literal('alive'), from: Id, count: Count }),
   /** Asks for all places of a server. */
   v.object({ type: v.literal('ask'), from: Id }),
-  /** A part of the answer. */
+  /** A part of the response to `ask`. */
   v.object({
     type: v.literal('places'),
     from: Id,
@@ -41,7 +41,7 @@ const FleetMessageSchema = v.variant('type', [
   v.object({ type: v.literal('joined'), from: Id, count: Count, place: PlaceSchema }),
   v.object({ type: v.literal('left'), from: Id, count: Count, room: Id, peer: Id }),
   v.object({ type: v.literal('relay'), from: Id, room: Id, sender: Id, to: Id, payload: Payload }),
-  /** Why a relay of the peer `to` did not arrive. */
+  /** Why a message that the peer `to` sent did not arrive. */
   v.object({
     type: v.literal('refused'),
     from: Id,
@@ -62,7 +62,7 @@ const FleetMessageSchema = v.variant('type', [
 ]);
 export type FleetMessage = v.InferOutput<typeof FleetMessageSchema>;
 
-/** Null: it is no message that this release knows. */
+/** Returns null for a message that this release does not know. */
 export function parseFleetMessage(text: string): FleetMessage | null {
   let json: unknown;
   try {
@@ -74,7 +74,7 @@ export function parseFleetMessage(text: string): FleetMessage | null {
   return result.success ? result.output : null;
 }
 
-/** Puts three more ids before a frame that names its sender: those of this server, the room and the receiver. */
+/** Prefixes a frame with the ids of this server, the room and the receiver. The frame already names its sender. */
 export function writeFleetFrame(from: string, { room, to }: Route, frame: Buffer): Buffer {
   return Buffer.concat([...[from, room, to].map((id) => writeCircuitFrame(id, new Uint8Array())), frame]);
 }

@@ -24,35 +24,35 @@ export interface OwnRooms {
 
 /** The relay of this server, as the fleet uses it. */
 export interface OwnRelay {
-  /** Queues a frame that names its sender for a peer of this server. Returns what the sender must be told. */
+  /** Queues a frame that names its sender for a peer of this server. Returns the reason if it drops the frame. */
   deliver(route: Route, frame: Buffer): DropReason | null;
   /** A frame of a peer of this server did not arrive. */
   onDropped(route: Route, reason: DropReason): void;
 }
 
-/** Another server, with what it has told. */
+/** This server's copy of another server's state. */
 interface OtherServer {
-  /** The number of changes that this picture contains. Null: the picture has a gap, or there is none yet. */
+  /** The number of changes that this copy contains. Null: the copy has a gap, or has not arrived yet. */
   count: number | null;
-  /** How many times in a row this server has been silent. */
+  /** The ticks in a row without a message from that server. */
   silences: number;
-  /** The same, but only while the bus has worked. Without it, this server cannot tell who is gone. */
+  /** The silent ticks in which the bus worked. Only these show that the other server is gone. */
   absences: number;
   /** The places, by room and peer. */
   rooms: Map<string, Map<string, PeerPlace>>;
-  /** The parts of a new picture. */
+  /** The parts of a new copy that have arrived so far. */
   parts: PeerPlace[];
 }
 
-/** The channel that all servers hear. Each also has two of its own: for messages, and for the relay's frames. */
+/** All servers subscribe to this channel. Each also has two of its own: for messages, and for the relay's frames. */
 const ALL = 'tabraft:all';
 const MAX_SILENCES = 3;
 const PLACES_IN_PART = 1000;
 
 /**
- * The servers that share their rooms over a bus. Each tells all others who joins and leaves, so each knows all places and
- * answers at once. The bus may lose messages: changes are counted, and a server that notices a gap asks for the whole
- * picture.
+ * The servers that share their rooms over a bus. A place is a peer in a room. Each server announces its joins and
+ * leaves, so each knows all places and responds to a join at once. The bus may lose messages. Changes are therefore
+ * numbered, and a server that notices a gap requests a full copy.
  */
 export class Fleet {
   readonly #id = randomBytes(12).toString('hex');
@@ -79,7 +79,7 @@ export class Fleet {
     this.#timer.unref();
   }
 
-  /** The other servers that this one hears. */
+  /** The number of other servers that are alive. */
   get size(): number {
     return [...this.#servers.values()].filter(({ silences }) => silences <= MAX_SILENCES).length;
   }
@@ -94,7 +94,7 @@ export class Fleet {
     return peers;
   }
 
-  /** The time for a new place. It is later than all that this server has heard of, whatever the clocks say. */
+  /** The time for a new place. It is later than every time that this server has seen, even if the clocks differ. */
   now(): number {
     this.#lastTime = Math.max(Date.now(), this.#lastTime + 1);
     return this.#lastTime;
@@ -122,7 +122,7 @@ export class Fleet {
     return true;
   }
 
-  /** The other server that has the receiver, if that takes the relay's frames. */
+  /** The other server that has the receiver, if the receiver accepts the relay's frames. */
   circuitServerOf({ room, to }: Route): string | undefined {
     const found = this.#find(room, to);
     return found?.place.circuits === true ? found.server : undefined;
@@ -133,7 +133,7 @@ export class Fleet {
     return this.#bus.publish(frameChannelOf(server), writeFleetFrame(this.#id, route, frame));
   }
 
-  /** Others keep the places of this server for a while, in which its pages connect to them. */
+  /** The other servers keep this server's places for a while, so that its pages can reconnect to them. */
   close(): void {
     clearInterval(this.#timer);
     this.#bus.close();
@@ -153,7 +153,7 @@ export class Fleet {
     return this.#bus.publish(server === ALL ? ALL : channelOf(server), JSON.stringify(message));
   }
 
-  /** What is lost is noticed by the others, because changes are counted. */
+  /** Ignores failures. The other servers notice a lost message, because changes are numbered. */
   #send(server: string, message: FleetMessage): void {
     this.#publish(server, message).catch(() => undefined);
   }
@@ -164,7 +164,7 @@ export class Fleet {
     for (const server of this.#servers.values()) server.silences += 1;
   }
 
-  /** This server has heard its own `alive`, so the bus works. */
+  /** This server has received its own `alive`, so the bus works. */
   #onEcho(): void {
     for (const [id, server] of this.#servers) {
       server.absences += 1;
@@ -212,7 +212,7 @@ export class Fleet {
         return;
       case 'joined':
       case 'left':
-        // The next picture contains this change.
+        // The next full copy contains this change.
         if (server.count === null) return;
         if (message.count === server.count + 1) this.#change(message, server);
         else this.#ask(message.from, server);

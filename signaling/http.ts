@@ -30,13 +30,13 @@ export interface ServerOptions {
   configFile: string | null;
   /** Origins of pages that may use signaling, besides the server's own pages and those that the configuration lists. */
   origins?: readonly string[];
-  /** What the server shares with the TURN servers. Null: what the configuration says. */
+  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
   turnSecret?: string | null;
-  /** Where several servers share their rooms. Null: what the configuration says. */
+  /** The Redis over which several servers share their rooms. Null: the configuration's. */
   redis?: string | null;
   /** False: the relay is off, whatever the configuration says. */
   relay?: boolean;
-  /** Where the server answers STUN. Null: nowhere. */
+  /** The server's STUN port. Null: none. */
   stun?: StunAddress | null;
   limits?: Partial<SignalingLimits>;
   log?: Log;
@@ -60,10 +60,10 @@ export class StartProblem extends Error {
   }
 }
 
-/** iPhones and Android offer to install what they load from here. */
+/** iPhones and Android offer to install the certificate that they load from this path. */
 export const AUTHORITY_PATH = '/authority.crt';
 
-/** How long a server that stops waits for a page that is being loaded. */
+/** How long a stopping server waits for responses in flight. */
 const RESPONSE_TIMEOUT_MS = 5000;
 
 /**
@@ -72,7 +72,7 @@ const RESPONSE_TIMEOUT_MS = 5000;
  */
 const KEEP_ALIVE_MS = 620_000;
 
-/** Only an app knows where its code and its data come from, so it gets no policy. */
+/** Only an app knows where its code and its data come from, so it gets no Content-Security-Policy. */
 const APP_HEADERS = { 'X-Content-Type-Options': 'nosniff' };
 
 const LAB_HEADERS = {
@@ -149,7 +149,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     port: boundPort(servers[0]),
     stunPort: signaling.stun.port,
     close: async () => {
-      // Stops listening only. The same method of an HTTP server also cuts answers that are still being sent.
+      // Only stops listening. The HTTP server's own `close` would also cut responses in flight.
       const closed = servers.map(
         (server) => new Promise((resolve) => NetServer.prototype.close.call(server, resolve)),
       );

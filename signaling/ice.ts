@@ -17,7 +17,7 @@ export function withCredentials({ iceServers, turnSecret }: IceSettings): Ice['s
   });
 }
 
-/** The field `ice` of a message. It is absent if there is nothing to tell. */
+/** The field `ice` of a message. It is absent if the server has no ICE servers and no STUN port. */
 export function iceField(settings: IceSettings, stunPort: number | null): { ice?: Ice } {
   const servers = withCredentials(settings);
   if (stunPort !== null) return { ice: { servers, stunPort } };

@@ -134,7 +134,7 @@ function aboutCertificate({ madeBecause, fingerprint }: Certificate): string[] {
   ];
 }
 
-/** iPhones refuse the page's connections while they only tolerate the certificate. */
+/** iPhones block the page's connections until the authority is trusted. Accepting the warning is not enough. */
 function aboutAuthority(authority: string, url: string): string[] {
   return [
     `iPhones and iPads must trust this machine first, as docs/joining.md shows: ${new URL(AUTHORITY_PATH, url).href}`,

@@ -11,8 +11,8 @@ import type { HttpServer } from './upgrades.ts';
 /** Where a signaling server listens, and its limits. */
 export interface SignalingOptions {
   /**
-   * The server whose upgrades to `path` the signaling server takes. The app's own listeners get all other upgrades.
-   * If there are none, the answer is 404. Without `server`, the app calls `handleUpgrade`.
+   * The server whose upgrades to `path` the signaling server takes. The app's own listeners get all other upgrades. If
+   * there are none, the response is 404. Without `server`, the app calls `handleUpgrade`.
    */
   server?: HttpServer;
   /** The path at which clients connect, without a query, or several. Default: `/signaling`. */
@@ -54,7 +54,7 @@ export interface SignalingOptions {
 
 /** Limits on what the clients of a signaling server may use. */
 export interface SignalingLimits {
-  /** The largest text frame. A larger one is refused as `too-large` and its connection is closed. Default: 65536. */
+  /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
   /** The number of clusters at the same time. One address can open `connectionsPerAddress` of them. Default: 10000. */
   rooms: number;
@@ -79,30 +79,39 @@ export interface SignalingLimits {
    * connection. Default: 20.
    */
   violations: number;
-  /** The number of bytes of messages queued for one receiver. Further ones are refused as `peer-busy`. Default: 1048576. */
+  /**
+   * The number of bytes of messages queued for one receiver. Further ones are rejected as `peer-busy`. Default:
+   * 1048576.
+   */
   sendBufferBytes: number;
   /** The time between pings. A connection that leaves two in a row unanswered is closed. Default: 15000. */
   heartbeatMs: number;
   /** The time for a connection to close after it was told to. It is then terminated. Default: 1000. */
   closeGraceMs: number;
   /**
-   * What the relay reads from the pages of one room. A frame counts 512 bytes more than its length. Senders over a rate
-   * are read more slowly. Default: 16777216.
+   * The byte rate of the relay for the pages of one room. A frame counts 512 bytes more than its length. Senders over a
+   * rate are read more slowly. Default: 16777216.
    */
   relayRoomBytesPerSecond: number;
-  /** The same for the pages at one address. Behind a reverse proxy, that is all pages. Default: 33554432. */
+  /**
+   * The byte rate of the relay for the pages at one address. Behind a reverse proxy, that is all pages. Default:
+   * 33554432.
+   */
   relayAddressBytesPerSecond: number;
-  /** The same for all pages. Default: 67108864. */
+  /** The byte rate of the relay for all pages. Default: 67108864. */
   relayServerBytesPerSecond: number;
-  /** The relay's frames that wait for one receiver. Further ones are dropped. Default: 8388608. */
+  /** The bytes of frames that the relay queues for one receiver. Further frames are dropped. Default: 8388608. */
   relayReceiverBufferBytes: number;
-  /** Those that wait for all receivers. Beyond it, the connection with the longest queue is closed. Default: 134217728. */
+  /**
+   * The bytes of frames that the relay queues for all receivers. Beyond that, the connection with the longest queue is
+   * closed. Default: 134217728.
+   */
   relayServerBufferBytes: number;
-  /** Those that wait for Redis. Further ones are dropped. Default: 33554432. */
+  /** The bytes of frames that the relay queues for Redis. Further frames are dropped. Default: 33554432. */
   relayRedisBufferBytes: number;
-  /** The STUN requests of one address that get an answer. Default: 500. */
+  /** The STUN responses a second for one address. Default: 500. */
   stunAddressRequestsPerSecond: number;
-  /** The same for all addresses. Default: 10000. */
+  /** The STUN responses a second for all addresses. Default: 10000. */
   stunServerRequestsPerSecond: number;
 }
 

@@ -12,7 +12,7 @@ import * as v from 'valibot';
 export const SIGNALING_PATH = '/signaling';
 
 /**
- * The largest frame. A larger one is refused and its connection is closed. The largest payload fits in, with its
+ * The largest frame. A larger one is rejected and its connection is closed. The largest payload fits in, with its
  * envelope.
  */
 export const MAX_FRAME_BYTES = 64 * 1024;
@@ -24,7 +24,7 @@ const MAX_REASON_CHARS = 500;
 export const REJECTION_CODES = [
   /** The message is not JSON, has no type, or has an invalid field. */
   'malformed',
-  /** The server does not know the type of the message, because the client is newer. The connection goes on. */
+  /** The server does not know the type of the message, because the client is newer. The connection stays open. */
   'unknown-type',
   /** The frame is over the server's limit. The connection is closed. */
   'too-large',
@@ -35,7 +35,7 @@ export const REJECTION_CODES = [
   'rate-limited',
   'not-joined',
   'already-joined',
-  /** The receiver of the relay is not in the room, or has left it. */
+  /** The receiver of the message is not in the room, or has left it. */
   'no-such-peer',
   /** The receiver reads too slowly, so the message was not queued for it. */
   'peer-busy',
@@ -45,7 +45,7 @@ export const REJECTION_CODES = [
   'replaced',
   /** The connection is closed. */
   'too-many-violations',
-  /** The page is of another site than the server, and the server's list does not have it. The connection is closed. */
+  /** The page's origin is neither the server's own nor on its list. The connection is closed. */
   'foreign-origin',
   /** The server was reached under a name that it does not know as its own. The connection is closed. */
   'unknown-host',
@@ -53,12 +53,12 @@ export const REJECTION_CODES = [
   'shutting-down',
   /** The relay is at its byte rate for this room. It reads this connection more slowly, and drops nothing. */
   'relay-room-rate',
-  /** The same for the byte rate of this address. */
+  /** The relay is at its byte rate for this address. */
   'relay-address-rate',
-  /** The same for the byte rate of the whole server. */
+  /** The relay is at its byte rate for the whole server. */
   'relay-server-rate',
 ] as const;
-/** Why a signaling server refuses a message or a connection. */
+/** Why a signaling server rejects a message or a connection. */
 export type RefusalCode = (typeof REJECTION_CODES)[number];
 
 /** The id of a room or a peer, in base64url or hex. Clients create it. */
@@ -100,7 +100,7 @@ const IceSchema = v.object({
 export type Ice = v.InferOutput<typeof IceSchema>;
 
 const ServerMessageSchema = v.variant('type', [
-  /** The answer to a join, with the other peers in the room. `circuits`: the server forwards binary frames. */
+  /** The response to a join, with the other peers in the room. `circuits`: the server forwards binary frames. */
   v.object({
     type: v.literal('joined'),
     peers: v.pipe(v.array(Id), v.maxLength(MAX_PEERS)),

@@ -55,7 +55,7 @@ export class RedisConnection {
     const client = createClient(this.redis, this.url);
     client.on('error', (error: unknown) => this.#onError(client, error));
     client.on('ready', () => void this.#onReply(client));
-    // It is rejected only if the client is closed first.
+    // The promise rejects only if the client is closed first.
     client.connect().catch(() => undefined);
     return client;
   }

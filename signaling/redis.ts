@@ -22,7 +22,7 @@ export interface BusChannels {
 export interface BusHandlers {
   readonly onText: (text: string) => void;
   readonly onFrame: (bytes: Buffer) => void;
-  /** The bus can be reached, also again. What was sent meanwhile is lost. */
+  /** The bus has connected or reconnected. Messages from the time without a connection are lost. */
   readonly onReady: () => void;
 }
 
@@ -57,7 +57,7 @@ export function openRedis(
     onReady();
   };
   const publisher = new RedisConnection(redis, url, { onReady: onConnected, onError });
-  // A connection that listens can do nothing else.
+  // A subscribed connection cannot publish.
   const listener = new RedisConnection(redis, url, {
     prepare: async (client) => {
       await client.subscribe(channels.frames, onFrame, true);

@@ -2,10 +2,10 @@ import type { Connection } from './connection.ts';
 import type { RelayCounts } from './counts.ts';
 import type { SignalingLimits } from './options.ts';
 
-/** What a frame counts beyond its length, for its share of the CPU and of memory. This bounds a flood of tiny frames. */
+/** A frame costs its length plus this overhead for CPU and memory. This bounds a flood of tiny frames. */
 export const FRAME_COST_BYTES = 512;
 
-/** The frames that wait for their receivers to read them. Each queue has a bound, and so have all together. */
+/** The frames that wait for their receivers to read them. Each queue has a bound, and so has their sum. */
 export class RelayQueues {
   constructor(
     private readonly limits: Readonly<SignalingLimits>,
@@ -19,7 +19,7 @@ export class RelayQueues {
     if (receiver.relayQueueBytes + cost > this.limits.relayReceiverBufferBytes) return false;
     receiver.relayQueueBytes += cost;
     this.counts.queuedBytes += cost;
-    // A frame is a view of all that was read with it. If it has to wait, a copy lets the rest be freed.
+    // A frame is a view of a larger read buffer. Queuing a copy lets that buffer be freed.
     const mustWait = receiver.socket.bufferedAmount > 0 && frame.length < frame.buffer.byteLength;
     receiver.socket.send(mustWait ? new Uint8Array(frame) : frame, () => this.#release(receiver, cost));
     if (this.counts.queuedBytes > this.limits.relayServerBufferBytes) this.#closeSlowest(receiver);
@@ -27,7 +27,7 @@ export class RelayQueues {
   }
 
   #release(receiver: Connection, bytes: number): void {
-    // The queue of a connection that was closed for it is already released.
+    // If the connection was closed for its long queue, that queue is already released.
     const released = Math.min(bytes, receiver.relayQueueBytes);
     receiver.relayQueueBytes -= released;
     this.counts.queuedBytes -= released;

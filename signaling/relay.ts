@@ -71,7 +71,7 @@ export class Relay implements OwnRelay {
     if (reason === 'busy') connection.notify({ code: 'peer-busy', reason: `${to} does not read its frames` });
   }
 
-  /** Frees what is kept for rooms and addresses that have gone quiet. */
+  /** Frees the byte rates of idle rooms and addresses. */
   sweep(): void {
     for (const rate of Object.values(this.#rates)) rate.sweep(performance.now());
   }
@@ -106,7 +106,10 @@ export class Relay implements OwnRelay {
       .then(() => (this.#redisBytes -= cost));
   }
 
-  /** Counts a drop. Returns null for a frame that closes its circuit: two such frames must not answer each other. */
+  /**
+   * Counts a drop. Returns null for a frame that closes its circuit: responding to such a frame with another could
+   * cause a loop.
+   */
   #drop(frame: Buffer, reason: DropReason): DropReason | null {
     this.counts.drops[reason] += 1;
     return frame.length > 1 + (frame[0] ?? 0) ? reason : null;

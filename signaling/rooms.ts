@@ -38,7 +38,7 @@ export class Rooms implements OwnRooms {
     return this.#rooms.get(room)?.get(peer);
   }
 
-  /** `offer`: what the answer tells the page besides its peers. */
+  /** `offer`: the other fields of the response to the join. */
   join(connection: Connection, name: string, peer: string, offer: Offer): Rejection | null {
     const { rooms, peersPerRoom } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
@@ -101,7 +101,7 @@ export class Rooms implements OwnRooms {
     const older = this.#rooms.get(room)?.get(peer);
     const place = older?.place ?? null;
     if (older !== undefined && place !== null) {
-      // The other server hears of the newer connection here, and closes its own.
+      // The other server learns of this newer connection, and closes its own.
       if (place.joinedAt >= joinedAt) return;
       this.#remove(place);
       older.place = null;
@@ -130,8 +130,8 @@ export class Rooms implements OwnRooms {
   }
 
   /**
-   * Two servers may give the last place away at the same time. All servers then see the same order, and the newest
-   * peers go.
+   * Two servers may give the last place away at the same time. All servers then see the same order, and remove the
+   * newest peers.
    */
   #holdLimit(name: string): void {
     if (!this.#rooms.has(name)) return;
@@ -167,7 +167,7 @@ export class Rooms implements OwnRooms {
     this.fleet?.tellLeft(name, peer);
   }
 
-  /** Tells the peers of this server, except the one that it is about. */
+  /** Notifies this server's peers in the room, except the peer that the message is about. */
   #tell(room: string, about: string, message: ServerMessage): void {
     for (const [peer, connection] of this.#rooms.get(room) ?? [])
       if (peer !== about) connection.send(message);

@@ -23,7 +23,7 @@ import { StunResponder } from './stun.ts';
 import { type HttpServer, offerUpgrades } from './upgrades.ts';
 
 /**
- * Refusals that a correct client never causes. The others are normal: a receiver has left or is slow, or a room is
+ * Rejections that a correct client never causes. The others are normal: a receiver has left or is slow, or a room is
  * full.
  */
 const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
@@ -76,14 +76,16 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
   return signaling;
 }
 
-/** What differs between an app's server and the command, which reads its configuration again for each page. */
+/**
+ * The settings that differ between an app's server and the command. The command reads its configuration for each page.
+ */
 interface Surroundings {
   readonly admission: Admission;
   readonly ice: () => IceSettings;
   readonly log: Log;
 }
 
-/** Takes connections, reads their messages and holds their limits. `Rooms` and `Relay` do the rest. */
+/** Takes connections, reads their messages and enforces their limits. `Rooms` and `Relay` do the rest. */
 export class Server implements SignalingServer {
   readonly counts = new Counts();
   readonly stun: StunResponder;
@@ -117,7 +119,7 @@ export class Server implements SignalingServer {
         Math.ceil(limits.heartbeatMs / 3),
       );
     }
-    // Reads frames of up to twice the limit, so that the server can answer them. `ws` closes the connection on a
+    // Reads frames of up to twice the limit, so that the server can send a rejection. `ws` closes the connection on a
     // larger one.
     const maxPayload = 2 * Math.max(limits.frameBytes, relay ? MAX_CIRCUIT_FRAME_BYTES : 0);
     this.#sockets = new WebSocketServer({ noServer: true, maxPayload });
@@ -145,7 +147,7 @@ export class Server implements SignalingServer {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
     if (!this.#paths.includes(request.url?.split('?')[0] ?? '')) return false;
     const rejection = this.surroundings.admission.judgePage(request);
-    // A refused page gets a connection all the same: browsers tell a page nothing about an upgrade that fails.
+    // A rejected page still gets a connection, because browsers hide why an upgrade has failed.
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
       if (rejection === null) this.#accept(webSocket, request.socket.remoteAddress ?? 'unknown');
       else this.#open(webSocket, null).dismiss(rejection);

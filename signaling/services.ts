@@ -12,7 +12,7 @@ import { type Log, messageOf, textLog } from './log.ts';
 import { checkOptions, type SignalingOptions } from './options.ts';
 import { Server } from './server.ts';
 
-/** What is given here takes precedence over the configuration. */
+/** These options take precedence over the configuration. */
 export interface ServiceOptions extends Pick<SignalingOptions, 'server' | 'path' | 'limits' | 'redis'> {
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   readonly configFile: string | null;
@@ -20,7 +20,7 @@ export interface ServiceOptions extends Pick<SignalingOptions, 'server' | 'path'
   readonly origins?: readonly string[];
   /** The name under which the server listens, if it has one. */
   readonly host?: string | null;
-  /** What the server shares with the TURN servers. Null: what the configuration says. */
+  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
   readonly turnSecret?: string | null;
   /** False: the relay is off, whatever the configuration says. */
   readonly relay?: boolean;
@@ -35,7 +35,7 @@ export interface Services {
   serveData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
 }
 
-/** Starts what a server offers beside the page: signaling, configuration and health. The dev server uses it too. */
+/** Starts the services beside the page: signaling, configuration and health. The dev server uses it too. */
 export function startServices(services: ServiceOptions): Services {
   const {
     configFile,
@@ -47,7 +47,7 @@ export function startServices(services: ServiceOptions): Services {
     ...options
   } = services;
   let lastValid: Config | null = null;
-  /** An edit that goes wrong must not take from the pages what they had before. */
+  /** The last valid configuration stays in use if an edit makes the file invalid. */
   const currentConfig = (): Config | null => {
     const checked = readConfig(configFile, turnSecret);
     if (checked.ok) lastValid = checked.config;
@@ -103,7 +103,7 @@ export function startServices(services: ServiceOptions): Services {
   };
 }
 
-/** Adds what the server reads from its configuration only at its start. */
+/** Adds the options that the server reads from its configuration only at its start. */
 function withConfig(options: SignalingOptions, config: Config | null): SignalingOptions {
   if (config === null) return options;
   const { redis, relay, connectionsPerAddress } = config.signaling;
@@ -118,8 +118,8 @@ function withConfig(options: SignalingOptions, config: Config | null): Signaling
 }
 
 /**
- * Without what is for this server only. Pages refuse a key that they do not know, and a page of release 0.0.1 may
- * still come. So a newer key is sent only if it does not have its default.
+ * Returns the configuration for pages, without the server's own keys. Pages reject unknown keys, and a page of release
+ * 0.0.1 may still connect. So a newer key is sent only if it differs from its default.
  */
 function forPages(config: Config): object {
   const { signaling, timing } = config;

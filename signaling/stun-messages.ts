@@ -8,7 +8,7 @@ const BINDING_SUCCESS = 0x0101;
 const MAGIC_COOKIE = 0x2112a442;
 const XOR_MAPPED_ADDRESS = 0x0020;
 
-/** Checks the header (section 6.3). No attribute of a request changes the answer. */
+/** Checks the header (section 6.3). No attribute of a request changes the response. */
 export function isBindingRequest(packet: Buffer): boolean {
   return (
     packet.length >= HEADER_BYTES &&
@@ -19,7 +19,7 @@ export function isBindingRequest(packet: Buffer): boolean {
   );
 }
 
-/** The answer has only the address (section 14.2), so that a forged request gains its sender almost nothing. */
+/** The response has only the address (section 14.2), so that a spoofed request is hardly amplified. */
 export function bindingResponse(request: Buffer, address: string, port: number): Buffer {
   const bytes = bytesOf(address);
   const response = Buffer.alloc(HEADER_BYTES + 8 + bytes.length);

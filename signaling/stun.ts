@@ -11,7 +11,10 @@ export class StunResponder {
   /** Null: it does not listen. */
   port: number | null = null;
   #socket: Socket | null = null;
-  /** The answers in the current second, by source. Only an answer adds an entry, so the server's rate bounds the size. */
+  /**
+   * The responses in the current second, by source. Only a response adds an entry, so the server's rate bounds the
+   * size.
+   */
   readonly #responses = new Map<string, number>();
   #answersOfAll = 0;
   #secondEndsAtMs = 0;

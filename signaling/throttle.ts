@@ -1,6 +1,6 @@
 /** A shorter wait is carried over to the next frame, so a light sender is never paused. */
 const LEAST_PAUSE_MS = 10;
-/** Shorter than the 1.5 seconds for which a page waits for a pong after a change of its network. */
+/** A page waits 1.5 seconds for a pong after its network has changed. This must be shorter. */
 const ALIVE_MS = 500;
 
 /** Reads a socket more slowly. TCP then slows the sender down, and nothing is lost. */

@@ -1,9 +1,9 @@
 import { createHmac } from 'node:crypto';
 
-/** Longer than most people leave a tab open, because its connections renew their relay with the same credentials. */
+/** Credentials must outlast most tabs, because a connection renews its TURN allocation with the same ones. */
 const LIFETIME_SECONDS = 24 * 60 * 60;
 
-/** What a page needs beside the address of a TURN server. */
+/** The credentials for a TURN server. */
 export interface TurnCredentials {
   /** The time at which the credentials expire, in seconds since 1970. */
   username: string;

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
-/** The requests that have no complete answer yet. */
+/** Tracks the HTTP responses in flight. */
 export class Unanswered {
   readonly #responses = new Set<ServerResponse>();
   #onNone = (): void => undefined;

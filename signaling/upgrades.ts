@@ -15,8 +15,8 @@ const ownListeners = new WeakSet<object>();
 /**
  * Offers each upgrade to `take` before the server's listeners get it. The returned function ends this.
  *
- * This cannot be a listener itself. Node calls all listeners of an event, and some refuse every upgrade that is not
- * for them. The server of `ws`, for example, answers an upgrade to any other path with 400 and closes the socket.
+ * This cannot be a listener itself. Node calls all listeners of an event, and some reject every upgrade that is not for
+ * them. The server of `ws`, for example, answers an upgrade to any other path with 400 and closes the socket.
  */
 export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void {
   let isOver = false;

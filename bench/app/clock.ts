@@ -2,7 +2,7 @@ const QUESTIONS = 200;
 
 type Signal = { readonly type: 'question' } | { readonly type: 'answer'; readonly time: number };
 
-/** Tells other tabs the time of this one. */
+/** Responds to other tabs' requests for this tab's time. */
 export function tellTime(bus: BroadcastChannel): void {
   bus.onmessage = ({ data }: MessageEvent<Signal>) => {
     if (data.type === 'question') bus.postMessage({ type: 'answer', time: performance.now() });
@@ -10,8 +10,8 @@ export function tellTime(bus: BroadcastChannel): void {
 }
 
 /**
- * Returns a clock that shows the time of the tab that tells it, in milliseconds. Each tab counts from its own start. The
- * quickest answer says most exactly how far they are apart.
+ * Returns a clock that shows the time of the tab that runs `tellTime`, in milliseconds. Each tab counts from its own
+ * start. The fastest response gives the most exact offset.
  */
 export async function clockOfOther(bus: BroadcastChannel): Promise<() => number> {
   let quickest = Number.POSITIVE_INFINITY;

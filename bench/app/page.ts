@@ -46,7 +46,7 @@ export interface Turns {
   readonly released: Times;
 }
 
-/** What the driver calls in a tab of an app that has nothing but the library. */
+/** The functions that the benchmarks call in a tab of the app. */
 export interface AppApi {
   /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
   open(app: string, invitation: string, isApart: boolean): Promise<string>;
@@ -69,14 +69,14 @@ export interface AppApi {
   putLoad(load: Load): Promise<LoadResult>;
   /** Writes one value after the other, and continues after a failure. */
   writeSeries(options: SeriesOptions): Promise<Series>;
-  /** Only a tab that is apart counts these two. */
+  /** Only a tab that is apart counts its traffic and its elections. */
   traffic(): Promise<Traffic>;
   elections(): Elections;
   /** Writes values, and then the one that ends a watch. */
   write(options: WriteOptions): Promise<Writes>;
-  /** Watches what `write` writes. Resolves once the watch has begun. */
+  /** Watches the key of `write`. Resolves once the watch has begun. */
   watch(): Promise<void>;
-  /** When the watch told each change. Resolves once `write` has ended it. */
+  /** Resolves with the time of each reported change, once `write` has ended the watch. */
   told(): Promise<Times>;
   /** Gets a lock again and again. Two tabs that do so hand it to each other. */
   takeTurns(turns: number): Promise<Turns>;

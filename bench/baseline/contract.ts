@@ -2,7 +2,7 @@ import type { LoadResult } from '../samples.ts';
 
 /**
  * A load for the baseline, which is the same tabs, channels and storage without Raft. Worker 0 drives. The others write
- * and answer.
+ * and respond.
  */
 export type BaselineLoad =
   /** Bare replication, or round trips between two workers. The requests come from the worker or from the page. */
@@ -51,7 +51,7 @@ export type FromBaselineWorker =
   | { readonly type: 'ended' };
 
 /**
- * A request of the page. The port carries lists of all requests that one task of the event loop makes. The answers
+ * A request of the page. The port carries lists of all requests that one task of the event loop makes. The responses
  * are lists of the numbers of completed requests. An empty list is the last one.
  */
 export interface PageRequest {

@@ -28,7 +28,7 @@ export function connectAll(place: BaselinePlace, onChannel: OnChannel): void {
   const connect = (peer: number): RTCPeerConnection => {
     const connection = new RTCPeerConnection({ iceServers: [] });
     connections.set(peer, connection);
-    // The handler transfers the channel in the task that created it. Browsers refuse a later transfer.
+    // The handler transfers the channel in the task that created it. Browsers reject a later transfer.
     onChannel(peer, connection.createDataChannel('baseline', { negotiated: true, id: 100 }));
     return connection;
   };

@@ -20,7 +20,7 @@ interface Client {
 }
 export type Pair = readonly [Client, Client];
 
-/** No step takes nearly this long, unless the server has failed. */
+/** A step times out only if the server has failed. */
 const patiently = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(120_000) });
 
 /** A server that forwards frames in another process, with its clients in this one. */
@@ -70,7 +70,10 @@ export class Forwarder {
   }
 }
 
-/** Sends frames from the first of a pair to the second while `goesOn`, at least `inFlight`. Resolves with their number. */
+/**
+ * Sends `inFlight` frames from the first client to the second, and one more for each arrival while `goesOn()`. Resolves
+ * with their number.
+ */
 export async function stream(
   [from, to]: Pair,
   { bytes, inFlight }: { readonly bytes: number; readonly inFlight: number },

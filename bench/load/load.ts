@@ -7,14 +7,14 @@ export interface Load {
   readonly inFlight: number;
   /** The size of each written value. */
   readonly bytes: number;
-  /** What the values are like. Absent: noise, so that each byte counts. */
+  /** Absent: noise, which cannot be compressed. */
   readonly content?: Content;
   /** The load ends after `durationMs` or after `count` operations, whichever comes first. Null: no limit. */
   readonly durationMs: number | null;
   readonly count: number | null;
   /** The number of keys. The operations use them in turn. */
   readonly keys: number;
-  /** Whether an operation that fails is made again. Otherwise it ends the load. */
+  /** Retries an operation that fails. Absent: a failure ends the load. */
   readonly isRepeated?: true;
 }
 

@@ -5,7 +5,7 @@ import { frameTimes } from './frames.ts';
 import { putLoad } from './lab-load.ts';
 import { storedBytes } from './stored.ts';
 
-/** The functions that the driver calls in a page of the cluster, beside `window.tabraft`. */
+/** The functions that the benchmarks call in a page of the lab, beside `window.tabraft`. */
 export interface PageBench {
   readonly putLoad: typeof putLoad;
   readonly commitGap: typeof commitGap;

@@ -1,10 +1,10 @@
-/** `noise`: random letters, which hardly shrink. `json`: rows of an app, which do. */
+/** `noise`: random letters, which hardly compress. `json`: rows of an app, which compress well. */
 export type Content = 'noise' | 'json';
 
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const NAMES = ['Ada', 'Bo', 'Chen', 'Dana', 'Emre', 'Fatou', 'Goran', 'Hana'];
 
-/** A value of so many bytes. It is all ASCII, so it has as many letters. */
+/** Returns an ASCII string of this length. */
 export function valueOf(content: Content, bytes: number): string {
   return content === 'json' ? json(bytes) : noise(bytes);
 }
