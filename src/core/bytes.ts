@@ -43,7 +43,21 @@ export function utf8Bytes(text: string): number {
   return bytes;
 }
 
-function decodeText(bytes: Uint8Array): string {
+/** The length of valid UTF-8 as a JavaScript string. */
+export function utf16Length(utf8: Uint8Array): number {
+  if (isAscii(utf8, 0, utf8.length)) return utf8.length;
+  let length = 0;
+  // Only the first byte of a character counts. One with four bytes is a surrogate pair.
+  for (const byte of utf8) if ((byte & 0xc0) !== 0x80) length += byte >= 0xf0 ? 2 : 1;
+  return length;
+}
+
+export function encodeText(text: string): Uint8Array {
+  return (encoder ??= new TextEncoder()).encode(text);
+}
+
+/** Throws `DecodeError`. */
+export function decodeText(bytes: Uint8Array): string {
   try {
     return (decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })).decode(bytes);
   } catch {
@@ -383,6 +397,13 @@ export class Reader {
     const length = this.#lengthWithin(maxBytes);
     if (isAscii(this.input, this.#position, this.#position + length)) this.#position += length;
     else decodeText(this.#view(length));
+  }
+
+  /** Checks a text, and returns a view of its bytes. */
+  utf8(maxBytes: number): Uint8Array {
+    const bytes = this.bytes(maxBytes);
+    if (!isAscii(bytes, 0, bytes.length)) decodeText(bytes);
+    return bytes;
   }
 
   textOrNull(maxBytes: number): string | null {

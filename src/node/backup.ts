@@ -1,3 +1,4 @@
+import { encodeTransaction } from '../core/kv/instruction.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
 import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
@@ -73,7 +74,7 @@ export async function readBackup(
       (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a text');
     if (problem !== null) return problem;
     if (values.get(key as string) !== null) return `the key "${key as string}" comes twice`;
-    values.transact([{ op: 'SET', key: key as string, val: value as string }], at);
+    values.apply(encodeTransaction([{ op: 'SET', key: key as string, val: value as string }]), at);
     return values.bytes > MAX_STATE_BYTES ? 'it is larger than a cluster may be' : null;
   };
   await readRecords(file, problemOf);

@@ -34,8 +34,11 @@ export class Watches implements KeyValueListener {
     watch.tell();
   }
 
+  get isIdle(): boolean {
+    return this.#watches.size === 0;
+  }
+
   onSet(key: string, value: string | null, previous: string | null): void {
-    if (this.#watches.size === 0) return;
     const change = { revision: this.values.revision, key, value, previous };
     for (const watch of this.#watches) if (watch.notice(change)) this.soon(() => watch.tell());
   }

@@ -1,4 +1,4 @@
-import { DecodeError, type Reader, type Writer } from '../bytes.ts';
+import { DecodeError, Reader, utf16Length, Writer } from '../bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** One key, as one entry of the log has changed it. A null value: the key did not exist. */
@@ -11,21 +11,26 @@ export interface StoredChange {
 }
 
 const MAX_CHANGES = 4096;
-/** The size of all texts together, in characters. */
+/** The size of all texts together, in UTF-16 units. It is replicated, so all releases must count alike. */
 const MAX_SIZE = 256 * 1024;
+/** Forgotten changes may take this much memory, and as much again as the known ones. */
+const SLACK_BYTES = 16 * 1024;
 
 /**
  * The newest changes, for watches that begin at a revision. They are a part of the replicated state, so a watch misses
  * nothing when its node restarts, or gets a snapshot of another one.
  *
- * Change `n` of all is at place `n % MAX_CHANGES` of each list: every write adds one, and an object for each would cost
- * more than the rest of the write.
+ * The changes are kept as bytes, as a snapshot has them, and are decoded only for a watch. Change `n` of all is at place
+ * `n % MAX_CHANGES` of each list. Every write adds a change, and an object for each would cost more than the write.
  */
 export class History {
+  readonly #bytes = new Writer();
+  /** How many bytes were ever removed from the start of `#bytes`. */
+  #removedBytes = 0;
   readonly #revisions: number[] = [];
-  readonly #keys: string[] = [];
-  readonly #values: (string | null)[] = [];
-  readonly #previous: (string | null)[] = [];
+  readonly #sizes: number[] = [];
+  /** Where each change starts, with the removed bytes counted. */
+  readonly #starts: number[] = [];
   /** The number of the oldest change that is known, and of the next one. */
   #first = 0;
   #end = 0;
@@ -33,16 +38,28 @@ export class History {
   /** The revision of the newest change that is forgotten. */
   #forgotten = 0;
 
-  add(revision: number, key: string, value: string | null, previous: string | null): void {
-    if (this.#end - this.#first === MAX_CHANGES) this.#forgetOldest();
+  /** The values are in UTF-8, and are copied. */
+  add(revision: number, key: string, value: Uint8Array | null, previous: Uint8Array | null): void {
+    const size =
+      key.length +
+      (value === null ? 0 : utf16Length(value)) +
+      (previous === null ? 0 : utf16Length(previous));
+    if (size > MAX_SIZE) {
+      this.startAt(revision);
+      return;
+    }
+    while (this.#end - this.#first === MAX_CHANGES || this.#size + size > MAX_SIZE) this.#forgetOldest();
+    this.#compact();
     const at = this.#end % MAX_CHANGES;
     this.#revisions[at] = revision;
-    this.#keys[at] = key;
-    this.#values[at] = value;
-    this.#previous[at] = previous;
+    this.#sizes[at] = size;
+    this.#starts[at] = this.#removedBytes + this.#bytes.length;
     this.#end += 1;
-    this.#size += this.#sizeAt(at);
-    while (this.#size > MAX_SIZE) this.#forgetOldest();
+    this.#size += size;
+    this.#bytes.integer(revision);
+    this.#bytes.text(key);
+    writeValue(this.#bytes, value);
+    writeValue(this.#bytes, previous);
   }
 
   /** All changes from `revision` on, in the order of the log. Null: some of them are forgotten. */
@@ -55,25 +72,26 @@ export class History {
       if ((this.#revisions[middle % MAX_CHANGES] ?? 0) < revision) low = middle + 1;
       else high = middle;
     }
-    return Array.from({ length: this.#end - low }, (_, offset) => this.#changeAt(low + offset));
+    const reader = new Reader(this.#bytesFrom(low));
+    return Array.from({ length: this.#end - low }, () => ({
+      revision: reader.integer(),
+      key: reader.text(MAX_TEXT_BYTES),
+      value: reader.textOrNull(MAX_TEXT_BYTES),
+      previous: reader.textOrNull(MAX_TEXT_BYTES),
+    }));
   }
 
-  /** Whatever happened up to `revision` is forgotten. */
+  /** Forgets everything up to `revision`. */
   startAt(revision: number): void {
-    while (this.#first < this.#end) this.#forgetOldest();
+    this.#first = this.#end;
+    this.#size = 0;
     this.#forgotten = revision;
   }
 
   snapshot(writer: Writer): void {
     writer.integer(this.#forgotten);
     writer.integer(this.#end - this.#first);
-    for (let number = this.#first; number < this.#end; number += 1) {
-      const { revision, key, value, previous } = this.#changeAt(number);
-      writer.integer(revision);
-      writer.text(key);
-      writer.textOrNull(value);
-      writer.textOrNull(previous);
-    }
+    writer.raw(this.#bytesFrom(this.#first));
   }
 
   /** Throws `DecodeError`. */
@@ -84,36 +102,43 @@ export class History {
       const revision = reader.integer();
       if (revision < last) throw new DecodeError('the changes in a snapshot are out of order');
       last = revision;
-      const key = reader.text(MAX_TEXT_BYTES);
-      const value = reader.textOrNull(MAX_TEXT_BYTES);
-      this.add(revision, key, value, reader.textOrNull(MAX_TEXT_BYTES));
+      this.add(revision, reader.text(MAX_TEXT_BYTES), readValue(reader), readValue(reader));
     }
   }
 
-  #changeAt(number: number): StoredChange {
-    const at = number % MAX_CHANGES;
-    return {
-      revision: this.#revisions[at] ?? 0,
-      key: this.#keys[at] ?? '',
-      value: this.#values[at] ?? null,
-      previous: this.#previous[at] ?? null,
-    };
+  /** Where the change with this number starts in `#bytes`. */
+  #startOf(number: number): number {
+    return number === this.#end
+      ? this.#bytes.length
+      : (this.#starts[number % MAX_CHANGES] ?? 0) - this.#removedBytes;
   }
 
-  #sizeAt(at: number): number {
-    return (
-      (this.#keys[at]?.length ?? 0) + (this.#values[at]?.length ?? 0) + (this.#previous[at]?.length ?? 0)
-    );
+  #bytesFrom(number: number): Uint8Array {
+    return this.#bytes.view().subarray(this.#startOf(number));
   }
 
-  /** Lets go of its texts, too, which may be large. */
   #forgetOldest(): void {
     const at = this.#first % MAX_CHANGES;
     this.#forgotten = this.#revisions[at] ?? 0;
-    this.#size -= this.#sizeAt(at);
-    this.#keys[at] = '';
-    this.#values[at] = null;
-    this.#previous[at] = null;
+    this.#size -= this.#sizes[at] ?? 0;
     this.#first += 1;
   }
+
+  #compact(): void {
+    const forgottenBytes = this.#startOf(this.#first);
+    if (2 * forgottenBytes < this.#bytes.length + SLACK_BYTES) return;
+    const known = this.#bytesFrom(this.#first);
+    this.#bytes.clear();
+    this.#bytes.raw(known);
+    this.#removedBytes += forgottenBytes;
+  }
+}
+
+function writeValue(writer: Writer, value: Uint8Array | null): void {
+  writer.bool(value !== null);
+  if (value !== null) writer.bytes(value);
+}
+
+function readValue(reader: Reader): Uint8Array | null {
+  return reader.bool() ? reader.utf8(MAX_TEXT_BYTES) : null;
 }

@@ -122,14 +122,16 @@ function writeRest(writer: Writer, instruction: Instruction): void {
   }
 }
 
-/** The value in UTF-8 of a transaction that starts by setting a key to one. */
-export function firstValue(command: Uint8Array): Uint8Array {
-  const reader = new Reader(command);
-  reader.integer();
-  reader.byte();
-  reader.skipBytes(MAX_TEXT_BYTES);
-  reader.bool();
-  return reader.bytes(MAX_TEXT_BYTES);
+/**
+ * Reads a transaction that only sets one key, as almost all do. The value stays in UTF-8. Null: it is another
+ * transaction. Throws `DecodeError`.
+ */
+export function decodeSingleSet(command: Uint8Array): { key: string; value: Uint8Array | null } | null {
+  if (command[0] !== 1 || command[1] !== TAGS.SET) return null;
+  const reader = new Reader(command, 2);
+  const set = { key: reader.text(MAX_TEXT_BYTES), value: reader.bool() ? reader.utf8(MAX_TEXT_BYTES) : null };
+  reader.end();
+  return set;
 }
 
 /** The key of the first instruction. Throws `DecodeError`. */

@@ -1,6 +1,6 @@
 import { broken } from '../assert.ts';
 import { lendEncoded, type Reader } from '../bytes.ts';
-import { countedBytes, readItem, readKey, writeRecord, type Item } from './item.ts';
+import { countedBytes, readEncodedItem, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { compareKeys, OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
@@ -42,15 +42,20 @@ export class ItemTable {
     return id === null ? undefined : this.#itemOf(id);
   }
 
+  /** Like `get`, but the value is in UTF-8. It is valid until the next change. */
+  getEncoded(key: string): Item<Uint8Array> | undefined {
+    const id = this.#keys.get(key);
+    return id === null ? undefined : readEncodedItem(this.#reader(id), this.#firstRevision);
+  }
+
   bytesOf(key: string): number {
     const id = this.#keys.get(key);
     return id === null ? 0 : countedBytes(this.#reader(id));
   }
 
-  /** `utf8`: the value, if the caller has it encoded. */
-  set(key: string, item: Item, utf8?: Uint8Array): void {
+  set(key: string, item: Item<string | Uint8Array>): void {
     lendEncoded(
-      (writer) => writeRecord(writer, key, item, true, utf8),
+      (writer) => writeRecord(writer, key, item, true),
       (record) => this.setRecord(key, record, false),
     );
   }

@@ -2,8 +2,8 @@ import { utf8Bytes, type Reader, type Writer } from '../bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** A key's value, and what the log says of it. Its revisions are indexes of entries. */
-export interface Item {
-  readonly value: string;
+export interface Item<V = string> {
+  readonly value: V;
   /** The revision at which the key began to exist. */
   readonly created: number;
   /** The revision of the newest change. */
@@ -27,20 +27,16 @@ export function countedBytes(record: Reader): number {
   return OVERHEAD_BYTES + record.skipBytes(MAX_TEXT_BYTES) + record.skipBytes(MAX_TEXT_BYTES);
 }
 
-/**
- * Writes a key with its item, as snapshots have them. Those of the first level have no revisions. `utf8`: the value, if
- * the caller has it encoded.
- */
+/** Writes a key with its item, as snapshots have them. Those of the first cluster version have no revisions. */
 export function writeRecord(
   writer: Writer,
   key: string,
-  item: Item,
+  item: Item<string | Uint8Array>,
   hasRevisions: boolean,
-  utf8?: Uint8Array,
 ): void {
   writer.text(key);
-  if (utf8 === undefined) writer.text(item.value);
-  else writer.bytes(utf8);
+  if (typeof item.value === 'string') writer.text(item.value);
+  else writer.bytes(item.value);
   if (!hasRevisions) return;
   writer.integer(item.created);
   writer.integer(item.modified);
@@ -55,8 +51,18 @@ export function readKey(record: Reader): string {
 /** Reads a record with revisions. An item that was changed last before `firstRevision` counts as created with that one. */
 export function readItem(record: Reader, firstRevision: number): Item {
   record.skipBytes(MAX_TEXT_BYTES);
+  return withRevisions(record.text(MAX_TEXT_BYTES), record, firstRevision);
+}
+
+/** Like `readItem`, but the value is a view of the record's bytes. */
+export function readEncodedItem(record: Reader, firstRevision: number): Item<Uint8Array> {
+  record.skipBytes(MAX_TEXT_BYTES);
+  return withRevisions(record.bytes(MAX_TEXT_BYTES), record, firstRevision);
+}
+
+function withRevisions<V>(value: V, record: Reader, firstRevision: number): Item<V> {
   const item = {
-    value: record.text(MAX_TEXT_BYTES),
+    value,
     created: record.integer(),
     modified: record.integer(),
     version: record.integer(),

@@ -1,8 +1,8 @@
-import { DecodeError, encoded, type Reader, type Writer } from '../bytes.ts';
+import { DecodeError, decodeText, encoded, encodeText, type Reader, type Writer } from '../bytes.ts';
 import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
-import { decodeTransaction, firstValue, type Instruction } from './instruction.ts';
+import { decodeSingleSet, decodeTransaction, type Instruction } from './instruction.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
@@ -13,6 +13,8 @@ import { decodeResult, encodeResult, shortened, type TransactionResult } from '.
 
 /** Hears of every change in the order of the log. It must not change the machine. */
 export interface KeyValueListener {
+  /** The listener needs no `onSet` at the moment, so no value is decoded for it. */
+  readonly isIdle?: boolean;
   /** Null: the key was deleted. */
   onSet(key: string, value: string | null, previous: string | null): void;
   /** The whole state was replaced by that of a snapshot. `before`: the revision until then. */
@@ -46,13 +48,18 @@ export class KeyValueMachine {
 
   /** Applies an encoded transaction and returns its encoded result. */
   apply(command: Uint8Array, at: EntryContext): Uint8Array {
-    let instructions: Instruction[];
+    let decoded: ReturnType<typeof decodeSingleSet> | Instruction[];
     try {
-      instructions = decodeTransaction(command, at.clusterVersion);
+      decoded = decodeSingleSet(command) ?? decodeTransaction(command, at.clusterVersion);
     } catch (error) {
       return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.clusterVersion) });
     }
-    const result = this.transact(instructions, at, command);
+    if (!Array.isArray(decoded)) {
+      this.#revision = at.revision;
+      this.#set(decoded.key, decoded.value, 0);
+      return encodeResult({ applied: true });
+    }
+    const result = this.transact(decoded, at);
     return encodeResult(at.clusterVersion >= SHORT_REPLY_VERSION ? shortened(result) : result);
   }
 
@@ -61,20 +68,14 @@ export class KeyValueMachine {
   }
 
   /**
-   * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. `command`:
-   * the instructions as they were encoded. It saves encoding a value again. No text has half of a surrogate pair, because
-   * instructions are decoded from UTF-8.
+   * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. No text has
+   * half of a surrogate pair, because instructions are decoded from UTF-8.
    */
-  transact(instructions: readonly Instruction[], at: EntryContext, command?: Uint8Array): TransactionResult {
+  transact(instructions: readonly Instruction[], at: EntryContext): TransactionResult {
     this.#revision = at.revision;
-    // Almost all transactions are a single SET, which needs no check.
-    const first = instructions[0];
-    if (instructions.length === 1 && first?.op === 'SET') {
-      this.#set(first.key, first.val, 0, command && first.val !== null ? firstValue(command) : undefined);
-      return { applied: true };
-    }
     const { draft, refused } = evaluate(instructions, { items: this.#items, locks: this.locks }, at);
-    for (const [key, { value, owner }] of draft.writes) this.#set(key, value, owner);
+    for (const [key, { value, owner }] of draft.writes)
+      this.#set(key, value === null ? null : encodeText(value), owner);
     for (const change of draft.ownerChanges) this.#changeOwner(change);
     return refused ?? { applied: true };
   }
@@ -231,24 +232,22 @@ export class KeyValueMachine {
     this.onLock(null);
   }
 
-  #set(key: string, value: string | null, owner: number, utf8?: Uint8Array): void {
-    const item = this.#items.get(key);
+  #set(key: string, value: Uint8Array | null, owner: number): void {
+    const item = this.#items.getEncoded(key);
     const revision = this.#revision;
     if (item === undefined && value === null) return;
     this.#history.add(revision, key, value, item?.value ?? null);
+    const listener = this.listener?.isIdle === true ? null : this.listener;
+    const previous = listener !== null && item !== undefined ? decodeText(item.value) : null;
     if (item !== undefined && item.owner !== 0) this.#owned.remove(item.owner, key);
     if (owner !== 0) this.#owned.add(owner, key);
     if (value === null) {
       this.#items.delete(key);
     } else {
       const created = item?.created ?? revision;
-      this.#items.set(
-        key,
-        { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner },
-        utf8,
-      );
+      this.#items.set(key, { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner });
     }
-    this.listener?.onSet(key, value, item?.value ?? null);
+    listener?.onSet(key, value === null ? null : decodeText(value), previous);
   }
 
   #changeOwner(change: OwnerChange): void {

@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
-import { encoded, Reader } from '../../../../src/core/bytes.ts';
+import { encoded, encodeText, Reader } from '../../../../src/core/bytes.ts';
 import { History, type StoredChange } from '../../../../src/core/kv/history.ts';
 
 const bytesOf = (history: History) => encoded((writer) => history.snapshot(writer));
+const utf8 = (text: string | null) => (text === null ? null : encodeText(text));
 
 function historyOf(changes: readonly StoredChange[]): History {
   const history = new History();
-  for (const { revision, key, value, previous } of changes) history.add(revision, key, value, previous);
+  for (const { revision, key, value, previous } of changes)
+    history.add(revision, key, utf8(value), utf8(previous));
   return history;
 }
 
@@ -52,6 +54,42 @@ it.each(['key', 'value', 'previous'] as const)(
     }
   },
 );
+
+it.each(['ü', '€', '😀'])('a history counts %s in UTF-16 units, as earlier releases do', (character) => {
+  const value = character.repeat(131_072 / character.length);
+  const changes = [1, 2].map((revision) => ({ revision, key: '', value, previous: null }));
+  const history = historyOf(changes);
+  expect(copyOf(history).from(1)).toEqual(changes);
+  history.add(3, 'k', null, null);
+  expect([history.from(1), history.from(2)?.length]).toEqual([null, 2]);
+});
+
+it('a change that is larger than the whole history ends it', () => {
+  const history = historyOf([{ revision: 1, key: 'k', value: 'v', previous: null }]);
+  history.add(2, '', utf8('x'.repeat(262_144)), null);
+  expect(history.from(2)).toHaveLength(1);
+  history.add(3, 'k', utf8('x'.repeat(262_144)), null);
+  expect([history.from(3), history.from(4), bytesOf(history)]).toEqual([null, [], Uint8Array.of(3, 0)]);
+  history.add(4, 'k', null, utf8('v'));
+  expect(history.from(4)).toEqual([{ revision: 4, key: 'k', value: null, previous: 'v' }]);
+});
+
+it('a long history keeps its newest changes while it reuses its memory', () => {
+  const changes = Array.from({ length: 2000 }, (_, at) => ({
+    revision: at + 1,
+    key: '',
+    value: String(at).padEnd(1024),
+    previous: null,
+  }));
+  const history = historyOf(changes);
+  expect([history.from(1744), history.from(1745)]).toEqual([null, changes.slice(-256)]);
+});
+
+it('a snapshot with a value that is not UTF-8 is rejected', () => {
+  expect(() => new History().restore(new Reader(Uint8Array.of(0, 1, 1, 0, 1, 1, 0xff, 0)))).toThrow(
+    'not UTF-8',
+  );
+});
 
 it('a new history knows everything from the first revision on, until it is started later', () => {
   const history = historyOf([{ revision: 1, key: 'k', value: 'v', previous: null }]);
