@@ -8,6 +8,7 @@ export type ErrorCode =
   | 'conflict'
   | 'lost-leadership'
   | 'session-expired'
+  | 'unreadable'
   | 'overloaded'
   | 'too-large'
   | 'older-tabs'

@@ -1,5 +1,3 @@
-import { unreachable } from './assert.ts';
-import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
 import {
   readHeld,
   readRegister,
@@ -8,9 +6,26 @@ import {
   writeRegister,
   writeRegisters,
 } from './abd/codec.ts';
-import type { RegisterMessage } from './abd/message.ts';
+import { broken } from './assert.ts';
+import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
+import {
+  bool,
+  bytes,
+  choice,
+  constant,
+  field,
+  integer,
+  list,
+  nullable,
+  record,
+  text,
+  variant,
+  type Field,
+  type Fields,
+} from './fields.ts';
 import { MAX_TEXT_BYTES } from './kv/limits.ts';
-import { isRegisterMessage, isRegisterType, type Message, type MessageType } from './message.ts';
+import type { Message, MessageType } from './message.ts';
+import { MAX_BATCH_COMMANDS } from './raft/batch.ts';
 import {
   readEntries,
   readMemberId,
@@ -25,70 +40,144 @@ import {
   FAILURE_CODES,
   MAX_PLACEMENTS,
   type AppendResult,
-  type CommitOffer,
-  type ConfigurationChange,
-  type JoinRequest,
   type LeaderOperation,
   type OperationResult,
-  type Route,
-  type SnapshotRequest,
 } from './raft/message.ts';
 
+/** More than any number of elections can reach, and well below the largest exact integer. */
+const MAX_TERM = 2 ** 52;
+const MAX_REASON_BYTES = 4096;
+const MAX_CHANGES = 2 * MAX_MEMBERS;
+
+const member = field(writeMemberId, readMemberId);
+const data = bytes(MAX_COMMAND_BYTES);
+const key = text(MAX_TEXT_BYTES);
+const route = record({ leader: nullable(member), ancestors: list(member, MAX_ANCESTORS) });
+
+export const OPERATION = variant(
+  (operation: LeaderOperation) => ('more' in operation ? 'batch' : operation.kind),
+  {
+    command: record({ kind: constant('command'), command: data, repeatable: bool }),
+    change: record({
+      kind: constant('change'),
+      changes: list(record({ kind: choice(CHANGE_KINDS), id: member }), MAX_CHANGES),
+    }),
+    transfer: record({ kind: constant('transfer'), to: member }),
+    batch: record({
+      kind: constant('command'),
+      command: data,
+      repeatable: constant(true),
+      more: list(data, MAX_BATCH_COMMANDS - 1),
+    }),
+  },
+);
+
+const failure = { code: choice(FAILURE_CODES), reason: text(MAX_REASON_BYTES) };
+const result = variant(({ outcome }: OperationResult) => outcome, {
+  ok: record({ outcome: constant('ok'), index: integer, term: integer, value: data }),
+  failed: record({ outcome: constant('failed'), ...failure }),
+  unknown: record({ outcome: constant('unknown'), ...failure }),
+});
+
+const appendResult = variant(({ kind }: AppendResult) => kind, {
+  accepted: record({ kind: constant('accepted'), matchIndex: integer }),
+  rejected: record({ kind: constant('rejected'), prevIndex: integer, hintIndex: integer, hintTerm: integer }),
+});
+
+/** The sender and the receiver. */
+export type Ends = Pick<Message, 'from' | 'to'>;
+type MessageOf<T extends MessageType> = Extract<Message, { type: T }>;
+
+interface Form {
+  readonly tag: number;
+  readonly type: MessageType;
+  readonly fields: readonly (readonly [string, Field<unknown>])[];
+  fits(message: Message): boolean;
+}
+
+function form<T extends MessageType>(
+  tag: number,
+  type: T,
+  fields: Fields<Omit<MessageOf<T>, 'type' | keyof Ends>>,
+  fits: (message: MessageOf<T>) => boolean = () => true,
+): Form {
+  return { tag, type, fields: Object.entries(fields), fits };
+}
+
+const term = integer;
+const epoch = integer;
+const logEnd = { term, lastIndex: integer, lastTerm: integer };
+const attempt = { request: integer, attempt: integer };
+const entries = field(writeEntries, readEntries);
+const append = { prevIndex: integer, prevTerm: integer, commitIndex: integer, entries };
+const snapshot = {
+  metadata: field(writeSnapshotMetadata, readSnapshotMetadata),
+  offset: integer,
+  part: data,
+};
+const fullDisk = { nonce: integer, isDiskFull: constant(true) };
+
 /**
- * The binary form of every message: a tag, the sender, the receiver, then the fields in the order of their
- * declaration. A tag never changes its meaning. A new form of a message gets a new tag.
+ * The binary form of every message: a tag, the sender, the receiver, then these fields in their order. A tag never changes
+ * its meaning, so a new form of a message gets a new tag. A message is written in the last form that fits it.
  */
-const TAGS = {
-  preVoteRequest: 1,
-  preVoteResponse: 2,
-  voteRequest: 3,
-  voteResponse: 4,
-  appendRequest: 5,
-  appendResponse: 6,
-  heartbeat: 7,
-  heartbeatResponse: 8,
-  forwardRequest: 9,
-  forwardResponse: 10,
-  joinRequest: 11,
-  removedNotice: 12,
-  ping: 13,
-  pong: 14,
-  snapshotRequest: 15,
-  snapshotResponse: 16,
-  readIndexRequest: 17,
-  readIndexResponse: 18,
-  timeoutNow: 19,
-  registerQuery: 20,
-  registerQueryResponse: 21,
-  registerStore: 22,
-  registerStoreResponse: 23,
-  registerTransferRequest: 24,
-  registerTransferResponse: 25,
-  commitOffer: 32,
-} as const satisfies Record<MessageType, number>;
-
-/** The tag of a joinRequest from a server that knows it was a member. The older form has no `memberAt`. */
-const FORMER_MEMBERS_JOIN = 26;
-/** The tags of messages between observers and their parents: a joinRequest with `after`, the others with a `route`. */
-const OBSERVERS_JOIN = 27;
-const SUPPLIED_APPEND = 28;
-const SUPPLIED_SNAPSHOT = 29;
-/** The tags of pings and pongs with `isDiskFull`. */
-const FULL_DISK_TAGS = { ping: 30, pong: 31 } as const;
-
-const TYPES = new Map<number, MessageType>([
-  ...Object.entries(TAGS).map(([type, tag]) => [tag, type as MessageType] as const),
-  [FORMER_MEMBERS_JOIN, 'joinRequest'],
-  [OBSERVERS_JOIN, 'joinRequest'],
-  [SUPPLIED_APPEND, 'appendRequest'],
-  [SUPPLIED_SNAPSHOT, 'snapshotRequest'],
-  [FULL_DISK_TAGS.ping, 'ping'],
-  [FULL_DISK_TAGS.pong, 'pong'],
-]);
+const FORMS = [
+  form(1, 'preVoteRequest', logEnd),
+  form(2, 'preVoteResponse', { term, granted: bool }),
+  form(3, 'voteRequest', { ...logEnd, force: bool }),
+  form(4, 'voteResponse', { term, granted: bool }),
+  form(5, 'appendRequest', { term, ...append }),
+  form(6, 'appendResponse', { term, result: appendResult }),
+  form(7, 'heartbeat', { term, commitIndex: integer, readRound: integer }),
+  form(8, 'heartbeatResponse', { term, readRound: integer }),
+  form(9, 'forwardRequest', { term, ...attempt, operation: OPERATION }),
+  form(10, 'forwardResponse', { term, ...attempt, result }),
+  form(11, 'joinRequest', { term, joiner: member, memberAt: constant(0) }),
+  form(12, 'removedNotice', { term, configurationIndex: integer }),
+  form(13, 'ping', { nonce: integer }),
+  form(14, 'pong', { nonce: integer }),
+  form(15, 'snapshotRequest', { term, ...snapshot }),
+  form(16, 'snapshotResponse', { term, index: integer, receivedBytes: integer }),
+  form(17, 'readIndexRequest', { term, batch: integer }),
+  form(18, 'readIndexResponse', { term, batch: integer, readIndex: nullable(integer) }),
+  form(19, 'timeoutNow', { term }),
+  form(20, 'registerQuery', { epoch, operation: integer, key }),
+  form(21, 'registerQueryResponse', {
+    epoch,
+    operation: integer,
+    held: nullable(field(writeHeld, readHeld)),
+  }),
+  form(22, 'registerStore', { epoch, operation: integer, register: field(writeRegister, readRegister) }),
+  form(23, 'registerStoreResponse', { epoch, operation: integer }),
+  form(24, 'registerTransferRequest', { epoch, after: nullable(key) }),
+  form(25, 'registerTransferResponse', {
+    epoch,
+    after: nullable(key),
+    registers: field(writeRegisters, readRegisters),
+    isLast: bool,
+  }),
+  form(26, 'joinRequest', { term, joiner: member, memberAt: integer }, ({ memberAt }) => memberAt > 0),
+  form(
+    27,
+    'joinRequest',
+    { term, joiner: member, memberAt: integer, after: integer },
+    (each) => each.after !== undefined,
+  ),
+  form(28, 'appendRequest', { term, route, ...append }, (each) => each.route !== undefined),
+  form(29, 'snapshotRequest', { term, route, ...snapshot }, (each) => each.route !== undefined),
+  form(30, 'ping', fullDisk, ({ isDiskFull }) => isDiskFull === true),
+  form(31, 'pong', fullDisk, ({ isDiskFull }) => isDiskFull === true),
+  form(32, 'commitOffer', {
+    term,
+    storedIndex: integer,
+    placements: list(record({ ...attempt, index: integer }), MAX_PLACEMENTS),
+  }),
+];
+const BY_TAG = new Map(FORMS.map((each) => [each.tag, each]));
 
 /**
- * Messages that a server may send before it hears of its first election, while its term is 0. It can ask, or answer
- * that it cannot help. All messages of an election or from a leader, and their answers, have a later term.
+ * Messages that a server may send before it hears of its first election, while its term is 0. It can ask, or respond
+ * that it cannot help. All messages of an election or from a leader, and their responses, have a later term.
  */
 const MAY_HAVE_TERM_0: ReadonlySet<MessageType> = new Set<MessageType>([
   'preVoteResponse',
@@ -99,191 +188,26 @@ const MAY_HAVE_TERM_0: ReadonlySet<MessageType> = new Set<MessageType>([
   'joinRequest',
 ]);
 
-const MAX_REASON_BYTES = 4096;
-const MAX_CHANGES = 2 * MAX_MEMBERS;
-const OPERATION_KINDS = ['command', 'change', 'transfer'] as const;
-const OUTCOMES = ['ok', 'failed', 'unknown'] as const;
-const APPEND_RESULT_KINDS = ['accepted', 'rejected'] as const;
-
-function writeChoice<T extends string>(writer: Writer, choices: readonly T[], choice: T): void {
-  writer.byte(choices.indexOf(choice));
-}
-
-function readChoice<T extends string>(reader: Reader, choices: readonly T[]): T {
-  const position = reader.byte();
-  const choice = choices[position];
-  if (choice === undefined) throw new DecodeError(`${position} is none of ${choices.join(', ')}`);
-  return choice;
-}
-
 export function encodeMessage(message: Message): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeMessage(writer, message));
 }
 
-/** The sender and the receiver. */
-export type Ends = Pick<Message, 'from' | 'to'>;
-
 /** `omitsEnds`: the reader knows them from its link. */
 export function writeMessage(writer: Writer, message: Message, omitsEnds = false): void {
-  writer.byte(tagOf(message));
+  const { tag, fields } =
+    FORMS.findLast((each) => each.type === message.type && each.fits(message)) ??
+    broken('each message has a form');
+  writer.byte(tag);
   if (!omitsEnds) {
     writeMemberId(writer, message.from);
     writeMemberId(writer, message.to);
   }
-  writeFields(writer, message);
-}
-
-function tagOf(message: Message): number {
-  switch (message.type) {
-    case 'joinRequest':
-      if (message.after !== undefined) return OBSERVERS_JOIN;
-      return message.memberAt > 0 ? FORMER_MEMBERS_JOIN : TAGS.joinRequest;
-    case 'appendRequest':
-      return message.route === undefined ? TAGS.appendRequest : SUPPLIED_APPEND;
-    case 'snapshotRequest':
-      return message.route === undefined ? TAGS.snapshotRequest : SUPPLIED_SNAPSHOT;
-    case 'ping':
-    case 'pong':
-      return (message.isDiskFull ? FULL_DISK_TAGS : TAGS)[message.type];
-    default:
-      return TAGS[message.type];
-  }
-}
-
-function writeFields(writer: Writer, message: Message): void {
-  if (message.type === 'ping' || message.type === 'pong') {
-    writer.integer(message.nonce);
-    return;
-  }
-  if (isRegisterMessage(message)) {
-    writeRegisterMessage(writer, message);
-    return;
-  }
-  writer.integer(message.term);
-  switch (message.type) {
-    case 'preVoteRequest':
-    case 'voteRequest':
-      writer.integer(message.lastIndex);
-      writer.integer(message.lastTerm);
-      if (message.type === 'voteRequest') writer.bool(message.force);
-      return;
-    case 'preVoteResponse':
-    case 'voteResponse':
-      writer.bool(message.granted);
-      return;
-    case 'appendRequest':
-      writeRoute(writer, message.route);
-      writer.integer(message.prevIndex);
-      writer.integer(message.prevTerm);
-      writer.integer(message.commitIndex);
-      writeEntries(writer, message.entries);
-      return;
-    case 'appendResponse':
-      writeAppendResult(writer, message.result);
-      return;
-    case 'heartbeat':
-      writer.integer(message.commitIndex);
-      writer.integer(message.readRound);
-      return;
-    case 'heartbeatResponse':
-      writer.integer(message.readRound);
-      return;
-    case 'snapshotRequest':
-      writeSnapshotRequest(writer, message);
-      return;
-    case 'snapshotResponse':
-      writer.integer(message.index);
-      writer.integer(message.receivedBytes);
-      return;
-    case 'readIndexRequest':
-      writer.integer(message.batch);
-      return;
-    case 'readIndexResponse':
-      writer.integer(message.batch);
-      writer.bool(message.readIndex !== null);
-      if (message.readIndex !== null) writer.integer(message.readIndex);
-      return;
-    case 'timeoutNow':
-      return;
-    case 'forwardRequest':
-      writer.integer(message.request);
-      writer.integer(message.attempt);
-      writeOperation(writer, message.operation);
-      return;
-    case 'forwardResponse':
-      writer.integer(message.request);
-      writer.integer(message.attempt);
-      writeResult(writer, message.result);
-      return;
-    case 'commitOffer':
-      writeCommitOffer(writer, message);
-      return;
-    case 'joinRequest':
-      writeJoinRequest(writer, message);
-      return;
-    case 'removedNotice':
-      writer.integer(message.configurationIndex);
-      return;
-    default:
-      unreachable(message);
-  }
-}
-
-function writeSnapshotRequest(writer: Writer, message: SnapshotRequest): void {
-  writeRoute(writer, message.route);
-  writeSnapshotMetadata(writer, message.metadata);
-  writer.integer(message.offset);
-  writer.bytes(message.part);
-}
-
-function writeCommitOffer(writer: Writer, message: CommitOffer): void {
-  writer.integer(message.storedIndex);
-  writer.integer(message.placements.length);
-  for (const { request, attempt, index } of message.placements) {
-    writer.integer(request);
-    writer.integer(attempt);
-    writer.integer(index);
-  }
-}
-
-function writeJoinRequest(writer: Writer, message: JoinRequest): void {
-  writeMemberId(writer, message.joiner);
-  if (message.memberAt > 0 || message.after !== undefined) writer.integer(message.memberAt);
-  if (message.after !== undefined) writer.integer(message.after);
-}
-
-function writeRegisterMessage(writer: Writer, message: RegisterMessage): void {
-  writer.integer(message.epoch);
-  if ('operation' in message) writer.integer(message.operation);
-  switch (message.type) {
-    case 'registerQuery':
-      writer.text(message.key);
-      return;
-    case 'registerQueryResponse':
-      writer.bool(message.held !== null);
-      if (message.held !== null) writeHeld(writer, message.held);
-      return;
-    case 'registerStore':
-      writeRegister(writer, message.register);
-      return;
-    case 'registerStoreResponse':
-      return;
-    case 'registerTransferRequest':
-      writer.textOrNull(message.after);
-      return;
-    case 'registerTransferResponse':
-      writer.textOrNull(message.after);
-      writeRegisters(writer, message.registers);
-      writer.bool(message.isLast);
-      return;
-    default:
-      unreachable(message);
-  }
+  for (const [name, each] of fields) each.write(writer, Reflect.get(message, name));
 }
 
 /** Throws `DecodeError` for bytes that `encodeMessage` cannot have written. */
-export function decodeMessage(bytes: Uint8Array): Message {
-  return readMessage(new Reader(bytes));
+export function decodeMessage(encodedMessage: Uint8Array): Message {
+  return readMessage(new Reader(encodedMessage));
 }
 
 /** Reads a message that fills the rest of the input. `ends`: the writer has omitted them. */
@@ -296,257 +220,56 @@ export function readMessage(reader: Reader, ends: Ends | null = null): Message {
 /** Reads one message, and leaves the bytes after it unread. */
 export function readNextMessage(reader: Reader, ends: Ends | null = null): Message {
   const tag = reader.byte();
-  const type = TYPES.get(tag);
-  if (type === undefined) throw new DecodeError(`${tag} is not a type of message`);
-  return readFields(reader, type, tag, ends ?? { from: readMemberId(reader), to: readMemberId(reader) });
+  const found = BY_TAG.get(tag);
+  if (found === undefined) throw new DecodeError(`${tag} is not a type of message`);
+  const { from, to } = ends ?? { from: readMemberId(reader), to: readMemberId(reader) };
+  const values: Record<string, unknown> = { type: found.type, from, to };
+  for (const [name, each] of found.fields) values[name] = each.read(reader);
+  const message = values as unknown as Message;
+  const problem = whyOutOfRange(message) ?? whyInconsistent(message);
+  if (problem !== null) throw new DecodeError(problem);
+  return message;
 }
 
-function readFields(reader: Reader, type: MessageType, tag: number, { from, to }: Ends): Message {
-  if (type === 'ping' || type === 'pong')
-    return {
-      type,
-      from,
-      to,
-      nonce: reader.integer(),
-      ...(tag === FULL_DISK_TAGS[type] && { isDiskFull: true }),
-    };
-  if (isRegisterType(type)) return readRegisterMessage(reader, type, { from, to, epoch: reader.integer() });
-  const envelope = { from, to, term: readTerm(reader) };
-  if (envelope.term === 0 && !MAY_HAVE_TERM_0.has(type))
-    throw new DecodeError('no server sends this message in term 0');
-  switch (type) {
-    case 'preVoteRequest':
-      return { type, ...envelope, lastIndex: reader.integer(), lastTerm: reader.integer() };
-    case 'voteRequest': {
-      const end = { lastIndex: reader.integer(), lastTerm: reader.integer() };
-      return { type, ...envelope, ...end, force: reader.bool() };
+function whyOutOfRange(message: Message): string | null {
+  if ('epoch' in message) return message.epoch === 0 ? 'epochs start at 1' : null;
+  if (!('term' in message)) return null;
+  if (message.term > MAX_TERM) return 'a term is out of range';
+  return message.term === 0 && !MAY_HAVE_TERM_0.has(message.type)
+    ? 'no server sends this message in term 0'
+    : null;
+}
+
+function whyInconsistent(message: Message): string | null {
+  switch (message.type) {
+    case 'appendRequest': {
+      const { prevIndex, prevTerm, entries: run } = message;
+      const [first] = run;
+      if (first !== undefined && (first.index !== prevIndex + 1 || first.term < prevTerm))
+        return 'the entries do not follow the previous one';
+      return (run.at(-1)?.term ?? prevTerm) > message.term
+        ? 'an entry is newer than the leader’s term'
+        : null;
     }
-    case 'preVoteResponse':
-      return { type, ...envelope, granted: reader.bool() };
-    case 'voteResponse':
-      return { type, ...envelope, granted: reader.bool() };
-    case 'appendRequest':
-      return readAppendRequest(reader, { ...envelope, ...readRoute(reader, tag) });
-    case 'appendResponse':
-      return { type, ...envelope, result: readAppendResult(reader) };
-    case 'heartbeat':
-      return { type, ...envelope, commitIndex: reader.integer(), readRound: reader.integer() };
-    case 'heartbeatResponse':
-      return { type, ...envelope, readRound: reader.integer() };
-    case 'snapshotRequest':
-      return readSnapshotRequest(reader, { ...envelope, ...readRoute(reader, tag) });
-    case 'snapshotResponse':
-      return { type, ...envelope, index: reader.integer(), receivedBytes: reader.integer() };
-    case 'readIndexRequest':
-      return { type, ...envelope, batch: reader.integer() };
-    case 'readIndexResponse': {
-      const batch = reader.integer();
-      return { type, ...envelope, batch, readIndex: reader.bool() ? reader.integer() : null };
+    case 'snapshotRequest': {
+      const { metadata, offset, part } = message;
+      if (metadata.term > message.term) return 'a snapshot is newer than the leader’s term';
+      return part.length === 0 || offset + part.length > metadata.bytes
+        ? 'a part is not within its snapshot'
+        : null;
     }
-    case 'timeoutNow':
-      return { type, ...envelope };
-    case 'forwardRequest':
-      return { type, ...envelope, ...readAttempt(reader), operation: readOperation(reader) };
-    case 'forwardResponse':
-      return { type, ...envelope, ...readAttempt(reader), result: readResult(reader) };
     case 'commitOffer':
-      return readCommitOffer(reader, envelope);
-    case 'joinRequest': {
-      const joiner = readMemberId(reader);
-      const memberAt = tag === TAGS.joinRequest ? 0 : reader.integer();
-      return {
-        type,
-        ...envelope,
-        joiner,
-        memberAt,
-        ...(tag === OBSERVERS_JOIN && { after: reader.integer() }),
-      };
-    }
-    case 'removedNotice':
-      return { type, ...envelope, configurationIndex: reader.integer() };
-    default:
-      return unreachable(type);
-  }
-}
-
-function readRegisterMessage(
-  reader: Reader,
-  type: RegisterMessage['type'],
-  envelope: Pick<RegisterMessage, 'from' | 'to' | 'epoch'>,
-): RegisterMessage {
-  if (envelope.epoch === 0) throw new DecodeError('epochs start at 1');
-  switch (type) {
-    case 'registerQuery':
-      return { type, ...envelope, operation: reader.integer(), key: reader.text(MAX_TEXT_BYTES) };
-    case 'registerQueryResponse': {
-      const operation = reader.integer();
-      return { type, ...envelope, operation, held: reader.bool() ? readHeld(reader) : null };
-    }
-    case 'registerStore':
-      return { type, ...envelope, operation: reader.integer(), register: readRegister(reader) };
-    case 'registerStoreResponse':
-      return { type, ...envelope, operation: reader.integer() };
-    case 'registerTransferRequest':
-      return { type, ...envelope, after: reader.textOrNull(MAX_TEXT_BYTES) };
+      return message.placements.some(({ index }) => index > message.storedIndex)
+        ? 'an offer names an entry that the leader does not store'
+        : null;
     case 'registerTransferResponse': {
-      const after = reader.textOrNull(MAX_TEXT_BYTES);
-      const registers = readRegisters(reader);
-      const isLast = reader.bool();
-      if (registers.length === 0 && !isLast)
-        throw new DecodeError('a page is empty, but is not the last one');
-      if (registers.some(({ key }) => after !== null && key <= after))
-        throw new DecodeError('a page has keys from before its start');
-      return { type, ...envelope, after, registers, isLast };
+      const { after, registers, isLast } = message;
+      if (registers.length === 0 && !isLast) return 'a page is empty, but is not the last one';
+      return registers.some((each) => after !== null && each.key <= after)
+        ? 'a page has keys from before its start'
+        : null;
     }
     default:
-      return unreachable(type);
+      return null;
   }
-}
-
-/** More than any number of elections can reach, and well below the largest exact integer. */
-const MAX_TERM = 2 ** 52;
-
-function readTerm(reader: Reader): number {
-  const term = reader.integer();
-  if (term > MAX_TERM) throw new DecodeError('a term is out of range');
-  return term;
-}
-
-function writeRoute(writer: Writer, route: Route | undefined): void {
-  if (route === undefined) return;
-  writer.bool(route.leader !== null);
-  if (route.leader !== null) writeMemberId(writer, route.leader);
-  writer.integer(route.ancestors.length);
-  for (const id of route.ancestors) writeMemberId(writer, id);
-}
-
-function readRoute(reader: Reader, tag: number): { readonly route?: Route } {
-  if (tag !== SUPPLIED_APPEND && tag !== SUPPLIED_SNAPSHOT) return {};
-  const leader = reader.bool() ? readMemberId(reader) : null;
-  const ancestors = Array.from({ length: reader.count(MAX_ANCESTORS) }, () => readMemberId(reader));
-  return { route: { leader, ancestors } };
-}
-
-type Envelope = Pick<Extract<Message, { type: 'appendRequest' }>, 'from' | 'to' | 'term' | 'route'>;
-
-function readAppendRequest(reader: Reader, envelope: Envelope): Message {
-  const prevIndex = reader.integer();
-  const prevTerm = reader.integer();
-  const commitIndex = reader.integer();
-  const entries = readEntries(reader);
-  const [first] = entries;
-  if (first !== undefined && (first.index !== prevIndex + 1 || first.term < prevTerm)) {
-    throw new DecodeError('the entries do not follow the previous one');
-  }
-  if ((entries.at(-1)?.term ?? prevTerm) > envelope.term) {
-    throw new DecodeError('an entry is newer than the leader’s term');
-  }
-  return { type: 'appendRequest', ...envelope, prevIndex, prevTerm, entries, commitIndex };
-}
-
-function readCommitOffer(reader: Reader, envelope: Envelope): Message {
-  const storedIndex = reader.integer();
-  const placements = Array.from({ length: reader.count(MAX_PLACEMENTS) }, () => ({
-    ...readAttempt(reader),
-    index: reader.integer(),
-  }));
-  if (placements.some(({ index }) => index > storedIndex))
-    throw new DecodeError('an offer names an entry that the leader does not store');
-  return { type: 'commitOffer', ...envelope, storedIndex, placements };
-}
-
-function readSnapshotRequest(reader: Reader, envelope: Envelope): Message {
-  const metadata = readSnapshotMetadata(reader);
-  const offset = reader.integer();
-  const chunk = reader.bytes(MAX_COMMAND_BYTES);
-  if (metadata.term > envelope.term) throw new DecodeError('a snapshot is newer than the leader’s term');
-  if (chunk.length === 0 || offset + chunk.length > metadata.bytes)
-    throw new DecodeError('a part is not within its snapshot');
-  return { type: 'snapshotRequest', ...envelope, metadata, offset, part: chunk };
-}
-
-function writeAppendResult(writer: Writer, result: AppendResult): void {
-  writeChoice(writer, APPEND_RESULT_KINDS, result.kind);
-  if (result.kind === 'accepted') {
-    writer.integer(result.matchIndex);
-  } else {
-    writer.integer(result.prevIndex);
-    writer.integer(result.hintIndex);
-    writer.integer(result.hintTerm);
-  }
-}
-
-function readAppendResult(reader: Reader): AppendResult {
-  const kind = readChoice(reader, APPEND_RESULT_KINDS);
-  if (kind === 'accepted') return { kind, matchIndex: reader.integer() };
-  return { kind, prevIndex: reader.integer(), hintIndex: reader.integer(), hintTerm: reader.integer() };
-}
-
-function readAttempt(reader: Reader): { request: number; attempt: number } {
-  return { request: reader.integer(), attempt: reader.integer() };
-}
-
-function writeOperation(writer: Writer, operation: LeaderOperation): void {
-  writeChoice(writer, OPERATION_KINDS, operation.kind);
-  switch (operation.kind) {
-    case 'command':
-      writer.bytes(operation.command);
-      writer.bool(operation.repeatable);
-      return;
-    case 'change':
-      writer.integer(operation.changes.length);
-      for (const { kind, id } of operation.changes) {
-        writeChoice(writer, CHANGE_KINDS, kind);
-        writeMemberId(writer, id);
-      }
-      return;
-    case 'transfer':
-      writeMemberId(writer, operation.to);
-      return;
-    default:
-      unreachable(operation);
-  }
-}
-
-function readOperation(reader: Reader): LeaderOperation {
-  const kind = readChoice(reader, OPERATION_KINDS);
-  switch (kind) {
-    case 'command':
-      return { kind, command: reader.bytes(MAX_COMMAND_BYTES), repeatable: reader.bool() };
-    case 'change': {
-      const changes: ConfigurationChange[] = [];
-      for (let left = reader.count(MAX_CHANGES); left > 0; left -= 1)
-        changes.push({ kind: readChoice(reader, CHANGE_KINDS), id: readMemberId(reader) });
-      return { kind, changes };
-    }
-    case 'transfer':
-      return { kind, to: readMemberId(reader) };
-    default:
-      return unreachable(kind);
-  }
-}
-
-function writeResult(writer: Writer, result: OperationResult): void {
-  writeChoice(writer, OUTCOMES, result.outcome);
-  if (result.outcome === 'ok') {
-    writer.integer(result.index);
-    writer.integer(result.term);
-    writer.bytes(result.value);
-  } else {
-    writeChoice(writer, FAILURE_CODES, result.code);
-    writer.text(result.reason);
-  }
-}
-
-function readResult(reader: Reader): OperationResult {
-  const outcome = readChoice(reader, OUTCOMES);
-  if (outcome === 'ok') {
-    return {
-      outcome,
-      index: reader.integer(),
-      term: reader.integer(),
-      value: reader.bytes(MAX_COMMAND_BYTES),
-    };
-  }
-  return { outcome, code: readChoice(reader, FAILURE_CODES), reason: reader.text(MAX_REASON_BYTES) };
 }

@@ -182,6 +182,8 @@ export interface Capabilities {
   readonly level: number;
   readonly frames: number;
   readonly observers?: boolean;
+  /** It reads forwarded batches. */
+  readonly batches?: boolean;
 }
 
 /**
@@ -264,13 +266,17 @@ export type OperationName = OperationCall['method'];
 export type CallOf<M extends OperationName> = OperationCall & { readonly method: M };
 export type ResultOf<M extends OperationName> = Results[M];
 export type OperationResponse = Results[OperationName];
-/** Each handler calls `done` exactly once. */
+/** Sends the result of the call with this id to the page. */
+export type Respond<R> = (id: number, result: R) => void;
+/** Each handler responds exactly once. A write gets no closure of its own, because thousands may be in flight. */
 export type OperationHandlers = {
-  readonly [M in OperationName]: (
+  readonly [M in Exclude<OperationName, 'transact'>]: (
     done: (result: ResultOf<M>) => void,
     call: CallOf<M>,
     timeoutMs: number,
   ) => void;
+} & {
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void;
 };
 
 /**

@@ -87,7 +87,6 @@ export class NetworkedReplica<S = never> {
   #ledAt: number;
   #wasAway = false;
   /** How often this node has handed a command to a leader again. */
-  #resent = 0;
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
   #quota: QuotaState | null = null;
@@ -122,15 +121,13 @@ export class NetworkedReplica<S = never> {
         extension?.onLinks(linked);
       },
       onHint: (hint) => this.#departures?.onHint(hint),
-      onCapabilities: (member, { level, observers = false }) =>
-        this.core.driver.setMemberVersion(member, level, observers),
+      onCapabilities: (member, { level, observers = false, batches }) =>
+        this.core.driver.setMemberVersion(member, level, observers, batches),
       onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
       roundTripMs: (member) => this.pinger.typicalMs(member),
       onRejected: (reason) => this.#rejected('frames', reason),
     });
     const send = (message: Message): void => {
-      if (message.type === 'forwardRequest' && message.attempt > 1 && message.operation.kind === 'command')
-        this.#resent += 1;
       if (extension === null) this.#links.send(message, null);
       else extension.send(message);
     };
@@ -221,7 +218,7 @@ export class NetworkedReplica<S = never> {
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
-      ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.#resent }),
+      ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
@@ -342,9 +339,6 @@ export class NetworkedReplica<S = never> {
   #onEvent(event: DriverEvent): void {
     if (event.kind === 'refused') this.#rejected('messages', `${event.what}: ${event.reason}`);
     if (event.kind === 'overflow') this.count('overflows');
-    // A new leader hands its unanswered commands to itself, without a message.
-    if (event.kind === 'leader' && event.leader === this.parts.memberId)
-      this.#resent += this.core.raft.requests.where(({ attempts }) => attempts > 1).length;
   }
 
   /** Counts every refusal. The extension reports only the first, because a broken peer would flood the notices. */

@@ -2,11 +2,10 @@ import type { RegisterResult } from '../core/abd/interface.ts';
 import { assert } from '../core/assert.ts';
 import type { TableView } from '../core/kv/item-table.ts';
 import type { KeyRange } from '../core/kv/range.ts';
-import { decodeResult, type Rejection } from '../core/kv/transaction.ts';
 import type { Consistency, Failure, WriteResult } from '../runtime/results.ts';
-import type { CommandResult } from '../runtime/session.ts';
-import type { CallOf, ItemsResult, OperationHandlers, ResultOf, LocksResult } from './contract.ts';
+import type { CallOf, ItemsResult, OperationHandlers, Respond, ResultOf, LocksResult } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
+import { PageWrite } from './page-write.ts';
 import type { Replica } from './replica.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
@@ -48,22 +47,9 @@ export class NodeOperations implements OperationHandlers {
 
   constructor(private readonly deps: NodeOperationDeps) {}
 
-  transact(
-    done: Done<WriteResult>,
-    { command, session, needsOwner = false }: CallOf<'transact'>,
-    timeoutMs: number,
-  ): void {
-    const send = (bytes: Uint8Array, leftMs: number): void => {
-      const deadline = this.deps.clock.now() + leftMs;
-      const { follow, applied } = this.deps;
-      // Without a trace, a write in flight keeps only one closure of these alive.
-      const onResult =
-        follow?.('transact', bytes, writeResultOf, (result) => applied.hold(result, deadline, done)) ??
-        ((result: CommandResult) => applied.hold(writeResultOf(result), deadline, done));
-      if (session === null) this.deps.session.command(bytes, leftMs, onResult);
-      else this.deps.clients.command(session, bytes, leftMs, onResult);
-    };
-    this.deps.calls.write({ command, needsOwner, timeoutMs, send, fail: done });
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void {
+    const { calls, clock } = this.deps;
+    calls.write(new PageWrite(this.deps, respond, id, call, clock.now() + timeoutMs));
   }
 
   items(done: Done<ItemsResult>, { of, consistency }: CallOf<'items'>, timeoutMs: number): void {
@@ -177,34 +163,4 @@ function registerReadOf(result: RegisterResult): ResultOf<'readRegister'> {
 function registerWriteOf(result: RegisterResult): WriteResult {
   if (result.outcome !== 'ok') return result;
   return { outcome: 'ok', index: result.tag?.counter ?? 0, term: result.epoch };
-}
-
-function writeResultOf(result: CommandResult): WriteResult {
-  if (result.outcome !== 'ok') return result;
-  const { term, index: answered, revision: index = answered } = result;
-  const transaction = decodeResult(result.value);
-  if (transaction.applied) return { outcome: 'ok', index, term };
-  if ('malformed' in transaction)
-    return { outcome: 'failed', code: 'invalid', reason: transaction.malformed };
-  // This is no condition of the transaction. It could succeed in a new session.
-  const code =
-    'measure' in transaction && transaction.measure === 'session' ? 'session-expired' : 'assertion';
-  return { outcome: 'failed', code, reason: reasonOf(transaction), index };
-}
-
-function reasonOf(rejection: Rejection): string {
-  const key = shown(rejection.key);
-  if (!('measure' in rejection))
-    return `${key} is ${shown(rejection.actual)}, not ${shown(rejection.expected)}: nothing was changed.`;
-  const { measure, actual } = rejection;
-  if (measure === 'session')
-    return `This tab was out of touch with the cluster for too long to own ${key}: nothing was changed.`;
-  if (measure === 'room') return 'Too many tabs wait for locks.';
-  if (measure === 'lock') return `The lock ${key} is no longer held with this token.`;
-  return `${key} has ${measure} ${actual}, which is not the expected one: nothing was changed.`;
-}
-
-function shown(value: string | null): string {
-  if (value === null) return 'absent';
-  return value.length <= 60 ? `"${value}"` : `"${value.slice(0, 60)}…"`;
 }

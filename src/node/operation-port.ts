@@ -14,6 +14,8 @@ export function serveOperations(
   subscriptions: Pick<Subscriptions, 'post' | 'handle'>,
 ): void {
   const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
+  const respond = (id: number, result: OperationResponse): void =>
+    write((writer) => writeResponse(writer, id, result));
   subscriptions.post = (event) => {
     write.flush();
     port.postMessage(event);
@@ -29,11 +31,14 @@ export function serveOperations(
       const timeoutMs = reader.integer();
       const call = readCall(reader);
       try {
-        const done = (result: OperationResponse): void =>
-          write((writer) => writeResponse(writer, id, result));
-        // The handler's name is the call's method, so the types match.
-        const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
-        handle.call(handlers, done, call as never, timeoutMs);
+        if (call.method === 'transact') {
+          handlers.transact(respond, id, call, timeoutMs);
+        } else {
+          const done = respond.bind(null, id);
+          // The handler's name is the call's method, so the types match.
+          const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
+          handle.call(handlers, done, call as never, timeoutMs);
+        }
       } catch (error) {
         write((writer) => writeBug(writer, id, error));
       }

@@ -1,6 +1,7 @@
 import { isRaftMessage, isRegisterMessage, type Message } from '../core/message.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
 import type { Effect, Input, RaftOptions } from '../core/raft/interface.ts';
+import { takesBatches } from '../core/raft/requests.ts';
 import { RULES, type Rules } from '../core/raft/rules.ts';
 import { createRaft, type Raft } from '../core/raft/state.ts';
 import { nextInteger, type Random } from '../core/random.ts';
@@ -153,8 +154,8 @@ export function createReplica(parts: NodeParts): Replica {
   );
   const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
-  const request: Request = (operation, timeoutMs, onResult) =>
-    driver.request(proposalOf(operation, machine.clusterVersion), timeoutMs, onResult);
+  const request: Request = (operation, timeoutMs, onResult, onLost) =>
+    driver.request(proposalOf(operation, machine.clusterVersion), timeoutMs, onResult, onLost);
   // An observer has compressed its commands by itself.
   const proxy = new ObserverProxy(
     raft,
@@ -166,6 +167,7 @@ export function createReplica(parts: NodeParts): Replica {
     request,
     maxPending: options.maxPendingRequests,
     clusterVersion: () => machine.clusterVersion,
+    takesBatches: () => takesBatches(raft),
     storedValue: (key) => values.get(key),
   });
   const expiry = new Expiry(clock, raft, machine, request);
@@ -179,7 +181,7 @@ export function createReplica(parts: NodeParts): Replica {
     machine,
     registers,
     session,
-    clients: new ClientSessions(request),
+    clients: new ClientSessions(clock, request),
     receive: (message) => {
       if (isRegisterMessage(message)) registers?.receive(message);
       else if (isRaftMessage(message) && !proxy.receive(message)) driver.receive(message);

@@ -2,41 +2,33 @@ import type { Raft } from '../core/raft/state.ts';
 import type { Clock } from './clock.ts';
 import type { WriteResult } from './results.ts';
 
-interface Held {
-  readonly index: number;
+export interface HeldWrite {
   readonly deadline: number;
-  readonly answer: () => void;
+  respond(result: WriteResult): void;
 }
 
-/** Holds the answer to a write until this node has applied it, so that the tab's local reads and views show the write. */
+/** Holds the result of a write until this node has applied it, so that the tab's local reads and views show the write. */
 export class AppliedWrites {
-  #held: Held[] = [];
+  readonly #held: (readonly [HeldWrite, WriteResult])[] = [];
 
   constructor(
     private readonly clock: Clock,
     private readonly raft: Pick<Raft, 'appliedIndex'>,
   ) {}
 
-  /** The write has happened in any case. So a node that was cut off just now answers at the deadline. */
-  hold(result: WriteResult, deadline: number, done: (result: WriteResult) => void): void {
+  /** The write has happened in any case. So a node that was cut off just now responds at the deadline. */
+  hold(write: HeldWrite, result: WriteResult): void {
     const { index = 0 } = result;
-    if (this.raft.appliedIndex >= index) done(result);
-    else this.#held.push({ index, deadline, answer: () => done(result) });
+    if (this.raft.appliedIndex >= index || this.clock.now() >= write.deadline) write.respond(result);
+    else this.#held.push([write, result]);
   }
 
   onTurn(): void {
-    if (this.#held.length === 0) return;
-    const held = this.#held;
-    const now = this.clock.now();
-    this.#held = [];
-    for (const each of held) {
-      if (this.raft.appliedIndex >= each.index || now >= each.deadline) each.answer();
-      else this.#held.push(each);
-    }
+    if (this.#held.length > 0) for (const [write, result] of this.#held.splice(0)) this.hold(write, result);
   }
 
   /** The node has stopped. */
   respondToAll(): void {
-    for (const { answer } of this.#held.splice(0)) answer();
+    for (const [write, result] of this.#held.splice(0)) write.respond(result);
   }
 }

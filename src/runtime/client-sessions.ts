@@ -1,7 +1,9 @@
 import type { SessionResult } from './results.ts';
 import { encodeInSession, type SessionPlace } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder } from '../core/session/envelope.ts';
-import { rejection, resultOf, SESSION_TTL_MS, type OnResult, type Request } from './session.ts';
+import type { Clock } from './clock.ts';
+import type { Command } from './command-queue.ts';
+import { rejection, resultOf, SESSION_TTL_MS, type Request } from './session.ts';
 
 /**
  * Sessions of clients outside this node. Such a client may repeat a write at another node. It numbers its writes
@@ -10,7 +12,10 @@ import { rejection, resultOf, SESSION_TTL_MS, type OnResult, type Request } from
 export class ClientSessions {
   readonly #replies = new ReplyDecoder();
 
-  constructor(private readonly request: Request) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly request: Request,
+  ) {}
 
   /** `done` gets the session's id. A client that got no answer may open another session: the unused one expires. */
   open(timeoutMs: number, done: (result: SessionResult) => void): void {
@@ -26,17 +31,17 @@ export class ClientSessions {
     });
   }
 
-  /** Like `Driver.request`, but the value of an `ok` is the state machine's own answer. */
-  command(place: SessionPlace, command: Uint8Array, timeoutMs: number, onResult: OnResult): void {
-    const bytes = encodeInSession(place, command);
-    this.request({ kind: 'command', command: bytes, repeatable: true }, timeoutMs, (result) => {
+  /** Like `NodeSession.add`, but the command keeps no order with others, and the core retries it. */
+  add(place: SessionPlace, command: Command): void {
+    const bytes = encodeInSession(place, command.bytes);
+    const leftMs = command.deadline - this.clock.now();
+    this.request({ kind: 'command', command: bytes, repeatable: true }, leftMs, (result) => {
       if (result.outcome !== 'ok') {
-        onResult(result);
+        command.onResult(result);
         return;
       }
       const reply = this.#replies.decode(result.value);
-      if (reply.kind === 'done') onResult(resultOf(result, reply));
-      else onResult(rejection(reply, 'The client’s'));
+      command.onResult(reply.kind === 'done' ? resultOf(result, reply) : rejection(reply, 'The client’s'));
     });
   }
 }

@@ -5,31 +5,59 @@ export type CommandResult = OperationResult & { readonly revision?: number };
 export type OnResult = (result: CommandResult) => void;
 
 /** A command of this node that has no result yet. */
-export interface QueuedCommand {
-  readonly sequence: number;
+export interface Command {
   bytes: Uint8Array;
   readonly deadline: number;
-  readonly onResult: OnResult;
-  /** How often it was given to the driver. */
-  attempts: number;
-  /** How many requests for it the driver has not answered yet. */
-  inFlight: number;
-  /** Cancels the timer for its deadline. Null: there is none, because the driver watches the deadline. */
-  cancelTimer: (() => void) | null;
-  isEnded: boolean;
-  previous: QueuedCommand | null;
-  next: QueuedCommand | null;
+  onResult(result: CommandResult): void;
 }
 
-/** Commands in the order of their calls. It is a linked list, because thousands of them may end in any order. */
+/** Commands with consecutive sequence numbers and one deadline. They are sent, retried and ended together. */
+export class Batch {
+  readonly commands: [Command, ...Command[]];
+  /** The size of the commands. */
+  bytes: number;
+  /** How often the batch was given to the driver. */
+  attempts = 0;
+  /** How many of its requests have no result and are not reported as lost. */
+  inFlight = 0;
+  /** The round of the `SendWindow` in which it was last sent. */
+  round = 0;
+  /** Each cancels a request that was reported as lost. Such a request may only be slow, so its reply still counts. */
+  readonly lost: (() => void)[] = [];
+  /** Cancels the timer for its deadline. Null: there is none, because the driver watches the deadline. */
+  cancelTimer: (() => void) | null = null;
+  isEnded = false;
+  previous: Batch | null = null;
+  next: Batch | null = null;
+
+  /** `sequence` is the number of the first command. */
+  constructor(
+    readonly sequence: number,
+    command: Command,
+  ) {
+    this.commands = [command];
+    this.bytes = command.bytes.length;
+  }
+
+  get lastSequence(): number {
+    return this.sequence + this.commands.length - 1;
+  }
+
+  get deadline(): number {
+    return this.commands[0].deadline;
+  }
+}
+
+/** Batches in the order of their calls. It is a linked list, because thousands of them may end in any order. */
 export class CommandQueue {
-  first: QueuedCommand | null = null;
-  /** The next command to send. Null: all are sent. */
-  cursor: QueuedCommand | null = null;
+  first: Batch | null = null;
+  last: Batch | null = null;
+  /** The next batch to send. Null: all are sent. */
+  cursor: Batch | null = null;
+  /** The number of commands. */
   size = 0;
-  /** The size of the commands that were sent at least once. */
+  /** The size of the batches that were sent at least once. */
   sentBytes = 0;
-  #last: QueuedCommand | null = null;
   lastSequence = 0;
 
   /** Sequence numbers continue from one session to the next. The state machine accepts gaps between them. */
@@ -38,60 +66,84 @@ export class CommandQueue {
     return this.lastSequence;
   }
 
-  add(bytes: Uint8Array, deadline: number, onResult: OnResult): QueuedCommand {
-    const previous = this.#last;
-    const command: QueuedCommand = {
-      sequence: this.takeSequence(),
-      bytes,
-      deadline,
-      onResult,
-      attempts: 0,
-      inFlight: 0,
-      cancelTimer: null,
-      isEnded: false,
-      previous,
-      next: null,
-    };
-    if (previous === null) this.first = command;
-    else previous.next = command;
-    this.#last = command;
-    this.cursor ??= command;
+  /** Starts a new batch. */
+  add(command: Command): Batch {
+    const batch = new Batch(this.takeSequence(), command);
+    this.#insert(batch, this.last);
+    this.cursor ??= batch;
+    return batch;
+  }
+
+  /** Adds to the last batch, which was not sent yet. */
+  extend(batch: Batch, command: Command): void {
+    this.takeSequence();
+    batch.commands.push(command);
+    batch.bytes += command.bytes.length;
     this.size += 1;
-    return command;
   }
 
-  /** Counts an attempt, and moves the cursor past the command. */
-  onSent(command: QueuedCommand): void {
-    if (command.attempts === 0) this.sentBytes += command.bytes.length;
-    command.attempts += 1;
-    command.inFlight += 1;
-    this.cursor = command.next;
+  /** Replaces a batch by one for each of its commands. `attempts`: how many earlier attempts may still take effect. */
+  split(batch: Batch, attempts: number): Batch[] {
+    let { previous } = batch;
+    this.remove(batch);
+    return batch.commands.map((command, at) => {
+      const single = new Batch(batch.sequence + at, command);
+      single.attempts = attempts;
+      if (attempts > 0) this.sentBytes += single.bytes;
+      this.#insert(single, previous);
+      this.rewindTo(single);
+      previous = single;
+      return single;
+    });
   }
 
-  remove(command: QueuedCommand): void {
-    const { previous, next } = command;
-    if (previous === null) this.first = next;
-    else previous.next = next;
-    if (next === null) this.#last = previous;
-    else next.previous = previous;
-    if (this.cursor === command) this.cursor = next;
-    this.size -= 1;
-    if (command.attempts > 0) this.sentBytes -= command.bytes.length;
-    command.cancelTimer?.();
-    command.isEnded = true;
-    command.previous = null;
-    command.next = null;
+  /** Counts an attempt, and moves the cursor past the batch. */
+  onSent(batch: Batch): void {
+    if (batch.attempts === 0) this.sentBytes += batch.bytes;
+    batch.attempts += 1;
+    batch.inFlight += 1;
+    this.cursor = batch.next;
   }
 
-  /** Whether the cursor has yet to pass the command. */
-  isToBeSent({ sequence }: QueuedCommand): boolean {
+  remove(batch: Batch): void {
+    const { previous, next } = batch;
+    this.#link(previous, next);
+    if (this.cursor === batch) this.cursor = next;
+    this.size -= batch.commands.length;
+    if (batch.attempts > 0) this.sentBytes -= batch.bytes;
+    batch.isEnded = true;
+    batch.previous = null;
+    batch.next = null;
+    batch.cancelTimer?.();
+    for (const cancel of batch.lost) cancel();
+  }
+
+  /** Whether the cursor has yet to pass the batch. */
+  isToBeSent({ sequence }: Batch): boolean {
     return this.cursor !== null && this.cursor.sequence <= sequence;
   }
 
+  rewindTo(batch: Batch): void {
+    if (!this.isToBeSent(batch)) this.cursor = batch;
+  }
+
   /** A new list, so the queue may change while the caller reads it. */
-  all(): QueuedCommand[] {
-    const commands: QueuedCommand[] = [];
-    for (let command = this.first; command !== null; command = command.next) commands.push(command);
-    return commands;
+  all(): Batch[] {
+    const batches: Batch[] = [];
+    for (let batch = this.first; batch !== null; batch = batch.next) batches.push(batch);
+    return batches;
+  }
+
+  #insert(batch: Batch, previous: Batch | null): void {
+    this.#link(batch, previous === null ? this.first : previous.next);
+    this.#link(previous, batch);
+    this.size += 1;
+  }
+
+  #link(previous: Batch | null, next: Batch | null): void {
+    if (previous === null) this.first = next;
+    else previous.next = next;
+    if (next === null) this.last = previous;
+    else next.previous = previous;
   }
 }

@@ -12,7 +12,7 @@ import type { Clock } from './clock.ts';
 import { CommitIndexWriter } from './commit-index-writer.ts';
 import { Disk } from './disk.ts';
 import { Outbox } from './outbox.ts';
-import { PendingRequests } from './pending-requests.ts';
+import { PendingRequests, type OnLost } from './pending-requests.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotTaker } from './snapshot-taker.ts';
 import { applyEntry, type StateMachine } from './state-machine.ts';
@@ -128,9 +128,9 @@ export class Driver {
     this.#feed({ type: 'links', linked });
   }
 
-  /** `member` has said that it reads everything up to `level`, and whether it supplies observers. */
-  setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean): void {
-    this.#feed({ type: 'level', member, level: clusterVersion, observers });
+  /** `member` has said that it reads everything up to `level`, whether it supplies observers, and whether it reads batches. */
+  setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean, batches = false): void {
+    this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
   }
 
   /** The longest typical round trip to a voter. */
@@ -160,16 +160,17 @@ export class Driver {
 
   /**
    * Runs one client operation, and calls `onResult` exactly once. A read must take its value from the state machine
-   * within that call.
+   * within that call. With `onLost`, the core leaves it to the caller to retry a command.
    */
-  request(operation: Operation, timeoutMs: number, onResult: OnResult): void {
+  request(operation: Operation, timeoutMs: number, onResult: OnResult, onLost?: OnLost): void {
     const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
     if (rejection !== null) {
       onResult({ outcome: 'failed', code: 'not-running', reason: rejection });
       return;
     }
-    const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult);
-    this.#feed({ type: 'request', request, operation: this.#measured(operation) });
+    const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult, onLost);
+    const input = { type: 'request', request, operation: this.#measured(operation) } as const;
+    this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
   }
 
   /** Tells whether this disk or another member's has hardly any space left. The node then rejects what needs more. */
@@ -179,7 +180,7 @@ export class Driver {
   }
 
   #measured<O extends Operation>(operation: O): O {
-    if (operation.kind !== 'command' || !isSpaceScarce(this.raft)) return operation;
+    if (operation.kind !== 'command' || operation.more || !isSpaceScarce(this.raft)) return operation;
     return { ...operation, growth: this.deps.machine.growthBy(operation.command) };
   }
 
@@ -345,6 +346,9 @@ export class Driver {
         return;
       case 'reply':
         this.#requests.answer(effect.request, effect.result);
+        return;
+      case 'lost':
+        this.#requests.onLost(effect.request, () => this.#feed({ type: 'expire', request: effect.request }));
         return;
       case 'trace':
         this.deps.onEvent(effect.event);

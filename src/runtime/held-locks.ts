@@ -6,7 +6,7 @@ import type { Clock } from './clock.ts';
 import { type Lease, LEASE_TTL_MS } from './lease.ts';
 import { OUT_OF_TOUCH, type Failure } from './results.ts';
 import { isWorthTrying, type CommandResult, type NodeSession } from './session.ts';
-import type { OrderedCalls } from './ordered-calls.ts';
+import type { OrderedCalls, WriteCall } from './ordered-calls.ts';
 import type { QueuedCall } from './call-queue.ts';
 
 /** How long one attempt to give a lock back may take. */
@@ -86,13 +86,14 @@ export class HeldLocks {
   request(name: string, wish: Wish, timeoutMs: number, notify: Request['notify']): Release {
     const { calls, clock } = this.deps;
     const request: Request = { name, wish, notify, id: null, stage: 'sent' };
-    const sending = calls.write({
-      command: encodeTransaction([{ op: 'LOCK', key: name, owner: 0, ...wish }]),
+    const write: WriteCall = {
+      bytes: encodeTransaction([{ op: 'LOCK', key: name, owner: 0, ...wish }]),
       needsOwner: true,
-      timeoutMs: wish.ifAvailable ? timeoutMs : Infinity,
-      send: (command, leftMs) => this.#send(request, command, Math.min(leftMs, LEASE_TTL_MS)),
+      deadline: wish.ifAvailable ? clock.now() + timeoutMs : Infinity,
+      send: () => this.#send(request, write.bytes, Math.min(write.deadline - clock.now(), LEASE_TTL_MS)),
       fail: (failure) => notify({ type: 'failed', failure }),
-    });
+    };
+    const sending = calls.write(write);
     return (done = () => undefined) => {
       const releasing: QueuedCall = { timeoutMs: Infinity, start: () => this.#release(request, done) };
       calls.queue.add(releasing);

@@ -1,13 +1,11 @@
 import type { MemberId, RequestId } from '../core/ids.ts';
-import { versionInForce } from '../core/raft/cluster-versions.ts';
 import type { ForwardRequest, OperationResult, RaftMessage, ReadIndexRequest } from '../core/raft/message.ts';
-import { rejected } from '../core/raft/requests.ts';
+import { isFirstCopy, rejected, whyUnreadable } from '../core/raft/requests.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Request } from './session.ts';
 
 /** How long this node tries. The observer repeats what has had no answer until then. */
 const RELAY_TIMEOUT_MS = 3000;
-const MAX_REMEMBERED = 1024;
 
 /**
  * Passes on what observers ask of this node, as if its own clients asked it, and brings back the answers
@@ -40,27 +38,14 @@ export class ObserverProxy {
     this.#attempts.set(name, Math.max(attempt, this.#attempts.get(name) ?? 0));
     // This node repeats a lost command by itself.
     if (isInFlight) return;
-    if (operation.kind !== 'command' && !this.#isNew(`${name} ${attempt}`)) {
+    if (operation.kind !== 'command' && !isFirstCopy(this.#once, `${name} ${attempt}`)) {
       this.#attempts.delete(name);
       return;
     }
-    const unreadable =
-      operation.kind === 'command'
-        ? this.raft.rules.whyUnreadable(operation.command, versionInForce(this.raft))
-        : null;
+    const unreadable = whyUnreadable(this.raft, operation);
     const respond = (result: OperationResult): void => this.#respond(from, request, result);
     if (unreadable === null) this.request(operation, RELAY_TIMEOUT_MS, respond);
-    else respond(rejected(unreadable));
-  }
-
-  #isNew(name: string): boolean {
-    if (this.#once.has(name)) return false;
-    this.#once.add(name);
-    for (const oldest of this.#once) {
-      if (this.#once.size <= MAX_REMEMBERED) break;
-      this.#once.delete(oldest);
-    }
-    return true;
+    else respond(rejected(unreadable, this.raft.versions.batchReaders.has(from)));
   }
 
   #respond(to: MemberId, request: RequestId, result: OperationResult): void {

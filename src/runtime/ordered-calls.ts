@@ -21,13 +21,15 @@ export interface OrderedCallsDeps {
 }
 
 export interface WriteCall {
-  readonly command: Uint8Array;
-  /** The command requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
+  /** The encoded transaction. */
+  bytes: Uint8Array;
+  /** The transaction requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
   readonly needsOwner: boolean;
-  readonly timeoutMs: number;
-  /** Gives the finished command to a session. */
-  send(command: Uint8Array, leftMs: number): void;
-  readonly fail: (failure: Failure) => void;
+  /** Infinity: the write waits until it starts or is cancelled. */
+  readonly deadline: number;
+  /** Gives the finished transaction to a session. */
+  send(): void;
+  fail(failure: Failure): void;
 }
 
 const RETRY_MS = 500;
@@ -44,7 +46,7 @@ export class OrderedCalls {
   /** The call for which the lease is being opened. */
   #opener: QueuedCall | null = null;
 
-  constructor(private readonly deps: OrderedCallsDeps) {
+  constructor(readonly deps: OrderedCallsDeps) {
     this.queue = new CallQueue(deps.clock, deps.raft.options.maxPendingRequests, NOT_HANDED_OVER);
   }
 
@@ -59,9 +61,9 @@ export class OrderedCalls {
 
   write(write: WriteCall): QueuedCall {
     const call: QueuedCall = {
-      timeoutMs: write.timeoutMs,
+      timeoutMs: write.deadline - this.deps.clock.now(),
       start: (leftMs) => this.#start(write, call, leftMs),
-      fail: write.fail,
+      fail: (failure) => write.fail(failure),
     };
     this.queue.add(call);
     return call;
@@ -69,17 +71,17 @@ export class OrderedCalls {
 
   #start(write: WriteCall, call: QueuedCall, leftMs: number): boolean {
     if (this.#isFounding) return false;
-    const { command, needsOwner } = write;
-    const tooNew = rejectTooNew(this.deps.raft, command);
+    const tooNew = rejectTooNew(this.deps.raft, write.bytes);
     if (tooNew !== null) {
       if (!this.#knowsClusterVersion()) return false;
       write.fail(tooNew);
-    } else if (needsOwner) {
+    } else if (write.needsOwner) {
       const owner = this.#owner(call, leftMs);
       if (owner === null) return false;
-      write.send(ownedBy(command, owner), leftMs);
+      write.bytes = ownedBy(write.bytes, owner);
+      write.send();
     } else {
-      write.send(command, leftMs);
+      write.send();
     }
     return true;
   }

@@ -1,7 +1,11 @@
 import type { RequestId } from '../core/ids.ts';
 import { IntegerMap } from '../core/integer-map.ts';
 
+/** The request seems lost, and stays open. `cancel` ends it before its deadline. */
+export type OnLost = (cancel: () => void) => void;
+
 interface Pending<R> {
+  readonly onLost: OnLost | undefined;
   readonly onResult: (result: R) => void;
   readonly deadline: number;
 }
@@ -25,10 +29,10 @@ export class PendingRequests<R> {
     return this.#pending.size;
   }
 
-  add(deadline: number, onResult: (result: R) => void): RequestId {
+  add(deadline: number, onResult: (result: R) => void, onLost?: OnLost): RequestId {
     const request = this.#next;
     this.#next += 1;
-    this.#pending.set(request, { onResult, deadline });
+    this.#pending.set(request, { onResult, onLost, deadline });
     if (deadline < this.#earliest) this.#earliest = deadline;
     return request;
   }
@@ -48,6 +52,10 @@ export class PendingRequests<R> {
     const pending = this.#pending.get(request);
     this.#pending.delete(request);
     pending?.onResult(result);
+  }
+
+  onLost(request: RequestId, cancel: () => void): void {
+    this.#pending.get(request)?.onLost?.(cancel);
   }
 
   respondToAll(result: R): void {

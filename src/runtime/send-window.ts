@@ -1,10 +1,10 @@
 import { MAX_REPLIES } from '../core/session/machine.ts';
-import type { QueuedCommand } from './command-queue.ts';
+import type { Batch } from './command-queue.ts';
 
 /** How many commands are sent right after a gap. Each success adds one, so the window doubles every round trip. */
 const SIZE_AFTER_GAP = 8;
-/** Limits on the copies of one command in flight. A large command is more likely to be slow than lost. */
-const MAX_COPIES = 8;
+/** Limits on the copies of one batch in flight. A large batch is more likely to be slow than lost. */
+export const MAX_COPIES = 8;
 const MAX_COPIED_BYTES = 16 * 1024;
 /** What is in flight when a disk gets full must fit into half of its smallest regular reserve (`node/space.ts`). */
 const MAX_SENT_BYTES = 2 * 1024 * 1024;
@@ -19,9 +19,9 @@ export class SendWindow {
   #size = Number.POSITIVE_INFINITY;
   #lastApplied = 0;
 
-  onApplied(sequence: number): void {
-    this.#lastApplied = Math.max(this.#lastApplied, sequence);
-    this.#size += 1;
+  onApplied({ lastSequence, commands }: Batch): void {
+    this.#lastApplied = Math.max(this.#lastApplied, lastSequence);
+    this.#size += commands.length;
   }
 
   onGap(lastApplied = 0): void {
@@ -35,17 +35,17 @@ export class SendWindow {
     this.#size = Number.POSITIVE_INFINITY;
   }
 
-  /** The command has taken effect, and a request in flight will bring its reply. */
-  awaitsReply({ sequence, inFlight }: QueuedCommand): boolean {
-    return inFlight > 0 && sequence <= this.#lastApplied;
+  /** A request in flight will bring the batch's reply: the batch has taken effect, or no gap was seen since it was sent. */
+  awaitsReply({ lastSequence, inFlight, round }: Batch): boolean {
+    return inFlight > 0 && (lastSequence <= this.#lastApplied || round === this.round);
   }
 
-  admits(command: QueuedCommand, lowestPending: number, sentBytes: number): boolean {
-    const { sequence, previous, attempts, inFlight, bytes } = command;
+  admits(batch: Batch, lowestPending: number, sentBytes: number): boolean {
+    const { lastSequence, previous, attempts, inFlight, bytes } = batch;
     if (attempts === 0 && sentBytes >= MAX_SENT_BYTES) return false;
-    if (inFlight >= MAX_COPIES || inFlight * bytes.length > MAX_COPIED_BYTES) return false;
+    if (inFlight >= MAX_COPIES || inFlight * bytes > MAX_COPIED_BYTES) return false;
     // The state machine would drop a reply that this node still needs.
-    if (sequence - lowestPending > MAX_REPLIES) return false;
-    return previous === null || previous.sequence < this.#lastApplied + this.#size;
+    if (lastSequence - lowestPending > MAX_REPLIES) return false;
+    return previous === null || previous.lastSequence < this.#lastApplied + this.#size;
   }
 }

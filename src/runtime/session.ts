@@ -3,12 +3,20 @@ import { hasJsonConditions, withStringConditions } from '../core/kv/json-fallbac
 import { JSON_VERSION, ORDER_VERSION } from '../core/cluster-version.ts';
 import { encodeInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
-import type { Operation, OperationResult } from '../core/raft/message.ts';
+import { MAX_BATCH_COMMANDS, splitReplies } from '../core/raft/batch.ts';
+import type { CommandOperation, Operation, OperationResult } from '../core/raft/message.ts';
 import { rejected } from '../core/raft/requests.ts';
 import type { Clock } from './clock.ts';
+import type { OnLost } from './pending-requests.ts';
 import type { Failure } from './results.ts';
-import { CommandQueue, type CommandResult, type OnResult, type QueuedCommand } from './command-queue.ts';
-import { SendWindow } from './send-window.ts';
+import {
+  CommandQueue,
+  type Batch,
+  type Command,
+  type CommandResult,
+  type OnResult,
+} from './command-queue.ts';
+import { MAX_COPIES, SendWindow } from './send-window.ts';
 
 export type { CommandResult, OnResult };
 
@@ -17,6 +25,7 @@ export type Request = (
   operation: Operation,
   timeoutMs: number,
   onResult: (result: OperationResult) => void,
+  onLost?: OnLost,
 ) => void;
 
 /**
@@ -28,6 +37,9 @@ export const SESSION_TTL_MS = 3_600_000;
 const MAX_IDLE_MS = SESSION_TTL_MS / 4;
 /** How long the node waits before it sends a command again that found the node or the leader overloaded. */
 const BACKOFF_MS = 50;
+/** With its envelopes, a batch fits into one frame. Later messages may overtake a larger one. */
+const MAX_BATCH_BYTES = 60 * 1024;
+const MAX_ENVELOPE_BYTES = 32;
 
 export interface SessionDeps {
   readonly clock: Clock;
@@ -36,6 +48,8 @@ export interface SessionDeps {
   readonly maxPending: number;
   /** The cluster's level at the last entry that this node has applied. No later leader has a lower one. */
   clusterVersion(): number;
+  /** Whether the current leader takes several commands as one request. */
+  takesBatches(): boolean;
   /** Reads this node's own copy of a key. */
   readonly storedValue: (key: string) => string | null;
 }
@@ -43,6 +57,8 @@ export interface SessionDeps {
 /**
  * Runs this node's commands in a session, which the first command opens. Each takes effect at most once, and in the
  * order of the calls (docs/decisions/0044). A command that ends as `unknown` takes effect in its place or never.
+ *
+ * Only this class sends such a command again. The core reports a lost request, and does not retry it.
  */
 export class NodeSession {
   /** It is replaced only after it has expired. Until then, a late copy of one of its commands can take effect. */
@@ -52,14 +68,19 @@ export class NodeSession {
   #usedAt = 0;
   #isOpening = false;
   #isSending = false;
+  #isSendPlanned = false;
   #isBackingOff = false;
   #isReading = false;
   readonly #queue = new CommandQueue();
+  /** Batches that may have nothing in flight. They get a timer if they cannot be sent. */
+  readonly #untimed: Batch[] = [];
   readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
 
   /** The highest log index with which a command was answered. */
   respondedIndex = 0;
+  /** How many commands were reported as lost, and sent again. */
+  resent = 0;
 
   constructor(private readonly deps: SessionDeps) {}
 
@@ -83,20 +104,31 @@ export class NodeSession {
    * order than the commands took effect.
    */
   command(bytes: Uint8Array, timeoutMs: number, onResult: OnResult): void {
-    const { size } = this.#queue;
-    if (size >= this.deps.maxPending) {
+    this.add({ bytes, deadline: this.deps.clock.now() + timeoutMs, onResult });
+  }
+
+  /** Like `command`. The commands of one task with one deadline form a batch. */
+  add(command: Command): void {
+    const { clock, maxPending } = this.deps;
+    const { size, last } = this.#queue;
+    if (size >= maxPending) {
       const reason = `This node already has ${size} operations in progress.`;
-      this.deps.clock.soon(() => onResult({ outcome: 'failed', code: 'overloaded', reason }));
+      clock.soon(() => command.onResult({ outcome: 'failed', code: 'overloaded', reason }));
       return;
     }
-    const now = this.deps.clock.now();
     if (size === 0) {
       this.#window.onIdle();
-      if (this.#id !== null && now - this.#usedAt > MAX_IDLE_MS) this.#probe ??= this.#queue.takeSequence();
+      if (this.#id !== null && clock.now() - this.#usedAt > MAX_IDLE_MS)
+        this.#probe ??= this.#queue.takeSequence();
     }
-    const command = this.#queue.add(bytes, now + timeoutMs, onResult);
-    this.#sendQueued();
-    this.#watchDeadline(command);
+    const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
+    if (mayBatch && last !== null && fits(command, last)) {
+      this.#queue.extend(last, command);
+      return;
+    }
+    this.#untimed.push(this.#queue.add(command));
+    if (mayBatch) this.#sendSoon();
+    else this.#sendQueued();
   }
 
   /** Opens the session in advance, so that the first command need not wait for it. */
@@ -104,8 +136,17 @@ export class NodeSession {
     if (this.#id === null && !this.#isOpening) this.#open(timeoutMs);
   }
 
+  #sendSoon(): void {
+    if (this.#isSendPlanned) return;
+    this.#isSendPlanned = true;
+    this.deps.clock.soon(() => {
+      this.#isSendPlanned = false;
+      this.#sendQueued();
+    });
+  }
+
   #sendQueued(): void {
-    // A driver that does not run answers within the call.
+    // A driver that does not run responds within the call.
     if (this.#isSending) return;
     this.#isSending = true;
     try {
@@ -114,87 +155,131 @@ export class NodeSession {
     } finally {
       this.#isSending = false;
     }
+    for (const batch of this.#untimed.splice(0)) this.#watchDeadline(batch);
   }
 
-  /** Takes the next step for the command at the cursor. False: there is none, or it has to wait. */
+  /** Takes the next step for the batch at the cursor. False: there is none, or it has to wait. */
   #advance(): boolean {
-    const { first, cursor: command } = this.#queue;
-    if (first === null || command === null) return false;
+    const { first, cursor: batch } = this.#queue;
+    if (first === null || batch === null) return false;
     if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
     const clusterVersion = this.deps.clusterVersion();
-    const leftMs = command.deadline - this.deps.clock.now();
-    if (leftMs <= 0) this.#timeOut(command);
+    const leftMs = batch.deadline - this.deps.clock.now();
+    if (leftMs <= 0) this.#timeOut(batch);
     else if (this.#id === null || this.#probe !== null) this.#open(leftMs);
-    else if (this.#window.awaitsReply(command)) this.#queue.cursor = command.next;
+    else if (this.#window.awaitsReply(batch)) this.#queue.cursor = batch.next;
     // An older state machine keeps no order, so it gets one command at a time.
-    else if (command !== first && clusterVersion < ORDER_VERSION) return false;
-    else if (clusterVersion < JSON_VERSION && hasJsonConditions(command.bytes))
-      this.#replaceJsonConditions(command, leftMs);
-    else if (!this.#window.admits(command, first.sequence, this.#queue.sentBytes)) return false;
-    else this.#send(command, envelopeOf(command, this.#id, first.sequence), leftMs);
+    else if (batch !== first && clusterVersion < ORDER_VERSION) return false;
+    else if (clusterVersion < JSON_VERSION && hasJsonConditions(batch.commands[0].bytes))
+      this.#replaceJsonConditions(batch, leftMs);
+    else if (!this.#window.admits(batch, first.sequence, this.#queue.sentBytes)) return false;
+    else this.#send(batch, operationOf(batch, this.#id, first.sequence), leftMs);
     return true;
   }
 
-  /** A linearizable read brings this node's copy up to date first. It may also show that the level has risen. */
-  #replaceJsonConditions(command: QueuedCommand, timeoutMs: number): void {
+  /**
+   * A linearizable read brings this node's copy up to date first. It may also show that the cluster version has risen.
+   * Below that version, a batch has one command.
+   */
+  #replaceJsonConditions(batch: Batch, timeoutMs: number): void {
+    const [command] = batch.commands;
     this.#isReading = true;
     this.deps.request({ kind: 'read' }, timeoutMs, (result) => {
       this.#isReading = false;
       if (result.outcome !== 'ok') {
-        if (!command.isEnded)
-          this.#end(command, isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
+        if (!batch.isEnded)
+          this.#end([batch], isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
       } else if (this.deps.clusterVersion() < JSON_VERSION) {
         command.bytes = withStringConditions(command.bytes, this.deps.storedValue);
+        batch.bytes = command.bytes.length;
       }
       this.#sendQueued();
     });
   }
 
-  #send(command: QueuedCommand, envelope: Uint8Array, timeoutMs: number): void {
+  #send(batch: Batch, operation: CommandOperation, timeoutMs: number): void {
     const { round } = this.#window;
-    this.#queue.onSent(command);
-    command.cancelTimer?.();
-    command.cancelTimer = null;
-    this.deps.request({ kind: 'command', command: envelope, repeatable: true }, timeoutMs, (result) => {
-      command.inFlight -= 1;
-      if (command.isEnded) return;
-      if (result.outcome === 'ok') this.#onReply(command, result, round);
-      else this.#onFailure(command, result);
+    this.#queue.onSent(batch);
+    batch.round = round;
+    batch.cancelTimer?.();
+    batch.cancelTimer = null;
+    let isLost = false;
+    const onResult = (result: OperationResult): void => {
+      if (!isLost) batch.inFlight -= 1;
+      if (batch.isEnded) return;
+      this.#untimed.push(batch);
+      if (result.outcome === 'ok') this.#onReplies(batch, result, round);
+      else if (!isLost) this.#onFailure(batch, result);
       this.#sendQueued();
-      this.#watchDeadline(command);
+    };
+    this.deps.request(operation, timeoutMs, onResult, (cancel) => {
+      isLost = true;
+      batch.inFlight -= 1;
+      if (batch.isEnded) cancel();
+      else this.#onLost(batch, cancel);
     });
   }
 
-  #onReply(command: QueuedCommand, result: OperationResult & { outcome: 'ok' }, round: number): void {
-    const reply = this.#replies.decode(result.value);
-    if (reply.kind === 'done') {
-      this.#usedAt = this.deps.clock.now();
-      this.respondedIndex = Math.max(this.respondedIndex, result.index);
-      this.#window.onApplied(command.sequence);
-      this.#end(command, resultOf(result, reply));
+  #onLost(batch: Batch, cancel: () => void): void {
+    if (batch.lost.push(cancel) > MAX_COPIES) batch.lost.shift()?.();
+    this.resent += batch.commands.length;
+    this.#untimed.push(batch);
+    this.#queue.rewindTo(batch);
+    this.#sendSoon();
+  }
+
+  #onReplies(batch: Batch, result: OperationResult & { outcome: 'ok' }, round: number): void {
+    const replies = splitReplies(result.value, batch.commands.length).map((each) =>
+      this.#replies.decode(each),
+    );
+    const reply = replies.find((each) => each.kind !== 'done');
+    if (reply === undefined) {
+      this.#onDone(batch, result, replies as Done[]);
     } else if (reply.kind === 'early') {
-      const isStranded = command.inFlight === 0 && !this.#queue.isToBeSent(command);
+      const isStranded = batch.inFlight === 0 && !this.#queue.isToBeSent(batch);
       if (round === this.#window.round || isStranded) this.#rewind(reply.lastApplied);
     } else if (reply.kind === 'expired') {
       // The next session would not recognise a command that this one has applied.
       const sent = this.#queue.all().filter(({ attempts }) => attempts > 0);
       this.#id = null;
-      this.#endAll(sent, rejection(reply, 'This node’s'));
+      this.#end(sent, rejection(reply, 'This node’s'));
     } else {
-      this.#end(command, rejection(reply, 'This node’s'));
+      this.#onRejected(batch, rejection(reply, 'This node’s'));
     }
   }
 
-  /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
-  #onFailure(command: QueuedCommand, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
-    if (command.attempts === 1) this.#end(command, failure);
-    // The earlier attempts of this session may be the load.
-    else if (failure.code === 'overloaded') this.#backOff();
-    else if (command.inFlight === 0)
-      this.#end(command, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
+  #onDone(
+    batch: Batch,
+    { index, term }: OperationResult & { outcome: 'ok' },
+    replies: readonly Done[],
+  ): void {
+    this.#usedAt = this.deps.clock.now();
+    this.respondedIndex = Math.max(this.respondedIndex, index);
+    this.#window.onApplied(batch);
+    this.#queue.remove(batch);
+    const firstIndex = index + 1 - replies.length;
+    replies.forEach((reply, at) =>
+      batch.commands[at]?.onResult(resultOf({ index: firstIndex + at, term }, reply)),
+    );
   }
 
-  /** Sends the pending commands again, from the oldest on. */
+  /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
+  #onFailure(batch: Batch, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
+    if (batch.attempts === 1) this.#onRejected(batch, failure);
+    // The earlier attempts of this session may be the load.
+    else if (failure.code === 'overloaded') this.#backOff();
+    else if (batch.inFlight === 0)
+      this.#onRejected(batch, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
+  }
+
+  /** One command may be the reason why a batch was rejected. The others must not fail with it, so each is sent alone. */
+  #onRejected(batch: Batch, failure: OperationResult): void {
+    const isAboutContent = failure.outcome !== 'ok' && ['too-large', 'unreadable'].includes(failure.code);
+    if (batch.commands.length === 1 || !isAboutContent) this.#end([batch], failure);
+    else this.#untimed.push(...this.#queue.split(batch, failure.outcome === 'failed' ? 0 : 1));
+  }
+
+  /** Sends the pending batches again, from the oldest on. */
   #rewind(lastApplied?: number): void {
     this.#window.onGap(lastApplied);
     this.#queue.cursor = this.#queue.first;
@@ -210,29 +295,24 @@ export class NodeSession {
     });
   }
 
-  /** Only a command that waits here needs a timer. The driver ends the others. */
-  #watchDeadline(command: QueuedCommand): void {
-    if (command.isEnded || command.inFlight > 0) return;
+  /** Only a batch that waits here needs a timer. The driver ends the others. */
+  #watchDeadline(batch: Batch): void {
+    if (batch.isEnded || batch.inFlight > 0) return;
     const { clock } = this.deps;
-    command.cancelTimer ??= clock.after(Math.max(0, command.deadline - clock.now()), () => {
-      this.#timeOut(command);
+    batch.cancelTimer ??= clock.after(Math.max(0, batch.deadline - clock.now()), () => {
+      this.#timeOut(batch);
       this.#sendQueued();
     });
   }
 
-  #timeOut(command: QueuedCommand): void {
-    this.#end(command, command.attempts === 0 ? NOT_HANDED_OVER : TIMED_OUT);
+  #timeOut(batch: Batch): void {
+    this.#end([batch], batch.attempts === 0 ? NOT_HANDED_OVER : TIMED_OUT);
   }
 
-  #end(command: QueuedCommand, result: CommandResult): void {
-    this.#queue.remove(command);
-    command.onResult(result);
-  }
-
-  /** Removes all commands before the first callback runs, because a callback may start the next command. */
-  #endAll(commands: readonly QueuedCommand[], result: CommandResult): void {
-    for (const command of commands) this.#queue.remove(command);
-    for (const { onResult } of commands) onResult(result);
+  /** Removes all batches before the first callback runs, because a callback may start the next command. */
+  #end(batches: readonly Batch[], result: CommandResult): void {
+    for (const batch of batches) this.#queue.remove(batch);
+    for (const { commands } of batches) for (const command of commands) command.onResult(result);
   }
 
   /** Opens a session, or probes the idle one. Opening two sessions does no harm: the unused one expires. */
@@ -248,7 +328,7 @@ export class NodeSession {
       this.#isOpening = false;
       if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
       // Whatever happened to the session, the commands themselves were never handed to a leader.
-      else if (!isWorthTrying(result)) this.#endAll(this.#queue.all(), { ...result, outcome: 'failed' });
+      else if (!isWorthTrying(result)) this.#end(this.#queue.all(), { ...result, outcome: 'failed' });
       this.#sendQueued();
     });
   }
@@ -258,21 +338,29 @@ export class NodeSession {
     this.#usedAt = this.deps.clock.now();
     if (reply.kind === 'opened') this.#id = reply.session;
     else if (reply.kind === 'expired') this.#id = null;
-    else if (reply.kind !== 'done') this.#endAll(this.#queue.all(), NOT_HANDED_OVER);
+    else if (reply.kind !== 'done') this.#end(this.#queue.all(), NOT_HANDED_OVER);
   }
 }
 
+function fits({ bytes, deadline }: Command, batch: Batch): boolean {
+  const count = batch.commands.length + 1;
+  if (batch.attempts > 0 || deadline !== batch.deadline || count > MAX_BATCH_COMMANDS) return false;
+  return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= MAX_BATCH_BYTES;
+}
+
 /** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */
-function envelopeOf(
-  { sequence, previous, bytes: command }: QueuedCommand,
-  session: number,
-  lowestPending: number,
-): Uint8Array {
-  return encodeEnvelope(
-    previous === null
-      ? { kind: 'session', session, sequence, lowestPending, command }
-      : { kind: 'ordered', session, sequence, lowestPending, after: previous.sequence, command },
-  );
+function operationOf(batch: Batch, session: number, lowestPending: number): CommandOperation {
+  const envelopeOf = ({ bytes: command }: Command, sequence: number, after?: number): Uint8Array =>
+    encodeEnvelope(
+      after === undefined
+        ? { kind: 'session', session, sequence, lowestPending, command }
+        : { kind: 'ordered', session, sequence, lowestPending, after, command },
+    );
+  const { commands, sequence, previous } = batch;
+  const command = envelopeOf(commands[0], sequence, previous?.lastSequence);
+  if (commands.length === 1) return { kind: 'command', command, repeatable: true };
+  const more = commands.slice(1).map((each, at) => envelopeOf(each, sequence + at + 1, sequence + at));
+  return { kind: 'command', command, repeatable: true, more };
 }
 
 const TIMED_OUT = {
@@ -295,12 +383,12 @@ export const NOT_HANDED_OVER = {
   reason: 'No leader answered in time, so nothing was done.',
 } as const;
 
-export function resultOf(
-  result: OperationResult & { outcome: 'ok' },
-  reply: Reply & { kind: 'done' },
-): CommandResult {
-  const { value, index } = reply;
-  return index === undefined ? { ...result, value } : { ...result, value, revision: index };
+type Done = Extract<Reply, { kind: 'done' }>;
+
+/** The result of a command whose entry has this index and term. */
+export function resultOf({ index, term }: { index: number; term: number }, reply: Done): CommandResult {
+  const result = { outcome: 'ok', index, term, value: reply.value } as const;
+  return reply.index === undefined ? result : { ...result, revision: reply.index };
 }
 
 /** The result of a command that was not applied in its session. `whose` names the owner of the session. */

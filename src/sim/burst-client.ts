@@ -84,17 +84,23 @@ export class BurstClient {
   #burst(node: SimNode): void {
     const { random } = this.parts;
     const spreadMs = nextInteger(random, 0, 1) * MAX_SPREAD_MS;
-    for (let left = nextInteger(random, 2, MAX_WRITES); left > 0; left -= 1)
-      node.process.after(nextInteger(random, 0, spreadMs), () => this.#write(node));
+    for (let left = nextInteger(random, 2, MAX_WRITES); left > 0;) {
+      // The writes of one task with one timeout form a batch.
+      const count = nextInteger(random, 0, 1) === 0 ? 1 : nextInteger(random, 1, left);
+      const timeoutMs = nextInteger(random, 1, nextInteger(random, 0, 2) === 0 ? 50 : 4000);
+      left -= count;
+      node.process.after(nextInteger(random, 0, spreadMs), () => {
+        for (let written = 0; written < count; written += 1) this.#write(node, timeoutMs);
+      });
+    }
   }
 
-  #write({ process, session }: SimNode): void {
+  #write({ process, session }: SimNode, timeoutMs: number): void {
     const { random } = this.parts;
     const write: Write = { process, outcome: null, isApplied: false };
     const number = this.#writes.push(write) - 1;
     // A full state rejects only the writes that make the value longer.
     const val = String(number).padEnd(nextInteger(random, 1, 12));
-    const timeoutMs = nextInteger(random, 1, nextInteger(random, 0, 2) === 0 ? 50 : 4000);
     this.operations += 1;
     session.command(encodeTransaction([{ op: 'SET', key: KEY, val }]), timeoutMs, ({ outcome }) => {
       write.outcome = outcome;

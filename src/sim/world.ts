@@ -5,7 +5,7 @@ import type { RegisterOptions } from '../core/abd/interface.ts';
 import type { RegisterTransferResponse } from '../core/abd/message.ts';
 import { compareTags, type Tag } from '../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../core/message.ts';
-import { NewerVersionError } from '../core/cluster-version.ts';
+import { NewerVersionError, ORDER_VERSION } from '../core/cluster-version.ts';
 import { findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import type { Configuration, Member } from '../core/raft/log-entry.ts';
@@ -273,7 +273,10 @@ export class World {
   /** The other node's page says what its node reads. Messages between the nodes may come earlier. */
   #greetSoon(node: SimNode, other: SimNode): void {
     this.scheduler.at(this.scheduler.now + nextInteger(this.#releases, 0, GREETING_MS), () => {
-      if (node.isUp) node.process.run(() => node.driver.setMemberVersion(other.id, other.level, true));
+      if (node.isUp)
+        node.process.run(() =>
+          node.driver.setMemberVersion(other.id, other.level, true, other.level >= ORDER_VERSION),
+        );
     });
   }
 

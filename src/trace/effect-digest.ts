@@ -21,6 +21,7 @@ export const EFFECT_CODES: Readonly<Record<AnyEffect['type'], number>> = {
   stagePart: 8,
   loadState: 9,
   sendPart: 10,
+  lost: 11,
 };
 
 /**

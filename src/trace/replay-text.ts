@@ -87,6 +87,8 @@ function describeEffect(effect: Effect | RegisterEffect, nameOf: NameOf): string
       return `restore the snapshot of entry ${effect.snapshot.metadata.index}`;
     case 'reply':
       return `answer request ${effect.request}: ${effect.result.outcome}`;
+    case 'lost':
+      return `report request ${effect.request} as lost`;
     case 'ready':
       return `say that this replica is ready for epoch ${effect.epoch}`;
     case 'trace':

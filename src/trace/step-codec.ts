@@ -1,6 +1,6 @@
 import type { RegisterInput } from '../core/abd/interface.ts';
 import type { Reader, Writer } from '../core/bytes.ts';
-import { readNextMessage, writeMessage } from '../core/message-codec.ts';
+import { OPERATION, readNextMessage, writeMessage } from '../core/message-codec.ts';
 import type { CommandResponse, Input } from '../core/raft/interface.ts';
 import { fromJson, toJson } from './plain.ts';
 
@@ -16,6 +16,7 @@ const TAGS = {
   persisted: 5,
   tick: 6,
   snapshot: 7,
+  sessionCommand: 8,
 } as const;
 
 /** No limit is needed, because this process wrote the data itself. */
@@ -38,10 +39,9 @@ export function writeInput(writer: Writer, input: AnyInput): void {
       return;
     case 'request':
       if (input.operation.kind === 'command' && input.operation.growth === undefined) {
-        writer.byte(TAGS.command);
+        writer.byte('reportsLoss' in input ? TAGS.sessionCommand : TAGS.command);
         writer.integer(input.request);
-        writer.bool(input.operation.repeatable);
-        writer.bytes(input.operation.command);
+        OPERATION.write(writer, input.operation);
         return;
       }
       if (input.operation.kind === 'read' && !('key' in input.operation)) {
@@ -77,12 +77,15 @@ export function readInput(reader: Reader): AnyInput {
       return { type: 'persisted', sequence: reader.integer() };
     case TAGS.message:
       return { type: 'message', message: readNextMessage(reader) } as AnyInput;
-    case TAGS.command: {
-      const request = reader.integer();
-      const repeatable = reader.bool();
-      const command = reader.bytes(ANY_LENGTH);
-      return { type: 'request', request, operation: { kind: 'command', command, repeatable } };
-    }
+    case TAGS.command:
+      return { type: 'request', request: reader.integer(), operation: OPERATION.read(reader) };
+    case TAGS.sessionCommand:
+      return {
+        type: 'request',
+        request: reader.integer(),
+        operation: OPERATION.read(reader),
+        reportsLoss: true,
+      };
     case TAGS.read:
       return { type: 'request', request: reader.integer(), operation: { kind: 'read' } };
     case TAGS.applied: {

@@ -91,6 +91,8 @@ interface Node {
   /** The stored snapshot, and older ones that members are getting. */
   readable: Map<number, Snapshot>;
   replies: Map<RequestId, OperationResult>;
+  /** The requests that the core has reported as lost. */
+  lost: RequestId[];
   effects: Effect[];
 }
 
@@ -131,6 +133,7 @@ export class CoreCluster {
       staged: new Map(),
       readable: new Map(),
       replies: new Map(),
+      lost: [],
       effects: [],
     };
     this.nodes.set(name, node);
@@ -188,6 +191,9 @@ export class CoreCluster {
         this.input(name, { type: 'applied', index: last.index, answers });
         return;
       }
+      case 'lost':
+        node.lost.push(effect.request);
+        return;
       case 'reply':
         node.replies.set(effect.request, effect.result);
         return;

@@ -136,7 +136,12 @@ export class NodeCluster implements ClusterPort {
       case 'raft.transact':
         return new Promise((done) => {
           const command = encodeTransaction(first as Instruction[]);
-          node.operations.transact(done, { method: 'transact', command, session: null }, timeoutMs);
+          node.operations.transact(
+            (_, result) => done(result),
+            0,
+            { method: 'transact', command, session: null },
+            timeoutMs,
+          );
         });
       case 'raft.get': {
         const { consistency } = second as { consistency: 'local' | 'linearizable' };

@@ -36,7 +36,12 @@ const ControlSchema = v.variant('type', [
     memberId: Id,
     reads: v.exactOptional(v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64))),
     node: v.exactOptional(
-      v.object({ level: Version, frames: Version, observers: v.exactOptional(v.boolean()) }),
+      v.object({
+        level: Version,
+        frames: Version,
+        observers: v.exactOptional(v.boolean()),
+        batches: v.exactOptional(v.boolean()),
+      }),
     ),
   }),
   /** A signal that a third tab relays while the server is unreachable. `payload` is sealed. */
@@ -93,6 +98,7 @@ export const OWN_CAPABILITIES: Capabilities = {
   level: CLUSTER_VERSION,
   frames: FRAME_VERSIONS.newest,
   observers: true,
+  batches: true,
 };
 
 const SignalSchema = v.variant('type', [

@@ -7,6 +7,7 @@ import {
 } from '../cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { allMembers } from './configuration.ts';
+import type { Input } from './interface.ts';
 import { MAX_MEMBERS, type Entry, type HeldSnapshot, type Snapshot } from './log-entry.ts';
 import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
@@ -77,12 +78,9 @@ export function isOutdated(raft: Raft, id: MemberId): boolean {
 }
 
 /** A server has said what it reads. If that changes whether it can follow, the leader starts anew with it. */
-export function handleMemberVersion(
-  raft: Raft,
-  member: MemberId,
-  clusterVersion: number,
-  observers = false,
-): void {
+export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'level' }>): void {
+  const { member, level: clusterVersion, observers, batches } = input;
+  const { batchReaders } = raft.versions;
   const { leadership, log, ticks } = raft;
   const { suppliers } = raft.observers;
   const memberLevels = raft.versions.ofMembers;
@@ -91,10 +89,13 @@ export function handleMemberVersion(
   memberLevels.set(member, clusterVersion);
   if (observers) suppliers.add(member);
   else suppliers.delete(member);
+  if (batches) batchReaders.add(member);
+  else batchReaders.delete(member);
   for (const oldest of memberLevels.keys()) {
     if (memberLevels.size <= MAX_KNOWN) break;
     memberLevels.delete(oldest);
     suppliers.delete(oldest);
+    batchReaders.delete(oldest);
   }
   if (isOutdated(raft, member) !== wasOutdated && leadership?.progress.has(member) === true)
     leadership.progress.set(member, createProgress(log.lastIndex, ticks));

@@ -46,8 +46,16 @@ export type Input =
   | { readonly type: 'stateLoaded'; readonly metadata: SnapshotMetadata; readonly level: number }
   /** Take a snapshot now, whatever the thresholds are. */
   | { readonly type: 'compact' }
-  /** A client of this node requests an operation. `request` must be new. */
-  | { readonly type: 'request'; readonly request: RequestId; readonly operation: Operation }
+  /**
+   * A client of this node requests an operation. `request` must be new. `reportsLoss`: the client retries its command itself,
+   * so it gets a `lost` effect where the core would retry. Such a client also limits its requests itself.
+   */
+  | {
+      readonly type: 'request';
+      readonly request: RequestId;
+      readonly operation: Operation;
+      readonly reportsLoss?: true;
+    }
   /** The client's deadline has passed. The core answers with what is certain now. */
   | { readonly type: 'expire'; readonly request: RequestId }
   /** Start an election, even if there is a leader. */
@@ -73,6 +81,8 @@ export type Input =
       readonly member: MemberId;
       readonly level: number;
       readonly observers?: boolean;
+      /** It reads forwarded batches. */
+      readonly batches?: true;
     };
 
 export interface CommandResponse {
@@ -146,6 +156,8 @@ export type Effect =
   | { readonly type: 'restore'; readonly snapshot: HeldSnapshot }
   /** Answer the client. For a read, take the value from the state machine as it is now. */
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: OperationResult }
+  /** Tell the client that it is time to retry. The request stays open, because a late reply may still come. */
+  | { readonly type: 'lost'; readonly request: RequestId }
   /** Tell observers. Nothing depends on it. */
   | { readonly type: 'trace'; readonly event: RaftEvent };
 

@@ -8,19 +8,21 @@ export interface ConfigurationChange {
 }
 export const CHANGE_KINDS = ['add-learner', 'promote', 'demote', 'remove'] as const;
 
-/** What a client asks the leader to do. `command` is opaque to Raft: only the state machine reads it. */
+/** A command is opaque to Raft: only the state machine reads it. */
+export interface CommandOperation {
+  readonly kind: 'command';
+  readonly command: Uint8Array;
+  /** The state machine recognises a copy, so the command may be retried (sessions, dissertation §6.3). */
+  readonly repeatable: boolean;
+  /** The further commands of a batch (`batch.ts`). A batch is always repeatable. */
+  readonly more?: readonly Uint8Array[];
+  /** By how much the command grows the state, as this server's driver measured it. It is not sent. Absent: by its length at most. */
+  readonly growth?: number;
+}
+
+/** What a client asks the leader to do. */
 export type LeaderOperation =
-  /**
-   * `repeatable`: the state machine recognises a copy of the command, so the command may be retried while its fate is
-   * uncertain (sessions, dissertation §6.3). `growth`: by how much it makes the state larger, as this server's driver has
-   * measured it. It does not travel. Absent: by its length at most.
-   */
-  | {
-      readonly kind: 'command';
-      readonly command: Uint8Array;
-      readonly repeatable: boolean;
-      readonly growth?: number;
-    }
+  | CommandOperation
   /** Makes all changes at once, through a joint configuration if necessary (dissertation §4.3). */
   | { readonly kind: 'change'; readonly changes: readonly ConfigurationChange[] }
   /** Leadership transfer (dissertation §3.10). */
@@ -39,6 +41,7 @@ export const FAILURE_CODES = [
   'overloaded',
   'timed-out',
   'not-running',
+  'unreadable',
 ] as const;
 export type FailureCode = (typeof FAILURE_CODES)[number];
 
@@ -196,7 +199,7 @@ export interface ForwardResponse extends Envelope {
   readonly result: OperationResult;
 }
 
-/** Where the leader has appended a forwarded command. */
+/** Where the leader has appended a forwarded command, or the last one of a batch. */
 export interface Placement {
   readonly request: RequestId;
   readonly attempt: number;

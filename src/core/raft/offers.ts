@@ -47,8 +47,11 @@ export function handleCommitOffer(raft: Raft, { from, term, storedIndex, placeme
   const earlier = raft.offer?.term === term ? raft.offer.storedIndex : 0;
   raft.offer = { term, storedIndex: Math.max(earlier, storedIndex) };
   for (const { request, attempt, index } of placements) {
-    const isWaiting = raft.requests.get(request)?.operation.kind === 'command';
-    if (isWaiting && index > raft.delivered.index) waitFor(raft, index, { node: raft.id, request, attempt });
+    const operation = raft.requests.get(request)?.operation;
+    if (operation?.kind !== 'command') continue;
+    const count = 1 + (operation.more?.length ?? 0);
+    if (index - count >= raft.delivered.index)
+      waitFor(raft, index, { node: raft.id, request, attempt }, count);
   }
 }
 

@@ -101,7 +101,7 @@ function handleInput(raft: Raft, input: Input): void {
       raft.snapshots.isWanted = true;
       return;
     case 'request':
-      requests.handleRequest(raft, input.request, input.operation);
+      requests.handleRequest(raft, input);
       return;
     case 'expire':
       requests.handleExpiry(raft, input.request);
@@ -119,7 +119,7 @@ function handleInput(raft: Raft, input: Input): void {
       membership.handleLinks(raft, input.linked);
       return;
     case 'level':
-      handleMemberVersion(raft, input.member, input.level, input.observers);
+      handleMemberVersion(raft, input);
       return;
     default:
       unreachable(input);
@@ -334,7 +334,7 @@ function emitCommitted(raft: Raft): void {
     raft.delivered.bytes += entryBytes(entry);
     if (payload.kind === 'command') raft.delivered.timeMs = payload.timeMs;
     if (payload.kind === 'configuration') membership.onConfigurationCommitted(raft, index);
-    if (!raft.waiters.has(index)) continue;
+    if (!requests.isWanted(raft, index)) continue;
     if (payload.kind === 'command') wanted.push(index);
     else requests.settleWaiters(raft, index, term, NO_VALUE);
   }

@@ -1,6 +1,8 @@
 import { unreachable } from '../assert.ts';
 import type { MemberId, RequestId } from '../ids.ts';
+import { commandsOf, joinReplies } from './batch.ts';
 import { findMember } from './configuration.ts';
+import type { Input } from './interface.ts';
 import { versionInForce } from './cluster-versions.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import { changeConfiguration, handleJoinRejection } from './membership.ts';
@@ -11,15 +13,15 @@ import type {
   ForwardRequest,
   ForwardResponse,
   LeaderOperation,
-  Operation,
   OperationResult,
 } from './message.ts';
 import { planOffer } from './offers.ts';
 import { appendAsLeader, noteUse } from './replication.ts';
 import { transitTicks } from './retry.ts';
-import { whyNoSpace } from './size-limit.ts';
+import { isSpaceScarce, whyNoSpace } from './size-limit.ts';
 import {
   ACCEPTED,
+  addWaiter,
   respond,
   configurationInForce,
   isFull,
@@ -33,6 +35,7 @@ import {
   type Origin,
   type PendingRequest,
   type Raft,
+  type Waiter,
 } from './state.ts';
 import { beginTransfer } from './transfer.ts';
 import { isCaughtUp, isSpareLearner, withSuccessor } from './server-placement.ts';
@@ -45,20 +48,41 @@ function failed(code: FailureCode, reason: string): OperationResult {
   return { outcome: 'failed', code, reason };
 }
 
-/** The answer to a command that makes no sense. A copy of it may have been in the log of an earlier leader. */
-export function rejected(why: string): OperationResult {
-  return { outcome: 'unknown', code: 'session-expired', reason: `The command was refused: ${why}.` };
+/**
+ * The result of a command that cannot be decoded. A copy of it may have been in the log of an earlier leader. `isKnown`:
+ * the receiver knows the code `unreadable`, which came with batches.
+ */
+export function rejected(why: string, isKnown = true): OperationResult {
+  const code = isKnown ? 'unreadable' : 'session-expired';
+  return { outcome: 'unknown', code, reason: `The command was refused: ${why}.` };
 }
 
 // ── The node that a client talks to ─────────────────────────────────────────────────────────────
 
-export function handleRequest(raft: Raft, request: RequestId, operation: Operation): void {
+/** Whether a batch is likely to be accepted now. Near the size limit, each command is measured by itself. */
+export function takesBatches(raft: Raft): boolean {
+  return raft.leader !== null && readsBatches(raft, raft.leader) && !isSpaceScarce(raft);
+}
+
+/** An observer sends its commands to its parent, one in each message. */
+function readsBatches(raft: Raft, leader: MemberId): boolean {
+  return leader === raft.id || (raft.observers.parent === null && raft.versions.batchReaders.has(leader));
+}
+
+export function handleRequest(raft: Raft, input: Extract<Input, { type: 'request' }>): void {
+  const { request, operation, reportsLoss } = input;
   const inFlight = raft.requests.size;
   const stage = { kind: 'queued' as const, notBeforeTick: raft.ticks };
-  raft.requests.set(request, { operation, stage, attempts: 0, isUncertain: false });
+  raft.requests.set(request, {
+    operation,
+    stage,
+    attempts: 0,
+    isUncertain: false,
+    ...(reportsLoss && { reportsLoss }),
+  });
   if (raft.membership.isRemoved) {
     respond(raft, own(raft, request), failed('not-a-member', 'This node was removed from the cluster.'));
-  } else if (inFlight >= raft.options.maxPendingRequests) {
+  } else if (inFlight >= raft.options.maxPendingRequests && !reportsLoss) {
     const reason = `This node already has ${inFlight} operations in progress.`;
     respond(raft, own(raft, request), failed('overloaded', reason));
   } else if (operation.kind === 'command' && operation.command.length > MAX_COMMAND_BYTES) {
@@ -104,13 +128,23 @@ export function routeRequests(raft: Raft): void {
     const pending = raft.requests.get(request);
     if (pending?.stage.kind !== 'queued') continue;
     if (pending.stage.notBeforeTick > raft.ticks) raft.queued.push(request);
+    else if (pending.attempts > 0 && pending.reportsLoss) reportLoss(raft, request, pending);
     else handToLeader(raft, raft.leader, request, pending);
   }
+}
+
+function reportLoss(raft: Raft, request: RequestId, pending: PendingRequest): void {
+  pending.stage = { kind: 'lost' };
+  raft.effects.push({ type: 'lost', request });
 }
 
 function handToLeader(raft: Raft, leader: Origin['node'], request: RequestId, pending: PendingRequest): void {
   const { operation } = pending;
   if (operation.kind === 'read') return;
+  if (operation.kind === 'command' && operation.more && !readsBatches(raft, leader)) {
+    respond(raft, own(raft, request), failed('too-large', 'The leader takes one command at a time.'));
+    return;
+  }
   pending.attempts += 1;
   const { attempts: attempt } = pending;
   if (raft.leadership !== null) {
@@ -140,7 +174,7 @@ export function repeatLostRequests(raft: Raft): void {
   const overdue = raft.requests.where((each) => isLost(raft, leader, each));
   let bytes = 0;
   for (const [, { operation }] of overdue)
-    if (operation.kind === 'command') bytes += operation.command.length;
+    if (operation.kind === 'command') for (const { length } of commandsOf(operation)) bytes += length;
   for (const [request, pending] of overdue) {
     if (pending.stage.kind === 'forwarded') pending.stage.graceTicks ??= transitTicks(raft, bytes);
     if (!isLost(raft, leader, pending)) continue;
@@ -211,14 +245,17 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
     noteUse(raft, raft.leadership, message.from);
     const unreadable = whyUnreadable(raft, message.operation);
     if (unreadable === null) accept(raft, raft.leadership, origin, message.operation);
-    else respond(raft, origin, rejected(unreadable));
+    else respond(raft, origin, rejected(unreadable, raft.versions.batchReaders.has(message.from)));
   }
 }
 
-function whyUnreadable(raft: Raft, operation: LeaderOperation): string | null {
-  return operation.kind === 'command'
-    ? raft.rules.whyUnreadable(operation.command, versionInForce(raft))
-    : null;
+export function whyUnreadable(raft: Raft, operation: LeaderOperation): string | null {
+  if (operation.kind !== 'command') return null;
+  for (const command of commandsOf(operation)) {
+    const problem = raft.rules.whyUnreadable(command, versionInForce(raft));
+    if (problem !== null) return problem;
+  }
+  return null;
 }
 
 const MAX_FORWARDED = 1024;
@@ -229,14 +266,18 @@ const MAX_FORWARDED = 1024;
  * state machine recognises a copy, and the node that forwarded a command never reports it as `failed`.
  */
 function isCopy({ forwarded }: Raft, { node, request, attempt }: Origin): boolean {
-  const name = `${node} ${request} ${attempt}`;
-  if (forwarded.has(name)) return true;
-  forwarded.add(name);
-  for (const oldest of forwarded) {
-    if (forwarded.size <= MAX_FORWARDED) break;
-    forwarded.delete(oldest);
+  return !isFirstCopy(forwarded, `${node} ${request} ${attempt}`);
+}
+
+/** Adds `name` to a bounded set. False: it was there already. */
+export function isFirstCopy(seen: Set<string>, name: string): boolean {
+  if (seen.has(name)) return false;
+  seen.add(name);
+  for (const oldest of seen) {
+    if (seen.size <= MAX_FORWARDED) break;
+    seen.delete(oldest);
   }
-  return false;
+  return true;
 }
 
 function accept(raft: Raft, leadership: Leadership, origin: Origin, operation: LeaderOperation): void {
@@ -247,15 +288,16 @@ function accept(raft: Raft, leadership: Leadership, origin: Origin, operation: L
   }
   switch (operation.kind) {
     case 'command': {
-      const { kind, command } = operation;
       const problem = whyNoSpace(raft, operation, origin.node !== raft.id);
       if (problem !== null) {
         respond(raft, origin, failed('too-large', problem));
         return;
       }
-      const index = appendAsLeader(raft, { kind, command, timeMs: raft.logTimeMs });
-      waitFor(raft, index, origin);
-      if (origin.node !== raft.id) planOffer(raft, leadership, origin, index);
+      const commands = commandsOf(operation);
+      for (const command of commands)
+        appendAsLeader(raft, { kind: 'command', command, timeMs: raft.logTimeMs });
+      waitFor(raft, raft.log.lastIndex, origin, commands.length);
+      if (origin.node !== raft.id) planOffer(raft, leadership, origin, raft.log.lastIndex);
       return;
     }
     case 'change':
@@ -296,6 +338,15 @@ function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: 
   else beginTransfer(raft, origin, to);
 }
 
+/** Whether a client waits for the entry that is being delivered. */
+export function isWanted(raft: Raft, index: number): boolean {
+  const waiters = raft.waiters.get(index);
+  if (waiters === undefined) return index <= raft.delivered.wantedIndex;
+  for (const { batch } of waiters)
+    raft.delivered.wantedIndex = Math.max(raft.delivered.wantedIndex, batch?.lastIndex ?? 0);
+  return true;
+}
+
 /**
  * Settles all operations that were ever appended at `index`, now that the committed entry there is known. The
  * operation of the same term happened. Any other can never be committed (State Machine Safety). Removal from this log
@@ -306,17 +357,33 @@ export function settleWaiters(raft: Raft, index: number, term: number, value: Ui
   if (waiters === undefined) return;
   raft.waiters.delete(index);
   for (const waiter of waiters) {
-    if (waiter.term === term) respond(raft, waiter.origin, { outcome: 'ok', index, term, value });
-    else replaced(raft, waiter.origin);
+    const { origin, batch } = waiter;
+    if (waiter.term !== term) {
+      replaced(raft, waiter);
+    } else if (batch === undefined) {
+      respond(raft, origin, { outcome: 'ok', index, term, value });
+    } else {
+      batch.replies.push(value);
+      if (index < batch.lastIndex) waitForNext(raft, index + 1, waiter);
+      else respond(raft, origin, { outcome: 'ok', index, term, value: joinReplies(batch.replies) });
+    }
   }
 }
 
-function replaced(raft: Raft, origin: Origin): void {
+/** A new leader may keep only the start of a batch. Its first entry has no reply, and may be delivered already. */
+function waitForNext(raft: Raft, index: number, waiter: Waiter): void {
+  if (index <= raft.delivered.index && raft.log.termAt(index) !== waiter.term) replaced(raft, waiter);
+  else addWaiter(raft, index, waiter);
+}
+
+function replaced(raft: Raft, { origin, batch }: Waiter): void {
   const result = failed('lost-leadership', 'Another leader committed a different entry in its place.');
   const pending = origin.node === raft.id ? raft.requests.get(origin.request) : undefined;
-  if (pending === undefined || origin.node !== raft.id) {
+  if (pending === undefined) {
     respond(raft, origin, result);
-  } else if (pending.attempts === origin.attempt) {
+  } else if (pending.attempts === origin.attempt && pending.stage.kind !== 'lost') {
+    // The start of a batch may have happened.
+    pending.isUncertain ||= batch !== undefined;
     if (isRepeatedLater(pending, result)) queueAgain(raft, origin.request, pending, raft.ticks);
     else respond(raft, origin, result);
   }

@@ -1,12 +1,11 @@
-import type { LeaderOperation } from './message.ts';
+import { commandsOf } from './batch.ts';
+import type { CommandOperation } from './message.ts';
 import type { Raft } from './state.ts';
 
 /**
  * Refuses commands that would make the state too large to be kept, before they are in a log. A command in the log must
  * be applied by all servers alike, so the state machine itself never refuses one for its size.
  */
-
-type Command = Extract<LeaderOperation, { kind: 'command' }>;
 
 /** How large the state can become by what is in the log. A command adds no more than its own length, or little more. */
 function expectedBytes({ stateBytes, appliedIndex, log }: Raft): number {
@@ -25,11 +24,11 @@ export function isSpaceScarce(raft: Raft): boolean {
  * again, and leaves more room to commands of other nodes (`isForwarded`): it cannot tell for certain that no copy of
  * such a command is on its way, so its refusal ends as `unknown`.
  */
-export function whyNoSpace(
-  raft: Raft,
-  { command, growth = raft.rules.uncompressedLength(command) }: Command,
-  isForwarded: boolean,
-): string | null {
+export function whyNoSpace(raft: Raft, operation: CommandOperation, isForwarded: boolean): string | null {
+  const { command } = operation;
+  const growth =
+    operation.growth ??
+    commandsOf(operation).reduce((sum, each) => sum + raft.rules.uncompressedLength(each), 0);
   // A long command needs room in the log, unless it frees more.
   const fitsLog = !raft.disk.isShort || command.length <= SHORT_COMMAND_BYTES || growth <= -command.length;
   if (growth <= 0 && fitsLog) return null;

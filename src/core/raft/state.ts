@@ -44,7 +44,9 @@ export type RequestStage =
   /** `graceTicks`: the extra time that it got, because large commands were in flight when it was overdue. */
   | { readonly kind: 'forwarded'; readonly to: MemberId; readonly atTick: number; graceTicks?: number }
   /** This node accepted the operation as leader, or the operation is a read whose batch waits for its read index. */
-  | { readonly kind: 'accepted' };
+  | { readonly kind: 'accepted' }
+  /** The client was told to retry. */
+  | { readonly kind: 'lost' };
 
 /** The value of an `ok` result that has nothing more to say. */
 export const NO_VALUE = new Uint8Array();
@@ -61,12 +63,15 @@ export interface PendingRequest {
   attempts: number;
   /** An earlier attempt, or a copy of one, may still succeed. So the operation can no longer fail for certain. */
   isUncertain: boolean;
+  readonly reportsLoss?: boolean;
 }
 
 /** A client that waits until the fate of the entry (`index`, `term`) is settled. */
 export interface Waiter {
   readonly term: number;
   readonly origin: Origin;
+  /** A batch waits for one entry after the other, and collects their replies. */
+  readonly batch?: { readonly lastIndex: number; readonly replies: Uint8Array[] };
 }
 
 /** Reads of this node's clients that share one read index (dissertation §6.4). */
@@ -224,6 +229,8 @@ interface Versions {
   history: KnownVersion[];
   /** The highest version that each other server has announced. */
   readonly ofMembers: Map<MemberId, number>;
+  /** The servers that have announced that they read forwarded batches. */
+  readonly batchReaders: Set<MemberId>;
 }
 
 /** This server's place in the tree that supplies observers with the log. */
@@ -243,6 +250,8 @@ interface Delivered {
   bytes: number;
   /** The log time of the last delivered command. */
   timeMs: number;
+  /** The last entry of the batches whose start was delivered. Their clients need the replies up to it. */
+  wantedIndex: number;
 }
 
 /** The snapshots that this server takes or receives (`snapshots.ts`, `snapshot-receiver.ts`). */
@@ -380,11 +389,11 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     leadership: null,
     transfer: null,
     membership: { isRemoved: false, joinRejection: null, linked: [] },
-    versions: { history: storedVersions(stored), ofMembers: new Map() },
+    versions: { history: storedVersions(stored), ofMembers: new Map(), batchReaders: new Set() },
     observers: { suppliers: new Set(), parent: null, children: new Map() },
     commitIndex: Math.max(covered, Math.min(hardState.commitIndex, log.lastIndex)),
     offer: null,
-    delivered: { index: covered, bytes: 0, timeMs: snapshot?.metadata.timeMs ?? 0 },
+    delivered: { index: covered, bytes: 0, timeMs: snapshot?.metadata.timeMs ?? 0, wantedIndex: 0 },
     appliedIndex: covered,
     stateBytes: snapshot?.metadata.bytes ?? 0,
     snapshots: { inFlight: null, isWanted: false, failedIndex: 0, incoming: null },
@@ -582,11 +591,15 @@ export function stillPending({ requests }: Raft, waiting: RequestId[]): RequestI
   return waiting.length > 2 * requests.size ? waiting.filter((request) => requests.has(request)) : waiting;
 }
 
-/** The client gets its result once the entry at `index` is committed. It waits for an entry of the current term. */
-export function waitFor(raft: Raft, index: number, origin: Origin): void {
-  const waiter = { term: raft.term, origin };
-  const present = raft.waiters.get(index);
-  if (present === undefined) raft.waiters.set(index, [waiter]);
+/** The client gets its result once `count` entries of the current term, up to `lastIndex`, are committed. */
+export function waitFor(raft: Raft, lastIndex: number, origin: Origin, count = 1): void {
+  const waiter = { term: raft.term, origin, ...(count > 1 && { batch: { lastIndex, replies: [] } }) };
+  addWaiter(raft, lastIndex + 1 - count, waiter);
+}
+
+export function addWaiter({ waiters }: Raft, index: number, waiter: Waiter): void {
+  const present = waiters.get(index);
+  if (present === undefined) waiters.set(index, [waiter]);
   else present.push(waiter);
 }
 

@@ -10,8 +10,9 @@ import { compressEnvelope, decodeEnvelope } from './envelope.ts';
  */
 export function proposalOf(operation: Operation, clusterVersion: number): Operation {
   if (operation.kind !== 'command') return operation;
-  const command = compressEnvelope(operation.command, clusterVersion);
-  return command === operation.command ? operation : { ...operation, command };
+  const { command, more } = operation;
+  const compressed = (bytes: Uint8Array): Uint8Array => compressEnvelope(bytes, clusterVersion);
+  return { ...operation, command: compressed(command), ...(more && { more: more.map(compressed) }) };
 }
 
 /**

@@ -42,7 +42,7 @@ export interface ClientParts {
 /** How long the client avoids a member that could not help, if there are others. */
 const AVOIDED_MS = 1000;
 /** With these codes, another attempt would bring the same answer. */
-const FINAL_CODES: readonly string[] = ['assertion', 'invalid', 'too-large', 'session-expired'];
+const FINAL_CODES: readonly string[] = ['assertion', 'invalid', 'too-large', 'session-expired', 'unreadable'];
 const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'There is no member to turn to.' };
 
 /** What the client has done for a write until now. */

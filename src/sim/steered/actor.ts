@@ -113,7 +113,8 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
   switch (act[0]) {
     case 'write': {
       operations.transact(
-        done,
+        (_, result) => done(result),
+        0,
         { method: 'transact', command: encodeTransaction(act[2]), session: null },
         act[3],
       );

@@ -68,7 +68,9 @@ export const TAB_MUTANTS: readonly {
     patchTabs: patch(
       OrderedCalls.prototype,
       'write',
-      (write) => (call) => write({ ...call, timeoutMs: Math.min(call.timeoutMs, 5000) }),
+      (write, { deps }) =>
+        (call) =>
+          write(Object.assign(call, { deadline: Math.min(call.deadline, deps.clock.now() + 5000) })),
     ),
   },
   {
@@ -115,10 +117,10 @@ export const TAB_MUTANTS: readonly {
   {
     name: 'watch-shares-history',
     bug: 'large writes to other keys make a watch miss changes',
-    patchTabs: patch(KeyValueMachine.prototype, 'transact', (transact, values) => (...given) => {
+    patchTabs: patch(KeyValueMachine.prototype, 'apply', (apply, values) => (...given) => {
       const { listener, revision } = values;
       values.listener = listener instanceof Watches ? null : listener;
-      const result = transact(...given);
+      const result = apply(...given);
       values.listener = listener;
       // The watches now take the transaction from the history, as they do after a snapshot.
       listener?.onRestored(revision);

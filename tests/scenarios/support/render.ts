@@ -76,6 +76,8 @@ function renderEffect(effect: Effect): string {
       return `send ${effect.bytes} stored bytes of snapshot ${effect.message.metadata.index} from ${effect.message.offset} on`;
     case 'restore':
       return `restore snapshot ${effect.snapshot.metadata.index}@t${effect.snapshot.metadata.term}`;
+    case 'lost':
+      return `report ${effect.request} as lost`;
     case 'reply':
       return `reply to ${effect.request}: ${renderResult(effect.result)}`;
     default:

@@ -412,7 +412,7 @@ describe('what a message may not say', () => {
     ['a type that does not exist', raw(0), '0 is not a type of message'],
     ['a type of a later version', raw(99), '99 is not a type of message'],
     ['a vote that is neither', raw(4, 1, 2), '2 is neither true nor false'],
-    ['an operation that does not exist', raw(9, 1, 1, 1, 3), '3 is none of command, change, transfer'],
+    ['an operation that does not exist', raw(9, 1, 1, 1, 4), '4 is none of command, change, transfer, batch'],
     ['an integer with needless digits', raw(13, 0x80, 0x00), 'an integer has unnecessary digits'],
     ['an integer of 2⁵³', raw(13, 128, 128, 128, 128, 128, 128, 128, 16), 'an integer is too large'],
     ['an integer without an end', raw(13, ...Array<number>(12).fill(255)), 'an integer is too large'],

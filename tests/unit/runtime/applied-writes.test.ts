@@ -9,8 +9,9 @@ function rig() {
   const writes = new AppliedWrites(clock, raft);
   const answered: (number | undefined)[] = [];
   for (const index of [4, 5, 6])
-    writes.hold({ outcome: 'ok', index, term: 1 }, clock.now() + 100, (result) =>
-      answered.push(result.index),
+    writes.hold(
+      { deadline: clock.now() + 100, respond: (result) => answered.push(result.index) },
+      { outcome: 'ok', index, term: 1 },
     );
   return { clock, raft, writes, answered };
 }
@@ -44,8 +45,9 @@ it('a node that stops answers each write once', () => {
 it('a failure without an entry is answered at once, also by a node that has applied nothing', () => {
   const writes = new AppliedWrites(new ManualClock(), { appliedIndex: 0 });
   const outcomes: string[] = [];
-  writes.hold({ outcome: 'failed', code: 'overloaded', reason: '' }, Infinity, ({ outcome }) =>
-    outcomes.push(outcome),
+  writes.hold(
+    { deadline: Infinity, respond: ({ outcome }) => outcomes.push(outcome) },
+    { outcome: 'failed', code: 'overloaded', reason: '' },
   );
   expect(outcomes).toEqual(['failed']);
 });

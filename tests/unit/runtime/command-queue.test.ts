@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { CommandQueue, type QueuedCommand } from '../../../src/runtime/command-queue.ts';
+import { CommandQueue, type Batch } from '../../../src/runtime/command-queue.ts';
 
 it('a command queue behaves like an array with a cursor', () => {
   const steps = fc.array(fc.tuple(fc.constantFrom('add', 'send', 'remove', 'rewind'), fc.nat(9)), {
@@ -9,13 +9,13 @@ it('a command queue behaves like an array with a cursor', () => {
   fc.assert(
     fc.property(steps, (script) => {
       const queue = new CommandQueue();
-      let model: { command: QueuedCommand; sends: number; isDue: boolean }[] = [];
+      let model: { command: Batch; sends: number; isDue: boolean }[] = [];
       let added = 0;
       for (const [step, number] of script) {
         const due = model.find(({ isDue }) => isDue);
         const chosen = model[number % model.length];
         if (step === 'add') {
-          const command = queue.add(new Uint8Array(number + 1), 0, vi.fn());
+          const command = queue.add({ bytes: new Uint8Array(number + 1), deadline: 0, onResult: vi.fn() });
           added += 1;
           expect([command.sequence, command.isEnded]).toEqual([added, false]);
           model.push({ command, sends: 0, isDue: true });
@@ -52,10 +52,7 @@ it('a command queue behaves like an array with a cursor', () => {
             isDue,
           ]),
         );
-        const sentBytes = model.reduce(
-          (sum, { command, sends }) => sum + (sends > 0 ? command.bytes.length : 0),
-          0,
-        );
+        const sentBytes = model.reduce((sum, { command, sends }) => sum + (sends > 0 ? command.bytes : 0), 0);
         expect([queue.size, queue.sentBytes]).toEqual([model.length, sentBytes]);
       }
     }),

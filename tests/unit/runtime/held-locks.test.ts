@@ -54,11 +54,11 @@ class Rig {
   });
 
   #write(write: WriteCall) {
-    const start = (leftMs: number): boolean => {
-      if (this.hasLeader) write.send(write.command, leftMs);
+    const start = (): boolean => {
+      if (this.hasLeader) write.send();
       return this.hasLeader;
     };
-    const call = { ...write, start };
+    const call = { ...write, start, timeoutMs: write.deadline - this.clock.now() };
     this.writes.push(write);
     this.queue.add(call);
     return call;
@@ -114,7 +114,9 @@ describe('a lock request at its node', () => {
     expect(rig.locks.isUsed).toBe(false);
     rig.request();
     rig.request({ ifAvailable: true });
-    expect(rig.writes).toMatchObject([Infinity, 3000].map((timeoutMs) => ({ timeoutMs, needsOwner: true })));
+    expect(rig.writes).toMatchObject(
+      [Infinity, rig.clock.now() + 3000].map((deadline) => ({ deadline, needsOwner: true })),
+    );
     expect([rig.sent.map(({ timeoutMs }) => timeoutMs), rig.locks.isUsed]).toEqual([[10_000, 3000], true]);
   });
 

@@ -35,6 +35,7 @@ function rig(): {
     request,
     maxPending: 100,
     clusterVersion: () => CLUSTER_VERSION,
+    takesBatches: () => false,
     storedValue: () => null,
   });
   const put = (timeoutMs = 1000): OperationResult[] => {

@@ -46,8 +46,8 @@ function connected(handlers: Partial<OperationHandlers>): {
 describe('the port for operations', () => {
   it('carries what is called in one task as one message, and answers each', async () => {
     const { calls: port, messages } = connected({
-      transact: (done, { command }) =>
-        done({ ...WRITTEN, index: Number(decodeTransaction(command)[0]?.key) }),
+      transact: (respond, id, { command }) =>
+        respond(id, { ...WRITTEN, index: Number(decodeTransaction(command)[0]?.key) }),
     });
     const responses = await Promise.all([1, 2, 3].map((key) => port.call(transact(String(key)), 1000)));
     expect(responses).toEqual([1, 2, 3].map((index) => ({ ...WRITTEN, index })));
@@ -72,7 +72,8 @@ describe('the port for operations', () => {
     const unknown = { outcome: 'unknown', code: 'timed-out', reason: '' } as const;
     const { calls: port } = connected({
       items: take({ outcome: 'ok', items, commitIndex: 2 ** 40, lastIndex: 2 ** 40 + 1 }),
-      transact: take(failed),
+      transact: (respond, id, call, timeoutMs) =>
+        take(failed)((result) => respond(id, result), call, timeoutMs),
       readRegister: take({ outcome: 'ok', value: null }),
       writeRegister: take(unknown),
     });
@@ -95,7 +96,7 @@ describe('the port for operations', () => {
   });
 
   it('refuses what cannot be written, and only that', async () => {
-    const { calls: port } = connected({ transact: (done) => done(WRITTEN) });
+    const { calls: port } = connected({ transact: (respond, id) => respond(id, WRITTEN) });
     const odd = { method: 'items', of: new Set(['a']), consistency: 'local' } as unknown as CallOf<'items'>;
     const [before, rejected, after] = await Promise.allSettled(
       [transact('before'), odd, transact('after')].map((call) => port.call(call, 1000)),
@@ -111,7 +112,7 @@ describe('the port for operations', () => {
 
   it('tells of an answer that cannot be written, and of no other', async () => {
     const { calls: port } = connected({
-      transact: (done) => done(WRITTEN),
+      transact: (respond, id) => respond(id, WRITTEN),
       readRegister: (done) => done({ outcome: 'ok', value: 7 as unknown as string }),
     });
     const [bad, good] = await Promise.allSettled([

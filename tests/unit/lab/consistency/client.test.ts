@@ -10,6 +10,7 @@ import { findTest, type TestName } from '../../../../src/lab/consistency/tests/c
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { createRandom } from '../../../../src/core/random.ts';
 import type { SessionPlace } from '../../../../src/core/session/client.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 import { ClientSessions } from '../../../../src/runtime/client-sessions.ts';
 import { payloadDigest } from '../../../../src/trace/digest.ts';
 import { useVirtualTime } from '../../../support/virtual-time.ts';
@@ -168,10 +169,14 @@ describe('a client', () => {
     const [sent] = places;
     if (sent === undefined) throw new Error('nothing was sent');
     let digest = 0;
-    const node = new ClientSessions((operation) => {
+    const node = new ClientSessions(systemClock, (operation) => {
       if (operation.kind === 'command') digest = payloadDigest({ ...operation, timeMs: 0 });
     });
-    node.command(sent.place, encodeTransaction(sent.instructions), 1000, () => undefined);
+    node.add(sent.place, {
+      bytes: encodeTransaction(sent.instructions),
+      deadline: Infinity,
+      onResult: () => undefined,
+    });
     expect(write?.digest).toBe(digest);
   });
 

@@ -1,0 +1,42 @@
+import { DecodeError, encoded, Reader } from '../bytes.ts';
+import { MAX_COMMAND_BYTES } from './log-entry.ts';
+import type { CommandOperation } from './message.ts';
+
+/**
+ * A batch is one request with several commands (docs/decisions/0058). The leader appends an entry for each, without gaps.
+ * The result has the index of the last entry, and its value holds the replies of all.
+ */
+
+export const MAX_BATCH_COMMANDS = 4096;
+
+export function commandsOf({ command, more = [] }: CommandOperation): Uint8Array[] {
+  return [command, ...more];
+}
+
+/** Almost all replies are the same object, so a run of them is written once, with its length. */
+export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
+  return encoded((writer) => {
+    let start = 0;
+    for (const [at, reply] of replies.entries()) {
+      if (replies[at + 1] === reply) continue;
+      writer.integer(at + 1 - start);
+      writer.bytes(reply);
+      start = at + 1;
+    }
+  });
+}
+
+/** Reads the result's value for a request with `count` commands. Throws `DecodeError`. */
+export function splitReplies(value: Uint8Array, count: number): Uint8Array[] {
+  if (count === 1) return [value];
+  const reader = new Reader(value);
+  const replies = new Array<Uint8Array>(count);
+  for (let start = 0; start < count;) {
+    const end = start + reader.integer();
+    if (end > count) throw new DecodeError('a batch has more replies than commands');
+    replies.fill(reader.bytes(MAX_COMMAND_BYTES), start, end);
+    start = end;
+  }
+  reader.end();
+  return replies;
+}
