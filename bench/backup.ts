@@ -1,6 +1,6 @@
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { collectGarbage } from './garbage.ts';
-import { renderersUnder } from './processes.ts';
+import { tabBytesUnder } from './processes.ts';
 
 const SIZES_MB = [10, 100] as const;
 const SIZES_MB_IF_QUICK = [1, 10] as const;
@@ -43,8 +43,7 @@ async function measure({ testbed, checkInterrupt }: BenchContext, megabytes: num
   const browser = await testbed.browser();
   const page = await browser.newPage('about:blank');
   await page.goto(await testbed.urlOf('app'));
-  const usedMb = async (): Promise<number> =>
-    (await renderersUnder(browser.pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0) / 1e6;
+  const usedMb = async (): Promise<number> => (await tabBytesUnder(browser.pid)) / 1e6;
   const costOf = async (work: () => Promise<number>): Promise<Cost> => {
     const before = await usedMb();
     const state = { isDone: false };

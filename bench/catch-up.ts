@@ -1,7 +1,7 @@
 import { statusOf } from '../src/tools/drive/browser.ts';
 import { interleave, rowOf, type Benchmark } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
-import { load } from './loads.ts';
+import { fill } from './loads.ts';
 
 const TABS = 3;
 const STATE_BYTES = 50_000_000;
@@ -19,12 +19,7 @@ export const catchUp: Benchmark = {
       const bytes = context.isQuick ? STATE_BYTES_IF_QUICK : STATE_BYTES;
       const keys = bytes / VALUE_BYTES;
       context.tell(`${bytes / 1e6} MB of state`);
-      await cluster.run(await cluster.leader(), {
-        ...load(context, 'put', IN_FLIGHT, VALUE_BYTES),
-        durationMs: null,
-        count: keys,
-        keys,
-      });
+      await cluster.run(await cluster.leader(), fill(keys, IN_FLIGHT, VALUE_BYTES));
       const { baselines, values } = await interleave(
         { ...context, runs: Math.min(context.runs, RUNS) },
         () => baseline.run({ kind: 'transfer', bytes }),

@@ -1,7 +1,7 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows, sum } from './latency.ts';
 import { load, PAGE_REPLICATION, pageReplication, replication, roundTrip, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, withBaseline, type Stage, type Through } from './stage.ts';
+import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
 
 const SEQUENCE = 100;
 const ONE_WRITE = { figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50' } as const;
@@ -10,11 +10,10 @@ export const commit: Benchmark = {
   name: 'commit',
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
   pairedLoads: [{ ...ONE_WRITE, through: 'leader' }],
-  run: (context) =>
-    withBaseline(context, async (baseline) => [
-      ...(await inLibrary(context, baseline, 'leader', (stage) => libraryRows(context, stage))),
-      await inForegroundLab(context, baseline, (stage) => labRow(context, stage)),
-    ]),
+  run: async (context) => [
+    ...(await inLibrary(context, 'leader', (stage) => libraryRows(context, stage))),
+    await inForegroundLab(context, (stage) => labRow(context, stage)),
+  ],
 };
 
 export const commitFollower: Benchmark = {
@@ -22,7 +21,7 @@ export const commitFollower: Benchmark = {
   about: 'one write at a time through a follower',
   pairedLoads: [{ ...ONE_WRITE, through: 'follower' }],
   run: (context) =>
-    throughLibrary(context, 'follower', async (stage) => {
+    inLibrary(context, 'follower', async (stage) => {
       const { baselines, values } = await interleave(
         context,
         async () =>
@@ -43,7 +42,7 @@ export const serial: Benchmark = {
   name: 'serial-100',
   about: `${SEQUENCE} writes through the leader, one after the other`,
   run: (context) =>
-    throughLibrary(context, 'leader', async (stage) => {
+    inLibrary(context, 'leader', async (stage) => {
       const { baselines, values } = await interleave(
         context,
         () => stage.baseline(pageReplication({ durationMs: context.durationMs / 3 })),
@@ -63,14 +62,6 @@ export const serial: Benchmark = {
       ];
     }),
 };
-
-async function throughLibrary(
-  context: BenchContext,
-  through: Through,
-  measure: (stage: Stage) => Promise<Row[]>,
-): Promise<Row[]> {
-  return withBaseline(context, (baseline) => inLibrary(context, baseline, through, measure));
-}
 
 async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> {
   // The two lower rows only explain the baseline, so shorter runs are enough.

@@ -1,8 +1,9 @@
 import type { AppTabs } from './app-tabs.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import type { Content } from './load/values.ts';
-import { reportedUnder } from './processes.ts';
-import { delaysOf, resultOf, type LoadResult } from './samples.ts';
+import { load } from './loads.ts';
+import { cpuMsUnder } from './processes.ts';
+import type { LoadResult } from './samples.ts';
 
 const KIB = 1024;
 const SIZES_KIB = [8, 16, 60];
@@ -49,23 +50,13 @@ async function measure(context: BenchContext, tabs: AppTabs, size: number): Prom
   ];
 }
 
-async function write(
-  { testbed, durationMs }: BenchContext,
-  { leader }: AppTabs,
-  content: Content,
-  size: number,
-): Promise<Written> {
-  const load = async (inFlight: number): Promise<LoadResult> => {
-    const options = { bytes: size * KIB, durationMs, pauseMs: 0, inFlight, content };
-    const { asked, committed } = await leader.evaluate((what) => window.app.write(what), options);
-    return resultOf(delaysOf(asked, committed), durationMs);
-  };
-  const browser = (await testbed.browser()).pid;
-  const usedMs = async (): Promise<number> =>
-    (await reportedUnder(browser)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
-  await leader.bringToFront();
-  const one = await load(1);
-  const before = await usedMs();
-  const several = await load(IN_FLIGHT);
-  return { one, several, cpuMs: ((await usedMs()) - before) / several.count };
+async function write(context: BenchContext, tabs: AppTabs, content: Content, size: number): Promise<Written> {
+  const run = (inFlight: number): Promise<LoadResult> =>
+    tabs.putLoad('leader', { ...load(context, 'put', inFlight, size * KIB), keys: 1, content });
+  const { pid } = await context.testbed.browser();
+  await tabs.leader.bringToFront();
+  const one = await run(1);
+  const before = await cpuMsUnder(pid);
+  const several = await run(IN_FLIGHT);
+  return { one, several, cpuMs: ((await cpuMsUnder(pid)) - before) / several.count };
 }

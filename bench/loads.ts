@@ -22,6 +22,11 @@ export function load(
   return { operation, inFlight, bytes, durationMs, count: null, keys: KEYS };
 }
 
+/** Writes each of `keys` keys once. */
+export function fill(keys: number, inFlight: number, bytes = WRITE_BYTES): Load {
+  return { operation: 'put', inFlight, bytes, durationMs: null, count: keys, keys };
+}
+
 /** A warm-up has many writes in flight, so that the JIT compiler sees enough of them. */
 export function warmUp(context: Pick<BenchContext, 'durationMs'>): Load {
   return load(context, 'put', WARM_IN_FLIGHT);

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright';
 import type { Turns } from './app/page.ts';
-import { interleave, type BenchContext, type Benchmark } from './benchmark.ts';
+import { interleave, type Benchmark } from './benchmark.ts';
 import { latencyRows } from './latency.ts';
-import { WRITE_BYTES } from './loads.ts';
+import { load } from './loads.ts';
 import { delaysOf, percentilesOf, type Percentiles } from './samples.ts';
 
 const TURNS = 50;
@@ -15,13 +15,14 @@ export const lock: Benchmark = {
     await using tabs = await context.testbed.openApp();
     const { leader, follower } = tabs;
     const turns = context.isQuick ? TURNS_IF_QUICK : TURNS;
+    const writes = { ...load(context, 'put'), keys: 1 };
     await leader.bringToFront();
     await handOver(leader, follower, TURNS_IF_QUICK); // warm-up
     const { baselines, values } = await interleave(
       context,
       async () => ({
-        leader: await commits(context, leader),
-        follower: await commits(context, follower),
+        leader: await tabs.putLoad('leader', writes),
+        follower: await tabs.putLoad('follower', writes),
       }),
       () => handOver(leader, follower, turns),
     );
@@ -57,13 +58,4 @@ function delays({ released }: Turns, { got }: Turns): Percentiles {
   const ends = released.slice(0, -1);
   const next = ends.map((end) => got.find((time) => time > end) ?? Number.NaN);
   return percentilesOf(delaysOf(ends, next));
-}
-
-async function commits({ durationMs }: BenchContext, page: Page): Promise<Percentiles> {
-  const { asked, committed } = await page.evaluate((what) => window.app.write(what), {
-    bytes: WRITE_BYTES,
-    durationMs,
-    pauseMs: 0,
-  });
-  return percentilesOf(delaysOf(asked, committed));
 }

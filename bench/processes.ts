@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 /** One process of a browser, as Linux reports it. */
 export interface ProcessUse {
   readonly pid: number;
+  readonly parent: number;
   readonly isRenderer: boolean;
   readonly residentBytes: number;
   /** The resident memory without mapped files, which the system may evict at any time. */
@@ -18,13 +19,15 @@ const TICK_MS = 10;
 export async function processesUnder(root: number): Promise<ProcessUse[] | null> {
   const names = await readdir('/proc').catch(() => null); // not Linux
   if (names === null) return null;
-  const all = (await Promise.all(names.filter((name) => /^\d+$/.test(name)).map(describe))).flat();
+  const all = (await Promise.all(names.filter((name) => /^\d+$/.test(name)).map(describe))).filter(
+    (use) => use !== null,
+  );
   const own = new Set([root]);
   for (let size = -1; size !== own.size;) {
     size = own.size;
     for (const { pid, parent } of all) if (own.has(parent)) own.add(pid);
   }
-  return all.filter(({ pid }) => own.has(pid)).map(({ use }) => use);
+  return all.filter(({ pid }) => own.has(pid));
 }
 
 /** Returns a process and all its descendants. Throws if the system does not report them. */
@@ -39,9 +42,17 @@ export async function renderersUnder(root: number): Promise<ProcessUse[]> {
   return (await reportedUnder(root)).filter(({ isRenderer }) => isRenderer);
 }
 
-async function describe(
-  name: string,
-): Promise<{ readonly pid: number; readonly parent: number; readonly use: ProcessUse }[]> {
+/** Returns the CPU time of a browser so far. */
+export async function cpuMsUnder(root: number): Promise<number> {
+  return (await reportedUnder(root)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
+}
+
+/** Returns the anonymous memory of a browser's tabs. */
+export async function tabBytesUnder(root: number): Promise<number> {
+  return (await renderersUnder(root)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0);
+}
+
+async function describe(name: string): Promise<ProcessUse | null> {
   try {
     const [command, stat, status] = await Promise.all(
       ['cmdline', 'stat', 'status'].map((file) => readFile(`/proc/${name}/${file}`, 'utf8')),
@@ -51,20 +62,15 @@ async function describe(
     const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ') ?? [];
     const residentKb = /^VmRSS:\s+(\d+)/m.exec(status ?? '')?.[1] ?? '0';
     const anonymousKb = /^RssAnon:\s+(\d+)/m.exec(status ?? '')?.[1] ?? '0';
-    return [
-      {
-        pid: Number(name),
-        parent: Number(fields[1]),
-        use: {
-          pid: Number(name),
-          isRenderer: command?.includes('--type=renderer') ?? false,
-          residentBytes: 1024 * Number(residentKb),
-          anonymousBytes: 1024 * Number(anonymousKb),
-          cpuMs: TICK_MS * (Number(fields[11]) + Number(fields[12])),
-        },
-      },
-    ];
+    return {
+      pid: Number(name),
+      parent: Number(fields[1]),
+      isRenderer: command?.includes('--type=renderer') ?? false,
+      residentBytes: 1024 * Number(residentKb),
+      anonymousBytes: 1024 * Number(anonymousKb),
+      cpuMs: TICK_MS * (Number(fields[11]) + Number(fields[12])),
+    };
   } catch {
-    return []; // The process has ended meanwhile.
+    return null; // The process has ended meanwhile.
   }
 }

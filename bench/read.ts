@@ -1,24 +1,23 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows } from './latency.ts';
 import { load, roundTrip } from './loads.ts';
-import { inLibrary, named, withBaseline, type Stage, type Through } from './stage.ts';
+import { inLibrary, named, type Stage, type Through } from './stage.ts';
 
 const ROUND_TRIP = 'channel round trip';
 
 export const read: Benchmark = {
   name: 'read',
   about: 'linearizable reads, one at a time and 256 in flight, through the leader and a follower',
-  run: (context) =>
-    withBaseline(context, async (baseline) => {
-      const rows: Row[] = [];
-      for (const through of ['leader', 'follower'] as const)
-        await inLibrary(context, baseline, through, async (stage) => {
-          await stage.cluster(load({ durationMs: context.durationMs / 2 }, 'get', 256)); // warm-up
-          for (const inFlight of [1, 256]) rows.push(...(await readRows(context, stage, through, inFlight)));
-          if (through === 'follower') rows.push(await pageRow(context, stage));
-        });
-      return rows;
-    }),
+  run: async (context) => {
+    const rows: Row[] = [];
+    for (const through of ['leader', 'follower'] as const)
+      await inLibrary(context, through, async (stage) => {
+        await stage.cluster(load({ durationMs: context.durationMs / 2 }, 'get', 256)); // warm-up
+        for (const inFlight of [1, 256]) rows.push(...(await readRows(context, stage, through, inFlight)));
+        if (through === 'follower') rows.push(await pageRow(context, stage));
+      });
+    return rows;
+  },
 };
 
 async function readRows(

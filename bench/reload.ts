@@ -1,9 +1,9 @@
 import type { Page } from 'playwright';
 import { statusOf } from '../src/tools/drive/browser.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { watchReady, type ClusterOptions, type ClusterTabs } from './cluster-tabs.ts';
-import type { BaselineTabs } from './baseline-tabs.ts';
-import { load, WRITE_BYTES } from './loads.ts';
+import { watchReady, type ClusterOptions } from './cluster-tabs.ts';
+import { fill, WRITE_BYTES } from './loads.ts';
+import { spreadOf } from './statistics.ts';
 
 const TABS = 3;
 const ENTRIES = 100_000;
@@ -12,14 +12,13 @@ const IN_FLIGHT = 1024;
 const UNLIMITED = { snapshotEntries: 10_000_000, snapshotBytes: 1_073_741_824 };
 
 /** One variant has the usual snapshots. The other has none, so that all entries are in the log. */
-const VARIANTS: readonly { readonly what: string; readonly amend?: NonNullable<ClusterOptions['amend']> }[] =
-  [
-    { what: 'with snapshots' },
-    {
-      what: 'all in the log',
-      amend: (config) => ({ ...config, limits: { ...config.limits, ...UNLIMITED } }),
-    },
-  ];
+const VARIANTS: Readonly<Record<string, ClusterOptions>> = {
+  'with snapshots': { tabs: TABS },
+  'all in the log': {
+    tabs: TABS,
+    amend: (config) => ({ ...config, limits: { ...config.limits, ...UNLIMITED } }),
+  },
+};
 
 export const reload: Benchmark = {
   name: 'reload',
@@ -29,24 +28,15 @@ database and makes two connections. The node then verifies each chunk, indexes e
 The baseline only reads the bytes. The ratio falls as values and states grow.`,
   run: async (context) => {
     const rows: Row[] = [];
-    for (const { what, amend } of VARIANTS) {
-      const options = { tabs: TABS, ...(amend === undefined ? {} : { amend }) };
-      rows.push(
-        ...(await context.testbed.withBoth(options, (cluster, baseline) =>
-          measure(context, cluster, baseline, what),
-        )),
-      );
-    }
+    for (const [what, options] of Object.entries(VARIANTS))
+      rows.push(...(await measure(context, what, options)));
     return rows;
   },
 };
 
-async function measure(
-  context: BenchContext,
-  cluster: ClusterTabs,
-  baseline: BaselineTabs,
-  what: string,
-): Promise<Row[]> {
+async function measure(context: BenchContext, what: string, options: ClusterOptions): Promise<Row[]> {
+  await using baseline = await context.testbed.openBaseline(TABS);
+  await using cluster = await context.testbed.openCluster(options);
   const entries = context.isQuick ? ENTRIES_IF_QUICK : ENTRIES;
   const page = await cluster.follower();
   await page.bringToFront();
@@ -54,12 +44,7 @@ async function measure(
   const empty: number[] = [];
   while (empty.length < context.runs) empty.push(await reloadUntilCaughtUp(page));
   context.tell(`${what}: ${entries.toLocaleString('en')} entries`);
-  await cluster.run(await cluster.leader(), {
-    ...load(context, 'put', IN_FLIGHT),
-    durationMs: null,
-    count: entries,
-    keys: entries,
-  });
+  await cluster.run(await cluster.leader(), fill(entries, IN_FLIGHT));
   const bytes = entries * (WRITE_BYTES + `bench-${entries}`.length);
   const { baselines, values } = await interleave(
     context,
@@ -71,16 +56,11 @@ async function measure(
   );
   const below = { what: 'reading the same bytes', values: baselines.map(({ p50 }) => p50) };
   return [
-    rowOf('reload', {
-      figure: `${what}: until caught up`,
-      unit: 'ms',
-      values,
-      baseline: below,
-    }),
+    rowOf('reload', { figure: `${what}: until caught up`, unit: 'ms', values, baseline: below }),
     rowOf('reload', {
       figure: `${what}: the same, beyond an empty cluster’s`,
       unit: 'ms',
-      values: values.map((ms) => ms - rowOf('reload', { figure: '', unit: 'ms', values: empty }).value),
+      values: values.map((ms) => ms - spreadOf(empty).value),
       baseline: below,
     }),
     rowOf('reload', { figure: `${what}: an empty cluster`, unit: 'ms', values: empty }),

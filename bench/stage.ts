@@ -31,22 +31,13 @@ export function hiddenLab(
   return hidden('hidden', testbed, baseline, (what) => cluster.runHidden(page, what));
 }
 
-/** Opens the baseline's three tabs for `use`. */
-export async function withBaseline<T>(
-  { testbed }: BenchContext,
-  use: (baseline: BaselineTabs) => Promise<T>,
-): Promise<T> {
-  await using baseline = await testbed.openBaseline(TABS);
-  return await use(baseline);
-}
-
 /** Measures through the library, in three hidden tabs that draw nothing. */
 export async function inLibrary<T>(
   context: BenchContext,
-  baseline: BaselineTabs,
   through: Through,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
+  await using baseline = await context.testbed.openBaseline(TABS);
   await using tabs = await context.testbed.openApp();
   const stage = hidden('library', context.testbed, baseline, (what, page = through) =>
     tabs.putLoad(page, what),
@@ -58,19 +49,19 @@ export async function inLibrary<T>(
 /** Measures through the lab's page of the leader, which renders in the foreground. */
 export async function inForegroundLab<T>(
   context: BenchContext,
-  baseline: BaselineTabs,
   measure: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  await using cluster = await context.testbed.openCluster({ tabs: TABS });
-  const page = await cluster.leader();
-  const stage: Stage = {
-    name: 'lab in the foreground',
-    baseline: (what) => baseline.run(what),
-    cluster: (what) => cluster.run(page, what),
-  };
-  // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
-  if (!context.isQuick) await warm(context, stage);
-  return await measure(stage);
+  return context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
+    const page = await cluster.leader();
+    const stage: Stage = {
+      name: 'lab in the foreground',
+      baseline: (what) => baseline.run(what),
+      cluster: (what) => cluster.run(page, what),
+    };
+    // Each load first waits for the page to settle, which is too long for a quick run's warm-up.
+    if (!context.isQuick) await warm(context, stage);
+    return measure(stage);
+  });
 }
 
 /** Names a figure that is measured on this stage. */

@@ -4,9 +4,9 @@ import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } fro
 import { watchReady, type ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';
 import { collectGarbage } from './garbage.ts';
-import { load } from './loads.ts';
+import { fill } from './loads.ts';
 import { addIdleWorker, watchNextPauses, watchPauses } from './pauses.ts';
-import { renderersUnder, reportedUnder } from './processes.ts';
+import { cpuMsUnder, tabBytesUnder } from './processes.ts';
 import { reloadUntilCaughtUp } from './reload.ts';
 import { short } from './report.ts';
 
@@ -107,10 +107,7 @@ async function measureStates(
 
 async function write({ context, cluster, state }: Scene): Promise<void> {
   await cluster.run(await cluster.leader(), {
-    ...load(context, 'put', state.inFlight, state.valueBytes),
-    durationMs: null,
-    count: state.keys,
-    keys: state.keys,
+    ...fill(state.keys, state.inFlight, state.valueBytes),
     isRepeated: true,
   });
   await untilIdle(context);
@@ -192,7 +189,7 @@ async function reload(scene: Scene): Promise<Measured[]> {
 async function snapshot(scene: Scene): Promise<Measured[]> {
   const { context, cluster } = scene;
   // Without a new entry, a node that has just taken a snapshot would take none.
-  await cluster.runHidden(await cluster.leader(), { ...load(context, 'put'), durationMs: null, count: 1 });
+  await cluster.runHidden(await cluster.leader(), fill(1, 1));
   await untilIdle(context);
   const values: number[] = [];
   const pauses = await pausesDuring(scene, 'during snapshot()', async () => {
@@ -263,12 +260,10 @@ function pauseOf(when: string, longest: number, idle: number): Measured {
 async function untilIdle({ testbed }: BenchContext): Promise<void> {
   await testbed.showEmptyPage();
   const { pid } = await testbed.browser();
-  const usedMs = async (): Promise<number> =>
-    (await reportedUnder(pid)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   for (let waitedMs = 0; waitedMs < LONGEST_WAIT_MS; waitedMs += IDLE_PERIOD_MS) {
-    const before = await usedMs();
+    const before = await cpuMsUnder(pid);
     await pause(IDLE_PERIOD_MS);
-    if ((await usedMs()) - before < IDLE_SHARE * IDLE_PERIOD_MS) return;
+    if ((await cpuMsUnder(pid)) - before < IDLE_SHARE * IDLE_PERIOD_MS) return;
   }
   throw new Error('The browser does not become idle.');
 }
@@ -281,10 +276,8 @@ interface Memory {
 
 async function memoryOf({ context, cluster }: Scene): Promise<Memory> {
   const { pid } = await context.testbed.browser();
-  const resident = async (): Promise<number> =>
-    (await renderersUnder(pid)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0);
-  const residentBytes = await resident();
+  const residentBytes = await tabBytesUnder(pid);
   for (const page of cluster.pages) await collectGarbage(page);
   await untilIdle(context);
-  return { residentBytes, keptBytes: await resident() };
+  return { residentBytes, keptBytes: await tabBytesUnder(pid) };
 }

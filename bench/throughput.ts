@@ -1,6 +1,6 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, withBaseline, type Stage } from './stage.ts';
+import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
 
 interface Depth {
   readonly inFlight: number;
@@ -30,18 +30,15 @@ export const throughput: Benchmark = {
     ),
     { ...USUAL_DEPTH, figure: THROUGH_FOLLOWER, through: 'follower', of: 'perSecond' },
   ],
-  run: (context) =>
-    withBaseline(context, async (baseline) => {
-      const rows: Row[] = [];
-      await inLibrary(context, baseline, 'leader', async (stage) => {
-        for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
-        rows.push(await followerRow(context, stage));
-      });
-      const [rate] = await inForegroundLab(context, baseline, (stage) =>
-        throughputRows(context, stage, USUAL_DEPTH),
-      );
-      return [...rows, rate];
-    }),
+  run: async (context) => {
+    const rows: Row[] = [];
+    await inLibrary(context, 'leader', async (stage) => {
+      for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
+      rows.push(await followerRow(context, stage));
+    });
+    const [rate] = await inForegroundLab(context, (stage) => throughputRows(context, stage, USUAL_DEPTH));
+    return [...rows, rate];
+  },
 };
 
 function nameOf({ inFlight, bytes }: Depth): string {

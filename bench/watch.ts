@@ -41,7 +41,7 @@ export const watch: Benchmark = {
 async function delays({ leader, follower }: AppTabs, load: WriteOptions): Promise<Percentiles> {
   await leader.bringToFront();
   await follower.evaluate(() => window.app.watch());
-  const { committed } = await leader.evaluate((what) => window.app.write(what), load);
+  const committed = await leader.evaluate((what) => window.app.write(what), load);
   const told = await follower.evaluate(() => window.app.told());
   return percentilesOf(delaysOf(committed, told));
 }

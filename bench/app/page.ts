@@ -1,10 +1,10 @@
 import { createCluster, openCluster, type Cluster } from '../../src/cluster/index.ts';
 import { runLoad, type Load } from '../load/load.ts';
-import { valueOf, type Content } from '../load/values.ts';
+import { valueOf } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';
 import { clockOfOther, tellTime } from './clock.ts';
 import { timeEchoes } from './echo.ts';
-import { ElectionCounter, type Elections } from './elections.ts';
+import { ElectionCounter } from './elections.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
@@ -15,15 +15,6 @@ export interface WriteOptions {
   readonly durationMs: number;
   /** The least pause before each write. 0: none. */
   readonly pauseMs: number;
-  /** Absent: one write after the other. */
-  readonly inFlight?: number;
-  /** Absent: noise. */
-  readonly content?: Content;
-}
-
-export interface Writes {
-  readonly asked: Times;
-  readonly committed: Times;
 }
 
 export interface SeriesOptions {
@@ -46,45 +37,9 @@ export interface Turns {
   readonly released: Times;
 }
 
-/** The functions that the benchmarks call in a tab of the app. */
-export interface AppApi {
-  /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
-  open(app: string, invitation: string, isApart: boolean): Promise<string>;
-  /** Opens the cluster through the signaling server, and measures the time until its first write has ended. */
-  openAndWrite(app: string, invitation: string): Promise<{ invitation: string; elapsedMs: number }>;
-  paths(): Promise<(string | null)[]>;
-  timeEchoes(url: string, count: number): Promise<number[]>;
-  /** Writes one value after the other, until another tab leads. */
-  keepWriting(): void;
-  /** The longest time between two writes of `keepWriting`. */
-  longestPause(): Promise<number>;
-  makeBackup(megabytes: number): void;
-  /** Founds a cluster from that backup. Resolves with the time until its last key is read. */
-  restore(): Promise<number>;
-  /** Resolves with the time that an export takes. */
-  export(): Promise<number>;
-  hasVoters(voters: number): boolean;
-  isLeader(): boolean;
-  /** Runs a load of writes or reads. Rejects if one fails. */
-  putLoad(load: Load): Promise<LoadResult>;
-  /** Writes one value after the other, and continues after a failure. */
-  writeSeries(options: SeriesOptions): Promise<Series>;
-  /** Only a tab that is apart counts its traffic and its elections. */
-  traffic(): Promise<Traffic>;
-  elections(): Elections;
-  /** Writes values, and then the one that ends a watch. */
-  write(options: WriteOptions): Promise<Writes>;
-  /** Watches the key of `write`. Resolves once the watch has begun. */
-  watch(): Promise<void>;
-  /** Resolves with the time of each reported change, once `write` has ended the watch. */
-  told(): Promise<Times>;
-  /** Gets a lock again and again. Two tabs that do so hand it to each other. */
-  takeTurns(turns: number): Promise<Turns>;
-}
-
 declare global {
   interface Window {
-    app: AppApi;
+    app: typeof api;
   }
 }
 
@@ -102,8 +57,10 @@ let told: Promise<Times> = Promise.resolve([]);
 let traffic = (): Promise<Traffic> => Promise.reject(new Error('This tab does not count its traffic.'));
 const elections = new ElectionCounter();
 
-window.app = {
-  async open(app, invitation, isApart) {
+/** The functions that the benchmarks call in a tab of the app. */
+const api = {
+  /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
+  async open(app: string, invitation: string, isApart: boolean): Promise<string> {
     if (isApart) {
       traffic = observeConnections();
       cluster = await openCluster({ app, invitation, signaling: '/signaling', logger: elections.logger });
@@ -116,7 +73,8 @@ window.app = {
     return cluster.invitation;
   },
 
-  async openAndWrite(app, invitation) {
+  /** Opens the cluster through the signaling server, and measures the time until its first write has ended. */
+  async openAndWrite(app: string, invitation: string): Promise<{ invitation: string; elapsedMs: number }> {
     const start = now();
     cluster = await openCluster({ app, invitation, signaling: '/signaling' });
     await cluster.put(KEY, 'first', { timeoutMs: 60_000 });
@@ -127,7 +85,8 @@ window.app = {
 
   timeEchoes,
 
-  keepWriting() {
+  /** Writes one value after the other, until another tab leads. */
+  keepWriting(): void {
     const { leader } = theCluster().status;
     const write = async (): Promise<number> => {
       let longestMs = 0;
@@ -144,9 +103,10 @@ window.app = {
     longestPause = write();
   },
 
+  /** The longest time between two writes of `keepWriting`. */
   longestPause: () => longestPause,
 
-  makeBackup(megabytes) {
+  makeBackup(megabytes: number): void {
     const value = valueOf('noise', 1000);
     const keys = 1000 * megabytes;
     const linesOf = (records: object[]): Blob =>
@@ -161,33 +121,37 @@ window.app = {
     };
   },
 
-  async restore() {
+  /** Founds a cluster from that backup. Resolves with the time until its last key is read. */
+  async restore(): Promise<number> {
     const start = now();
     cluster = await createCluster({ app: 'backup', from: backup.file });
     if ((await cluster.get(backup.lastKey)) === null) throw new Error('The last key was not restored.');
     return now() - start;
   },
 
-  async export() {
+  /** Resolves with the time that an export takes. */
+  async export(): Promise<number> {
     const start = now();
     if ((await theCluster().export()).size < backup.file.size) throw new Error('The export lacks keys.');
     return now() - start;
   },
 
-  hasVoters(voters) {
+  hasVoters(voters: number): boolean {
     const { phase, members } = theCluster().status;
     return phase === 'ready' && members.filter(({ kind }) => kind === 'voter').length === voters;
   },
 
   isLeader: () => theCluster().status.role === 'leader',
 
-  async putLoad(load) {
+  /** Runs a load of writes or reads. Rejects if one fails. */
+  async putLoad(load: Load): Promise<LoadResult> {
     const open = theCluster();
     const value = valueOf(load.content ?? 'noise', load.bytes);
     return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
   },
 
-  async writeSeries({ bytes, count, durationMs, pauseMs }) {
+  /** Writes one value after the other, and continues after a failure. */
+  async writeSeries({ bytes, count, durationMs, pauseMs }: SeriesOptions): Promise<Series> {
     const open = theCluster();
     const value = valueOf('noise', bytes);
     const latenciesMs: number[] = [];
@@ -202,31 +166,28 @@ window.app = {
     return { latenciesMs, failures };
   },
 
+  /** Only a tab that is apart counts its traffic and its elections. */
   traffic: () => traffic(),
 
   elections: () => elections.counts,
 
-  async write({ bytes, durationMs, pauseMs, inFlight = 1, content = 'noise' }) {
-    const value = valueOf(content, bytes);
-    const asked: number[] = [];
+  /** Writes values, and then the one that ends a watch. Resolves with the time at which each write ended. */
+  async write({ bytes, durationMs, pauseMs }: WriteOptions): Promise<Times> {
+    const value = valueOf('noise', bytes);
     const committed: number[] = [];
     const end = now() + durationMs;
-    const client = async (): Promise<void> => {
-      while (now() < end) {
-        // The pauses differ, so that the writes come at any point between two ticks of the leader.
-        if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs * (1 + Math.random())));
-        const from = now();
-        await theCluster().put(KEY, value);
-        asked.push(from);
-        committed.push(now());
-      }
-    };
-    await Promise.all(Array.from({ length: inFlight }, client));
+    while (now() < end) {
+      // The pauses differ, so that the writes come at any point between two ticks of the leader.
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs * (1 + Math.random())));
+      await theCluster().put(KEY, value);
+      committed.push(now());
+    }
     await theCluster().put(KEY, LAST);
-    return { asked, committed };
+    return committed;
   },
 
-  async watch() {
+  /** Watches the key of `write`. Resolves once the watch has begun. */
+  async watch(): Promise<void> {
     const changes = theCluster().watch({ key: KEY });
     await changes.next(); // the value until now
     const read = async (): Promise<Times> => {
@@ -240,9 +201,11 @@ window.app = {
     told = read();
   },
 
+  /** Resolves with the time of each reported change, once `write` has ended the watch. */
   told: () => told,
 
-  async takeTurns(turns) {
+  /** Gets a lock again and again. Two tabs that do so hand it to each other. */
+  async takeTurns(turns: number): Promise<Turns> {
     const { locks } = theCluster();
     const got: number[] = [];
     const released: number[] = [];
@@ -256,6 +219,8 @@ window.app = {
     return { got, released };
   },
 };
+
+window.app = api;
 
 function theCluster(): Cluster {
   if (cluster === null) throw new Error('The cluster is not open.');

@@ -34,22 +34,6 @@ export interface BaselinePlace {
   readonly tabs: number;
 }
 
-export type ToBaselineWorker =
-  | { readonly type: 'start'; readonly place: BaselinePlace; readonly requests: MessagePort }
-  | { readonly type: 'link'; readonly peer: number; readonly channel: RTCDataChannel }
-  | { readonly type: 'run'; readonly load: BaselineLoad }
-  | { readonly type: 'end' };
-
-export type FromBaselineWorker =
-  /** The worker is ready to receive links. */
-  | { readonly type: 'started' }
-  /** All links are open. */
-  | { readonly type: 'open' }
-  /** Null: the page sent the requests through the port and measured them itself. */
-  | { readonly type: 'done'; readonly result: LoadResult | null }
-  | { readonly type: 'failed'; readonly reason: string }
-  | { readonly type: 'ended' };
-
 /**
  * A request of the page. The port carries lists of all requests that one task of the event loop makes. The responses
  * are lists of the numbers of completed requests. An empty list is the last one.

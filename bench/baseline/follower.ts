@@ -1,5 +1,5 @@
 import type { BaselineDisk } from './disk.ts';
-import { Kind, type Frame, type FrameLink } from './frames.ts';
+import { concatenate, Kind, type Frame, type FrameLink } from './frames.ts';
 
 /**
  * Writes the received batches and reports what is durable. Batches that arrive during a write go into the next one
@@ -40,16 +40,4 @@ export class Follower {
       this.#write();
     });
   }
-}
-
-function concatenate(parts: readonly Uint8Array[]): Uint8Array {
-  const [first] = parts;
-  if (first !== undefined && parts.length === 1) return first;
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
-  }
-  return whole;
 }

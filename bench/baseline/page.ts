@@ -1,15 +1,10 @@
+import { transfer, wrap } from 'comlink';
 import type { LoadResult } from '../samples.ts';
 import { closedLoop } from './closed-loop.ts';
-import type {
-  BaselineApi,
-  BaselineLoad,
-  BaselinePlace,
-  FromBaselineWorker,
-  PageRequest,
-  ToBaselineWorker,
-} from './contract.ts';
+import type { BaselineApi, BaselineLoad, PageRequest } from './contract.ts';
 import { connectAll } from './signaling.ts';
 import { together } from './together.ts';
+import type { BaselineWorker } from './worker.ts';
 
 declare global {
   interface Window {
@@ -17,36 +12,32 @@ declare global {
   }
 }
 
-const place = placeOf(new URLSearchParams(location.search));
-const worker = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });
+const params = new URLSearchParams(location.search);
+const place = {
+  room: params.get('room') ?? '',
+  index: Number(params.get('index')),
+  tabs: Number(params.get('tabs')),
+};
+const worker = wrap<BaselineWorker>(new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' }));
 const { port1: requests, port2 } = new MessageChannel();
-const opened = answer('open').then(() => performance.timeOrigin + performance.now());
+const opened = connect();
 
-window.baseline = { ready: () => opened, run, end };
+window.baseline = { ready: () => opened, run, end: () => worker.end() };
 document.title = `Baseline ${place.index}`;
-void start();
 
-async function start(): Promise<void> {
-  const started = answer('started');
-  tell({ type: 'start', place, requests: port2 }, [port2]);
-  await started;
-  connectAll(place, (peer, channel) => tell({ type: 'link', peer, channel }, [channel]));
+async function connect(): Promise<number> {
+  await worker.start(place, transfer(port2, [port2]));
+  connectAll(place, (peer, channel) => void worker.addLink(peer, transfer(channel, [channel])));
+  await worker.untilOpen();
+  return performance.timeOrigin + performance.now();
 }
 
 async function run(load: BaselineLoad): Promise<LoadResult> {
-  const done = answer('done');
-  tell({ type: 'run', load });
-  const own = 'from' in load && load.from === 'page' ? await ask(load) : null;
-  const result = own ?? (await done).result;
-  await done;
+  const done = worker.run(load);
+  const [own, workers] = await Promise.all(['from' in load && load.from === 'page' ? ask(load) : null, done]);
+  const result = own ?? workers;
   if (result === null) throw new Error('The worker has measured nothing.');
   return result;
-}
-
-async function end(): Promise<void> {
-  const ended = answer('ended');
-  tell({ type: 'end' });
-  await ended;
 }
 
 /** Sends the requests from the page, so their time includes the way to the worker and back. */
@@ -60,28 +51,4 @@ async function ask(load: Extract<BaselineLoad, { from: string }>): Promise<LoadR
   });
   requests.postMessage([]);
   return result;
-}
-
-function tell(message: ToBaselineWorker, transfer: Transferable[] = []): void {
-  worker.postMessage(message, transfer);
-}
-
-type Answer<T extends FromBaselineWorker['type']> = Extract<FromBaselineWorker, { type: T }>;
-
-/** Resolves with the worker's next message of this type. */
-async function answer<T extends FromBaselineWorker['type']>(type: T): Promise<Answer<T>> {
-  return new Promise((resolve, reject) => {
-    const listen = ({ data }: MessageEvent<FromBaselineWorker>): void => {
-      if (data.type === type) resolve(data as Answer<T>);
-      else if (data.type === 'failed') reject(new Error(data.reason));
-      else return;
-      worker.removeEventListener('message', listen);
-    };
-    worker.addEventListener('message', listen);
-  });
-}
-
-function placeOf(params: URLSearchParams): BaselinePlace {
-  const room = params.get('room') ?? '';
-  return { room, index: Number(params.get('index')), tabs: Number(params.get('tabs')) };
 }

@@ -1,13 +1,8 @@
+import { expose } from 'comlink';
 import { valueOf } from '../load/values.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
 import { closedLoop } from './closed-loop.ts';
-import type {
-  BaselineLoad,
-  BaselinePlace,
-  FromBaselineWorker,
-  PageRequest,
-  ToBaselineWorker,
-} from './contract.ts';
+import type { BaselineLoad, BaselinePlace, PageRequest } from './contract.ts';
 import { BaselineDisk } from './disk.ts';
 import { Follower } from './follower.ts';
 import { FrameLink, Kind, type Frame } from './frames.ts';
@@ -17,42 +12,49 @@ import { together } from './together.ts';
 type Load<K extends BaselineLoad['kind']> = Extract<BaselineLoad, { kind: K }>;
 type Requests = Extract<BaselineLoad, { from: string }>;
 
-/** Handles the requests of the page. It calls `answer` for each completed one. */
-type Serve = (requests: readonly PageRequest[], answer: (number: number) => void) => void;
+/** Handles the requests of the page. It calls `respond` for each completed one. */
+type Serve = (requests: readonly PageRequest[], respond: (number: number) => void) => void;
 
 /** The load `read` stores records of the size of a snapshot's chunks. */
 const RECORD_BYTES = 131_072;
 
 /** One tab of the baseline: its disk, its channels and, in tab 0, the load. */
-class BaselineWorker {
+export class BaselineWorker {
   readonly #links = new Map<number, FrameLink>();
-  #open = 0;
   #nextBatch = 1;
   #onFrame: (peer: number, frame: Frame) => void = () => undefined;
+  #onOpen = (): void => undefined;
+  #opened = Promise.resolve();
+  // The page calls `start` first, which sets these two.
+  private requests!: MessagePort;
+  private disk!: BaselineDisk;
 
-  constructor(
-    private readonly place: BaselinePlace,
-    private readonly requests: MessagePort,
-    private readonly disk: BaselineDisk,
-  ) {}
+  async start({ room, index, tabs }: BaselinePlace, requests: MessagePort): Promise<void> {
+    let missing = tabs - 1;
+    this.#opened = new Promise((resolve) => {
+      this.#onOpen = () => {
+        missing -= 1;
+        if (missing === 0) resolve();
+      };
+    });
+    this.requests = requests;
+    this.disk = await BaselineDisk.open(`baseline-${room}-${index}`);
+  }
+
+  /** Resolves once the links to all other tabs are open. */
+  async untilOpen(): Promise<void> {
+    await this.#opened;
+  }
 
   addLink(peer: number, channel: RTCDataChannel): void {
-    let follower: Follower | null = null;
-    const link = new FrameLink(
-      channel,
-      (frame) => {
-        if (peer === 0) follower?.onFrame(frame);
-        else this.#onFrame(peer, frame);
-      },
-      () => {
-        this.#open += 1;
-        if (this.#open === this.place.tabs - 1) tell({ type: 'open' });
-      },
-    );
-    follower = new Follower(this.disk, link);
+    const onFrame = (frame: Frame): void =>
+      peer === 0 ? follower.onFrame(frame) : this.#onFrame(peer, frame);
+    const link = new FrameLink(channel, onFrame, this.#onOpen);
+    const follower = new Follower(this.disk, link);
     this.#links.set(peer, link);
   }
 
+  /** Returns null if the requests come from the page, which measures them itself. */
   async run(load: BaselineLoad): Promise<LoadResult | null> {
     try {
       switch (load.kind) {
@@ -83,9 +85,9 @@ class BaselineWorker {
     this.#onFrame = (peer, { kind, number }) => {
       if (kind === Kind.Ack) replication.onDurable(1 + peers.indexOf(peer), number);
     };
-    const serve: Serve = (requests, answer) => {
+    const serve: Serve = (requests, respond) => {
       for (const { number, command } of requests)
-        replication.add({ command, onCommit: () => answer(number) });
+        replication.add({ command, onCommit: () => respond(number) });
       replication.flush();
     };
     const result = load.from === 'page' ? await this.#serve(serve) : await replicateOwn(replication, load);
@@ -95,14 +97,14 @@ class BaselineWorker {
 
   /** Serves requests of the page, which measures them itself. */
   async #serve(serve: Serve): Promise<null> {
-    const answer = together<number>((numbers) => this.requests.postMessage(numbers));
+    const respond = together<number>((numbers) => this.requests.postMessage(numbers));
     await new Promise<void>((resolve) => {
       this.requests.onmessage = ({ data: requests }: MessageEvent<readonly PageRequest[]>) => {
         if (requests.length === 0) {
           resolve();
           return;
         }
-        serve(requests, answer);
+        serve(requests, respond);
       };
     });
     this.requests.onmessage = null;
@@ -113,9 +115,9 @@ class BaselineWorker {
     const link = this.#links.get(1);
     if (link === undefined) throw new Error('A round trip needs two tabs.');
     if (from === 'page')
-      return this.#serve((requests, answer) => {
+      return this.#serve((requests, respond) => {
         this.#onFrame = (_, { kind, number }) => {
-          if (kind === Kind.Pong) answer(number);
+          if (kind === Kind.Pong) respond(number);
         };
         for (const { number, command } of requests) link.send(Kind.Ping, number, command);
       });
@@ -178,32 +180,4 @@ async function replicateOwn(replication: Replication, load: Requests): Promise<L
   return result;
 }
 
-function tell(message: FromBaselineWorker): void {
-  self.postMessage(message);
-}
-
-let worker: BaselineWorker | null = null;
-
-async function onMessage(message: ToBaselineWorker): Promise<void> {
-  if (message.type === 'start') {
-    const { place, requests } = message;
-    worker = new BaselineWorker(
-      place,
-      requests,
-      await BaselineDisk.open(`baseline-${place.room}-${place.index}`),
-    );
-    tell({ type: 'started' });
-    return;
-  }
-  if (worker === null) throw new Error('The first message must be `start`.');
-  if (message.type === 'link') worker.addLink(message.peer, message.channel);
-  else if (message.type === 'run') tell({ type: 'done', result: await worker.run(message.load) });
-  else {
-    await worker.end();
-    tell({ type: 'ended' });
-  }
-}
-
-self.onmessage = ({ data }: MessageEvent<ToBaselineWorker>): void => {
-  onMessage(data).catch((error: unknown) => tell({ type: 'failed', reason: String(error) }));
-};
+expose(new BaselineWorker());

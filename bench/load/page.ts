@@ -6,20 +6,13 @@ import { putLoad } from './lab-load.ts';
 import { storedBytes } from './stored.ts';
 
 /** The functions that the benchmarks call in a page of the lab, beside `window.tabraft`. */
-export interface PageBench {
-  readonly putLoad: typeof putLoad;
-  readonly commitGap: typeof commitGap;
-  readonly drawnTimeout: typeof drawnTimeout;
-  readonly frameTimes: typeof frameTimes;
-  readonly animateBare: typeof animateBare;
-  readonly storedBytes: typeof storedBytes;
-}
+const api = { putLoad, commitGap, drawnTimeout, frameTimes, animateBare, storedBytes };
 
 declare global {
   interface Window {
     tabraft: Tabraft;
-    bench: PageBench;
+    bench: typeof api;
   }
 }
 
-window.bench = { putLoad, commitGap, drawnTimeout, frameTimes, animateBare, storedBytes };
+window.bench = api;
