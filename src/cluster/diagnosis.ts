@@ -23,9 +23,9 @@ export interface NodeDiagnosis {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
-  /** The cluster's level. It rises once all tabs run a tabraft that has the next one. */
+  /** The cluster version. It rises once all tabs run a tabraft that has the next one. */
   readonly level: number;
-  /** How many inputs this tab has refused or lost since its node started, by kind. */
+  /** How many inputs this tab has rejected or lost since its node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
 }
 

@@ -123,7 +123,7 @@ export interface Lock {
   readonly name: string;
   readonly mode: LockMode;
   /**
-   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can refuse
+   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can reject
    * a former holder, and so can a transaction with the condition `{ lock, token }`.
    */
   readonly token: number;

@@ -60,7 +60,7 @@ const List = <Item extends v.GenericSchema>(item: Item, min: number, max: number
     v.maxLength(max, `expected a list of ${min} to ${max}`),
   );
 
-/** An object that refuses keys it does not know. A key with the value `undefined` is as good as absent. */
+/** An object that rejects keys it does not know. A key with the value `undefined` is as good as absent. */
 const Keys = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(
     v.custom<v.InferInput<v.StrictObjectSchema<Entries, undefined>>>(

@@ -1,47 +1,50 @@
 import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
 
 /**
- * A level stands for everything that a log and a snapshot may contain. Releases that meet in one cluster use the level
- * that all of them read (docs/decisions/0032).
+ * A cluster version stands for everything that a log and a snapshot may contain. Releases that meet in one cluster use
+ * the cluster version that all of them read (docs/decisions/0032).
  */
 
 /** What release 0.0.1 reads. No entry says it, and no snapshot. */
 export const FIRST_CLUSTER_VERSION = 1;
 
 /**
- * The highest level that this release reads. A new command, kind of entry or section of a snapshot needs the next one,
- * and is used only once the cluster has that level.
+ * The highest cluster version that this release reads. A new command, kind of entry or section of a snapshot needs the
+ * next one, and is used only once the cluster has that cluster version.
  */
 export const CLUSTER_VERSION = 5;
 
-/** From this level on there are revisions, keys that go with a session, and locks. */
+/** From this cluster version on there are revisions, keys that go with a session, and locks. */
 export const COORDINATION_VERSION = 2;
 
-/** From this level on, large commands are compressed. */
+/** From this cluster version on, large commands are compressed. */
 export const COMPRESSION_VERSION = 3;
 
-/** From this level on, a command can name the command of its session that must take effect before it. */
+/** From this cluster version on, a command can name the command of its session that must take effect before it. */
 export const ORDER_VERSION = 4;
 
-/** From this level on, a condition can compare JSON values. */
+/** From this cluster version on, a condition can compare JSON values. */
 export const JSON_VERSION = 4;
 
-/** From this level on, the reply to a failed condition holds only the start of each string. */
+/** From this cluster version on, the reply to a failed condition holds only the start of each string. */
 export const SHORT_REPLY_VERSION = 4;
 
-/** A server that reads this level also reads pings that report a full disk. */
+/** A server that reads this cluster version also reads pings that report a full disk. */
 export const FULL_DISK_VERSION = 4;
 
-/** From this level on, a cluster stores its voting policy. A server that reads this level also places votes. */
+/**
+ * From this cluster version on, a cluster stores its voting policy. A server that reads this cluster version also
+ * places votes.
+ */
 export const VOTING_VERSION = 5;
 
-/** From this level on, one instruction deletes all keys with a prefix. */
+/** From this cluster version on, one instruction deletes all keys with a prefix. */
 export const PREFIX_VERSION = 5;
 
-/** From this level on, a leader sends commit offers. */
+/** From this cluster version on, a leader sends commit offers. */
 export const OFFER_VERSION = 5;
 
-/** The level of an entry of unknown kind. Only a later release can know it. */
+/** The cluster version of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;
 
 /** The node must stop, because it cannot read what its cluster uses. Its message is for the person at the page. */
@@ -58,10 +61,10 @@ export function isNewerVersion(reason: string): boolean {
   return reason.includes('newer version');
 }
 
-/** A part of the data has a kind that this release does not know, or that the cluster's level does not have. */
+/** A part of the data has a kind that this release does not know, or that the cluster version does not have. */
 export class UnknownKindError extends DecodeError {}
 
-/** The cluster does not have the level yet that a command needs. */
+/** The cluster does not have the cluster version yet that a command needs. */
 export class NotYetError extends DecodeError {
   constructor() {
     super('some tabs of this cluster run an older version, which cannot do this: reload them');
@@ -70,9 +73,9 @@ export class NotYetError extends DecodeError {
 
 /**
  * Decides about a command in the log that cannot be decoded. Returns the reason if the command changes nothing, on all
- * nodes alike. On the first level that is always so: release 0.0.1 ignores whatever it cannot decode and, as a
- * leader, lets it in. On later levels leaders refuse such commands, so one of unknown kind shows that this node is too
- * old.
+ * nodes alike. On the first cluster version that is always so: release 0.0.1 ignores whatever it cannot decode and, as
+ * a leader, lets it in. On later cluster versions leaders reject such commands, so one of unknown kind shows that this
+ * node is too old.
  */
 export function judgeUndecodable(error: unknown, clusterVersion: number): string {
   if (!(error instanceof DecodeError)) throw error;
@@ -84,7 +87,7 @@ export function judgeUndecodable(error: unknown, clusterVersion: number): string
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Starts a snapshot of a later level than the first. Release 0.0.1 expects a time here, and no time has these
+ * Starts a snapshot of a later cluster version than the first. Release 0.0.1 expects a time here, and no time has these
  * bytes. So it stops before it stores the snapshot.
  */
 const MARK = new Uint8Array(8).fill(0xff);
@@ -103,7 +106,7 @@ export function readClusterVersion(reader: Reader): number {
   return clusterVersion;
 }
 
-/** The cluster's level at a snapshot, from the snapshot's data. */
+/** The cluster version at a snapshot, from the snapshot's data. */
 export function versionOfSnapshot(data: Uint8Array): number {
   return readClusterVersion(new Reader(data));
 }

@@ -97,7 +97,7 @@ export interface NodeStatus {
   readonly removed: boolean;
   /** It did so while this node was away for as long as a learner may be. */
   readonly removedWhileAway: boolean;
-  /** Why the leader does not add this node. Null: it is a member, or has not been refused. */
+  /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
   readonly joinRefusal: string | null;
   /**
    * What a joining node is getting from its leader: entries, or a snapshot of which a part is there. Absent: it has joined,
@@ -117,13 +117,13 @@ export interface NodeStatus {
   readonly fullMembers?: readonly string[];
   /** Absent: this node treats its members as servers, as the lab does. */
   readonly voting?: VotingStatus;
-  /** The cluster's level: its log may contain all that this level has. */
+  /** The cluster version: its log may contain all that this cluster version has. */
   readonly level: number;
   /** The size of the replicated state. Absent: the node is the lab's. */
   readonly stateBytes?: number;
   /** How often the node has handed a command to a leader again. Absent: the node is the lab's. */
   readonly resent?: number;
-  /** How many inputs were refused or lost since the node started, by kind. */
+  /** How many inputs were rejected or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
 }
 
@@ -198,7 +198,7 @@ export type LinkCommand =
   | { readonly type: 'use'; readonly link: string }
   /** The page at the other end has said what its node reads. */
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
-  /** Asks the member for an answer, because ICE gets none. */
+  /** Asks the member for a response, because ICE gets none. */
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string }
   /** A goodbye follows the removal of its tab's link. */
@@ -287,7 +287,7 @@ export type WatchScope = ({ readonly key: string } | { readonly prefix: string }
   readonly from?: number;
 };
 
-/** A message from a watch to its page. The worker waits for an answer before it sends the next one. */
+/** A message from a watch to its page. The worker waits for a response before it sends the next one. */
 export type WatchMessage =
   /** The complete state of the watched keys. Changes before it may have been missed. */
   | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
@@ -319,7 +319,7 @@ export type NodeEvent =
   | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
 
 /**
- * The page's answer: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
+ * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
  * watched key has changed.
  */
 export type WatchResponse = 'more' | 'end' | 'now';

@@ -15,7 +15,7 @@ export interface LinkTableHandlers<S> {
   onLinks(linked: readonly MemberId[]): void;
   /** The member's page has said what the node reads. */
   onCapabilities(member: MemberId, reads: Capabilities): void;
-  /** The member must be asked for an answer now. */
+  /** The member must be asked for a response now. */
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
@@ -28,7 +28,7 @@ export interface LinkTableHandlers<S> {
  * without them.
  */
 const RULES_TIMEOUT_MS = 1000;
-/** How long a probed link may stay silent. An answer takes a round trip, unless the other worker is busy. */
+/** How long a probed link may stay silent. A response takes a round trip, unless the other worker is busy. */
 const PROBE_TIMEOUT_MS = 1000;
 const PROBE_ROUND_TRIPS = 4;
 /** How many messages to keep while a link is not in use yet. More are dropped. */
@@ -169,7 +169,7 @@ export class LinkTable<S = never> {
     this.#changed();
   }
 
-  /** Any message is an answer: pings may be what a fault rule drops. */
+  /** Any message is a response: pings may be what a fault rule drops. */
   #probe(link: string): void {
     const member = this.#sessions.get(link)?.member ?? null;
     if (member === null || this.#probed.has(link)) return;

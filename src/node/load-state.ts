@@ -8,7 +8,7 @@ import type { Storage } from '../storage/storage.ts';
 import { inShortTasks } from '../storage/tasks.ts';
 import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';
 
-/** A database takes longer to begin a read than to read a piece. */
+/** A database takes longer to begin a read than to read a chunk. */
 const READ_BYTES = 32 * CHUNK_BYTES;
 
 export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: NodeState };

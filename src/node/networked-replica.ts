@@ -341,7 +341,7 @@ export class NetworkedReplica<S = never> {
     if (event.kind === 'overflow') this.count('overflows');
   }
 
-  /** Counts every refusal. The extension reports only the first, because a broken peer would flood the notices. */
+  /** Counts every rejection. The extension reports only the first, because a broken peer would flood the notices. */
   #rejected(what: 'frames' | 'messages', reason: string): void {
     const isFirst = this.count(`refused-${what}`) === 1;
     this.extension?.onRejected(what, reason, isFirst);

@@ -47,9 +47,9 @@ export interface NodeParts {
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly lockRules?: LockRules;
-  /** Has the state of the stored snapshot already, if that is in pieces. Absent: a new state. */
+  /** Has the state of the stored snapshot already, if that is in chunks. Absent: a new state. */
   readonly state?: NodeState;
-  /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its level. */
+  /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its cluster version. */
   readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
   /** Called once the core exists, before anything runs. */
   readonly observe?: (raft: Raft) => NodeHooks;

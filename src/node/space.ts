@@ -2,7 +2,7 @@ import type { Clock } from '../runtime/clock.ts';
 
 /**
  * How much room this browser has left for this site. `low`: more than four fifths of what it allows are used. `short`:
- * it takes hardly anything more, so the node refuses writes that need room.
+ * it takes hardly anything more, so the node rejects writes that need room.
  */
 export type QuotaState = 'ample' | 'low' | 'short';
 

@@ -8,7 +8,7 @@ import { Watches } from './watches.ts';
 const WATCH_READ_MS = 1000;
 const WATCH_RETRY_MS = 100;
 
-/** Serves the requests of the page that have more than one answer: locks and watches. */
+/** Serves the requests of the page that have more than one response: locks and watches. */
 export class Subscriptions {
   /** Sends an event to the page. */
   post: (event: NodeEvent) => void = () => undefined;

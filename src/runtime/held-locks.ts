@@ -70,7 +70,7 @@ export interface HeldLocksDeps {
 export class HeldLocks {
   /** The requests that were sent to the cluster, in their order. */
   readonly #requests = new Set<Request>();
-  /** The requests without an answer, by the sequence number of their command. */
+  /** The requests without a response, by the sequence number of their command. */
   readonly #inFlight = new Map<number, Request>();
   /** The ids of the requests that are being released. */
   readonly #leaving = new Set<number>();
@@ -167,7 +167,7 @@ export class HeldLocks {
   /** Compares a request with the queue of its lock. */
   #look(request: Request, tokens = this.#tokensOf(request.name)): void {
     const { id, stage, wish } = request;
-    // The leader's answer can arrive before this node applies the entry.
+    // The leader's response can arrive before this node applies the entry.
     if (id === null || this.deps.values.revision < id) return;
     const token = tokens.get(id);
     if (token === null) {
@@ -210,7 +210,7 @@ export class HeldLocks {
     const { lease, rules } = this.deps;
     const known = new Set<number | null>();
     for (const request of this.#requests) if (request.name === name) known.add(request.id);
-    // The answer to a request in flight will show which one is its own.
+    // The response to a request in flight will show which one is its own.
     if (known.has(null)) return;
     for (const { id, owner } of this.#queueOf(name))
       if (owner === lease.id && rules.isStray(id, known) && !this.#leaving.has(id)) this.#unlock(name, id);

@@ -103,7 +103,7 @@ export class Pinger {
     this.#waiting.delete(message.nonce);
   }
 
-  /** Sends one ping and measures its round trip. Null: no answer came in time, or there is no link. */
+  /** Sends one ping and measures its round trip. Null: no response came in time, or there is no link. */
   async ping(id: MemberId, timeoutMs: number): Promise<number | null> {
     if (!this.#peers.has(id)) return null;
     const nonce = this.#ping(id);

@@ -19,7 +19,7 @@ import { Ticker } from './ticker.ts';
 export interface RegisterRouterOptions {
   readonly tickMs: number;
   /**
-   * The first request's id. It is random, so that no late answer to a request of an earlier run matches, and no tag
+   * The first request's id. It is random, so that no late response to a request of an earlier run matches, and no tag
    * is used twice.
    */
   readonly firstRequest: RequestId;

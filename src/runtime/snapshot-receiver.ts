@@ -8,11 +8,11 @@ import type { StateMachine } from './state-machine.ts';
 
 export interface SnapshotReceiverDeps {
   readonly machine: Pick<StateMachine, 'restoring'>;
-  /** Null: the storage has no pieces, so all snapshots are received whole. */
+  /** Null: the storage has no chunks, so all snapshots are received whole. */
   readonly staging: StagingStorage | null;
   /** How much is read at once. */
   readonly chunkBytes: number;
-  /** The highest level that this node reads. */
+  /** The highest cluster version that this node reads. */
   readonly maxClusterVersion: number;
   /** Whether the core still waits for this snapshot. */
   readonly isComing: (metadata: SnapshotMetadata) => boolean;
@@ -21,8 +21,8 @@ export interface SnapshotReceiverDeps {
 }
 
 /**
- * Stores the parts of a large snapshot one after the other as they arrive. Once all are durable, it reads them back into a
- * state beside the current one. The node works on between two parts.
+ * Stores the chunks of a large snapshot one after the other as they arrive. Once all are durable, it reads them back
+ * into a state beside the current one. The node works on between two chunks.
  */
 export class SnapshotReceiver {
   #lastChunk: Promise<void> = Promise.resolve();
@@ -67,9 +67,9 @@ export class SnapshotReceiver {
     // The storage may have given up a snapshot for which nobody waits.
     if (staging === null || !isComing(metadata)) return;
     const { index } = metadata;
-    // The parts before it were left out, because another snapshot was coming then. They will come again.
+    // The chunks before it were left out, because another snapshot was coming then. They will come again.
     if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
-    // A copy, because the part shares its memory with the whole message.
+    // A copy, because the chunk shares its memory with the whole message.
     await staging.stage(index, offset, chunk.slice(), true);
     this.#staged = { index, bytes: offset + chunk.length };
     feed({ type: 'partStaged', metadata, bytes: offset + chunk.length });
@@ -78,7 +78,7 @@ export class SnapshotReceiver {
   async #load(metadata: SnapshotMetadata): Promise<void> {
     const { staging, machine, chunkBytes, maxClusterVersion, isComing, feed } = this.deps;
     const restoring = machine.restoring();
-    // The core stops a node that cannot read the level.
+    // The core stops a node that cannot read the cluster version.
     const isWanted = (found: number): boolean => found <= maxClusterVersion && isComing(metadata);
     const add = (chunks: readonly Uint8Array[]): void => chunks.forEach((chunk) => restoring.add(chunk));
     const clusterVersion = await readState(staging, metadata, chunkBytes, add, isWanted);
@@ -89,8 +89,8 @@ export class SnapshotReceiver {
 }
 
 /**
- * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's level. It ends
- * early when the state is no longer wanted.
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's
+ * cluster version. It ends early when the state is no longer wanted.
  */
 export async function readState(
   staging: StagingStorage | null | undefined,

@@ -5,29 +5,29 @@ import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**
- * A snapshot advances so many times as fast as the log grows. Pieces and writes of the log take turns in the storage. With
- * one piece in each turn, large writes would add several states to the log before the snapshot is complete.
+ * A snapshot advances so many times as fast as the log grows. Chunks and writes of the log take turns in the storage.
+ * With one chunk in each turn, large writes would add several states to the log before the snapshot is complete.
  */
 const PACE = 4;
-/** A write of the log waits for no more pieces than these. */
+/** A write of the log waits for no more chunks than these. */
 const MAX_CHUNKS_IN_TURN = 16;
 
 export interface SnapshotTakerDeps {
   readonly machine: Pick<StateMachine, 'capture' | 'snapshot'>;
-  /** Null: the storage has no pieces, so all snapshots are taken at once. */
+  /** Null: the storage has no chunks, so all snapshots are taken at once. */
   readonly staging: StagingStorage | null;
-  /** The size of a piece. A snapshot that is no larger is taken at once. */
+  /** The size of a chunk. A snapshot that is no larger is taken at once. */
   readonly chunkBytes: number;
   /** The size of the entries that were applied since the snapshot began. */
   readonly logBytes: () => number;
-  /** Resolves once nothing else stores pieces. */
+  /** Resolves once nothing else stores chunks. */
   readonly settled: () => Promise<void>;
   readonly feed: (input: Input) => void;
   readonly fail: (error: unknown) => void;
 }
 
 /**
- * Takes snapshots of the state machine. A small one is taken at once. The pieces of a larger one are encoded and stored
+ * Takes snapshots of the state machine. A small one is taken at once. The chunks of a larger one are encoded and stored
  * one after the other, and the node works on between them.
  */
 export class SnapshotTaker {
@@ -99,7 +99,7 @@ export class SnapshotTaker {
   }
 }
 
-/** The next pieces, until they have `wantedBytes`, but at least one if there is one. */
+/** The next chunks, until they have `wantedBytes`, but at least one if there is one. */
 function takeChunks(
   chunks: Iterator<Uint8Array<ArrayBuffer>>,
   wantedBytes: number,

@@ -2,8 +2,8 @@ import type { Entry } from '../core/raft/log-entry.ts';
 import type { Restoring } from '../core/session/restoring.ts';
 
 /**
- * The deterministic machine that the log drives. The same commands in the same order give the same answers on every
- * node. So a malformed command must get an answer too, never an exception. The exception is a command that only a later
+ * The deterministic machine that the log drives. The same commands in the same order give the same responses on every
+ * node. So a malformed command must get a response too, never an exception. The exception is a command that only a later
  * release knows: this node must stop.
  */
 export interface StateMachine {
@@ -13,22 +13,22 @@ export interface StateMachine {
   readonly bytes: number;
   /** By how much the command would change `bytes` if it were applied now. Negative: it frees room. */
   growthBy(command: Uint8Array): number;
-  /** The cluster has a higher level from here on. */
+  /** The cluster has a higher cluster version from here on. */
   upgrade(clusterVersion: number, index: number): void;
   /** The whole state, never empty. Equal states give equal bytes. */
   snapshot(): Uint8Array;
   /**
-   * A snapshot of the state as it is now, in pieces of about `chunkBytes`. The machine may change while they are taken.
+   * A snapshot of the state as it is now, in chunks of about `chunkBytes`. The machine may change while they are taken.
    * The caller takes at least one.
    */
   capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
   /** Throws if `data` is not a snapshot of such a machine. */
   restore(data: Uint8Array): void;
-  /** Reads a snapshot that comes in pieces. The machine keeps its state until the end. */
+  /** Reads a snapshot that comes in chunks. The machine keeps its state until the end. */
   restoring(): Restoring;
 }
 
-/** Returns the answer to a command. Null: the entry is none. */
+/** Returns the response to a command. Null: the entry is none. */
 export function applyEntry(machine: StateMachine, { index, payload }: Entry): Uint8Array | null {
   if (payload.kind === 'level') machine.upgrade(payload.level, index);
   return payload.kind === 'command' ? machine.apply(payload.command, index, payload.timeMs) : null;

@@ -4,12 +4,12 @@ import { corrupt, noSpace } from './errors.ts';
 import { StorageError } from './storage.ts';
 import { nextTask } from './tasks.ts';
 
-/** The size of the pieces in which large snapshots are taken and stored. Each takes some milliseconds. */
+/** The size of the chunks in which large snapshots are taken and stored. Each takes some milliseconds. */
 export const CHUNK_BYTES = 128 * 1024;
 
-/** A piece of a snapshot, as a store keeps it. */
+/** A chunk of a snapshot, as a store keeps it. */
 export interface StoredChunk {
-  /** Its key in the store. No other piece ever gets the same one, so a crash cannot mix two snapshots. */
+  /** Its key in the store. No other chunk ever gets the same one, so a crash cannot mix two snapshots. */
   readonly id: number;
   readonly bytes: number;
   /** Tells its content from any other. */
@@ -18,7 +18,7 @@ export interface StoredChunk {
   readonly checksum: number;
 }
 
-/** A part of a piece. */
+/** A part of a chunk. */
 export interface ChunkRange {
   readonly chunk: StoredChunk;
   readonly from: number;
@@ -31,8 +31,8 @@ interface KnownSnapshot {
 }
 
 /**
- * Knows the pieces in a store. The stored snapshot names its pieces, so a new snapshot can be written beside it. A piece
- * that both have is stored once. Pieces that no snapshot names are removed together with the former snapshot.
+ * Knows the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written beside it. A chunk
+ * that both have is stored once. Chunks that no snapshot names are removed together with the former snapshot.
  */
 export class StoredChunks {
   readonly #byDigest = new Map<string, StoredChunk>();
@@ -43,10 +43,10 @@ export class StoredChunks {
   #storedIndex = 0;
   /** The stored snapshot and those that no write has named yet, by their index. */
   readonly #snapshots = new Map<number, KnownSnapshot>();
-  /** The unfinished snapshots whose pieces were deleted to free space. */
+  /** The unfinished snapshots whose chunks were deleted to free space. */
   readonly #discarded = new Set<number>();
 
-  /** `named`: the pieces of the stored snapshot, which is at `index`. `ids`: all pieces in the store. */
+  /** `named`: the chunks of the stored snapshot, which is at `index`. `ids`: all chunks in the store. */
   load(index: number, named: readonly StoredChunk[], ids: readonly number[]): void {
     if (named.length > 0) this.#snapshots.set(index, { chunks: [...named], bytes: sizeOf(named) });
     this.#storedIndex = index;
@@ -55,13 +55,13 @@ export class StoredChunks {
     this.#newestId = Math.max(this.#newestId, ...named.map(({ id }) => id), ids.at(-1) ?? 0);
   }
 
-  /** Call this before a piece is stored. False: the earlier pieces of its snapshot were discarded. */
+  /** Call this before a chunk is stored. False: the earlier chunks of its snapshot were discarded. */
   mayStage(index: number, offset: number): boolean {
     if (offset === 0) this.#discarded.delete(index);
     return !this.#discarded.has(index);
   }
 
-  /** Forgets the chosen unfinished snapshots. Returns the pieces that the store must delete. */
+  /** Forgets the chosen unfinished snapshots. Returns the chunks that the store must delete. */
   discard(isChosen: (index: number) => boolean): number[] {
     for (const index of this.#snapshots.keys()) {
       if (index <= this.#storedIndex || !isChosen(index)) continue;
@@ -77,7 +77,7 @@ export class StoredChunks {
     return this.#byDigest.get(digest) ?? null;
   }
 
-  /** The key for a piece that is not in the store yet. */
+  /** The key for a chunk that is not in the store yet. */
   newId(): number {
     this.#newestId += 1;
     this.#ids.add(this.#newestId);
@@ -85,8 +85,8 @@ export class StoredChunks {
   }
 
   /**
-   * The piece is durable, and belongs at `offset` of the snapshot at `index`. A snapshot that covers more may have replaced
-   * that one while the piece was written. The piece goes with the next snapshot that is replaced.
+   * The chunk is durable, and belongs at `offset` of the snapshot at `index`. A snapshot that covers more may have
+   * replaced that one while the chunk was written. The chunk goes with the next snapshot that is replaced.
    */
   add(index: number, offset: number, chunk: StoredChunk): void {
     if (index <= this.#replacedIndex) {
@@ -101,7 +101,7 @@ export class StoredChunks {
     this.#byDigest.set(chunk.digest, chunk);
   }
 
-  /** The pieces of the snapshot at `index`, which is `bytes` long. */
+  /** The chunks of the snapshot at `index`, which is `bytes` long. */
   staged(index: number, bytes: number): readonly StoredChunk[] {
     const staged = this.#snapshotAt(index);
     if (staged.bytes !== bytes) throw contractError(`${staged.bytes} of ${bytes} bytes are stored`);
@@ -123,7 +123,7 @@ export class StoredChunks {
     return ranges;
   }
 
-  /** The pieces to remove when the snapshot at `index`, which has the pieces `named`, replaces the former one. */
+  /** The chunks to remove when the snapshot at `index`, which has the chunks `named`, replaces the former one. */
   obsolete(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): number[] {
     const kept = new Set([...named, ...this.#kept(index, inTransfer)].map(({ id }) => id));
     return [...this.#ids].filter((id) => !kept.has(id));
@@ -139,7 +139,7 @@ export class StoredChunks {
       if (known < index && !inTransfer.includes(known)) this.#snapshots.delete(known);
   }
 
-  /** The pieces of snapshots that are being staged, or that members are getting. */
+  /** The chunks of snapshots that are being staged, or that members are getting. */
   #kept(index: number, inTransfer: readonly number[]): StoredChunk[] {
     return [...this.#snapshots].flatMap(([known, { chunks }]) =>
       known > index || inTransfer.includes(known) ? chunks : [],
@@ -168,8 +168,8 @@ function sizeOf(chunks: readonly StoredChunk[]): number {
 }
 
 /**
- * Identifies the content of a piece. Other tasks run before it resolves: Chromium digests at once, so a snapshot whose pieces
- * are all stored already would otherwise keep the worker busy from its first piece to its last.
+ * Identifies the content of a chunk. Other tasks run before it resolves: Chromium digests at once, so a snapshot whose
+ * chunks are all stored already would otherwise keep the worker busy from its first chunk to its last.
  */
 export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> {
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', chunk));
@@ -177,7 +177,7 @@ export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> 
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Stages each piece at its offset, and returns their checksums. Null: `stage` has found no room for one. */
+/** Stages each chunk at its offset, and returns their checksums. Null: `stage` has found no room for one. */
 export async function stageInTurn(
   offset: number,
   chunks: readonly Uint8Array<ArrayBuffer>[],
@@ -198,7 +198,7 @@ export async function stageInTurn(
   return checksums;
 }
 
-/** Throws a `StorageError` if the stored snapshot consists of other pieces. */
+/** Throws a `StorageError` if the stored snapshot consists of other chunks. */
 export function checkChunks({ bytes, checksum }: SnapshotMetadata, chunks: readonly StoredChunk[]): void {
   const joined = chunks.reduce((before, chunk) => joinedChecksum(before, chunk.checksum, chunk.bytes), 0);
   if (sizeOf(chunks) !== bytes || joined !== checksum) throw corrupt('the pieces of its snapshot do not fit');

@@ -36,7 +36,7 @@ export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
   return { snapshotIndex, firstIndex, lastIndex };
 }
 
-/** The snapshot of a batch, for a store that has no pieces. */
+/** The snapshot of a batch, for a store that has no chunks. */
 export function wholeSnapshot({ metadata, data }: HeldSnapshot): Snapshot {
   if (data === null) throw contractError('a snapshot without its data cannot be written here');
   return { metadata, data };

@@ -4,7 +4,7 @@ import type { FreeSpace, WriteBatch } from './storage.ts';
 /** How a store gets space on a full disk (docs/decisions/0031). */
 export interface SpaceSources {
   readonly freeSpace: FreeSpace;
-  /** Deletes the pieces of the chosen unfinished snapshots, and all pieces that belong to no snapshot. */
+  /** Deletes the chunks of the chosen unfinished snapshots, and all chunks that belong to no snapshot. */
   readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
   /** As `Storage.reclaim`. */
   readonly reclaim?: () => Promise<void>;
@@ -53,7 +53,7 @@ export async function writeWithSpace(
 
 /**
  * Stages a part of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no space.
- * A snapshot that does not fit gives back the space of its pieces. If it `isNeeded`, this throws.
+ * A snapshot that does not fit gives back the space of its chunks. If it `isNeeded`, this throws.
  */
 export async function stageWithSpace<T>(
   index: number,

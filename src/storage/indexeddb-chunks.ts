@@ -6,7 +6,7 @@ import { noSpace } from './errors.ts';
 import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from './chunks.ts';
 import { decodeMetadata } from './stored.ts';
 
-/** A large snapshot. Its data is in pieces of their own. */
+/** A large snapshot. Its data is in chunks of their own. */
 export interface ChunkedSnapshot {
   readonly metadata: Uint8Array;
   readonly pieces: readonly StoredChunk[];
@@ -19,13 +19,13 @@ interface ChunkSchema {
 export type ChunkDatabase = IDBPDatabase<ChunkSchema>;
 type ChunkStore = IDBPObjectStore<ChunkSchema, ['pieces'], 'pieces'>;
 
-/** The pieces of large snapshots in a member's database. */
+/** The chunks of large snapshots in a member's database. */
 export class DatabaseChunks {
   readonly known = new StoredChunks();
-  /** The piece that was read last. The next part often begins in it. */
+  /** The chunk that was read last. The next part often begins in it. */
   #newest: { readonly id: number; readonly bytes: Uint8Array } | null = null;
 
-  /** Makes the piece durable, unless the store has it already. Returns its checksum. */
+  /** Makes the chunk durable, unless the store has it already. Returns its checksum. */
   async stage(
     db: ChunkDatabase,
     index: number,
@@ -42,7 +42,7 @@ export class DatabaseChunks {
   /** As `SpaceSources.discard`. */
   async discard(db: ChunkDatabase, isChosen: (index: number) => boolean): Promise<void> {
     const ids = this.known.discard(isChosen);
-    // A database of an earlier version has no store for pieces.
+    // A database of an earlier version has no store for chunks.
     if (ids.length === 0) return;
     const { store, done } = db.transaction('pieces', 'readwrite');
     await Promise.all([...ids.map((id) => store.delete(id)), done]);
@@ -55,7 +55,7 @@ export class DatabaseChunks {
     return { id, bytes: chunk.length, digest, checksum: crc32(chunk) };
   }
 
-  /** As `StagingStorage.read`. Throws a `StorageError` if a piece is missing or damaged. */
+  /** As `StagingStorage.read`. Throws a `StorageError` if a chunk is missing or damaged. */
   async readRange(
     db: ChunkDatabase,
     index: number,
@@ -66,7 +66,7 @@ export class DatabaseChunks {
     return chunks && concatenate(chunks).subarray(0, length);
   }
 
-  /** As `StagingStorage.readChunks`. Throws a `StorageError` if a piece is missing or damaged. */
+  /** As `StagingStorage.readChunks`. Throws a `StorageError` if a chunk is missing or damaged. */
   async readChunks(
     db: ChunkDatabase,
     index: number,
@@ -92,7 +92,7 @@ export class DatabaseChunks {
     return bytes;
   }
 
-  /** `ids`: all pieces in the database. Throws a `StorageError` if some of the snapshot's own are missing. */
+  /** `ids`: all chunks in the database. Throws a `StorageError` if some of the snapshot's own are missing. */
   load({ metadata: bytes, pieces }: ChunkedSnapshot, ids: readonly number[]): HeldSnapshot {
     const metadata = decodeMetadata(bytes);
     checkChunks(metadata, pieces);

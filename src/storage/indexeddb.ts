@@ -161,7 +161,7 @@ class IndexedDbStorage implements Storage {
     return { hardState: this.#hardState, snapshot, entries };
   }
 
-  /** Leaves the data of a large snapshot in its pieces. */
+  /** Leaves the data of a large snapshot in its chunks. */
   async #loadSnapshot(): Promise<HeldSnapshot | null> {
     const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
     const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
@@ -242,7 +242,7 @@ class IndexedDbStorage implements Storage {
     }
   }
 
-  /** Writes a large snapshot piece by piece, before the batch that names it. */
+  /** Writes a large snapshot chunk by chunk, before the batch that names it. */
   async #inChunks(batch: WriteBatch): Promise<WriteBatch> {
     if (batch.snapshot === null) return batch;
     const { metadata, data } = batch.snapshot;
@@ -330,7 +330,7 @@ class IndexedDbStorage implements Storage {
     if (state !== null) put('state', state, 'hardState');
   }
 
-  /** Removes the pieces that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
+  /** Removes the chunks that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
   async #removeChunks(
     transaction: IDBTransaction,
     snapshot: HeldSnapshot,

@@ -9,13 +9,14 @@ import type { StoredRun, StoredSnapshot } from './stored.ts';
 /** The database of a member: its layout, its versions, and how it is opened. */
 
 /**
- * Increases whenever the layout changes. A database with a higher version is refused. Version 1 is unreadable. Version 2
- * has the snapshot and the envelopes around commands. Version 3 also has the registers. Version 4 has the
- * same layout, and the log or the snapshot is of a later level than the first. Release 0.0.1 would call that damaged.
+ * Increases whenever the layout changes. A database with a higher version is rejected. Version 1 is unreadable. Version
+ * 2 has the snapshot and the envelopes around commands. Version 3 also has the registers. Version 4 has the same
+ * layout, and the log or the snapshot is of a later cluster version than the first. Release 0.0.1 would call that
+ * damaged.
  */
 export const DATABASE_VERSION = 3;
 export const UPGRADED_FORMAT_VERSION = 4;
-/** Has a snapshot in pieces, or has had one. */
+/** Has a snapshot in chunks, or has had one. */
 export const CHUNKED_FORMAT_VERSION = 5;
 const VERSIONS = [DATABASE_VERSION, UPGRADED_FORMAT_VERSION, CHUNKED_FORMAT_VERSION];
 const OLDEST_VERSION = 2;
@@ -27,7 +28,7 @@ export interface NodeSchema extends DBSchema {
   /** The encoded registers, by key. */
   registers: { key: string; value: Uint8Array };
   snapshot: { key: 'snapshot'; value: StoredSnapshot | ChunkedSnapshot };
-  /** The pieces of large snapshots. Exists from version 5 on. */
+  /** The chunks of large snapshots. Exists from version 5 on. */
   pieces: { key: number; value: Uint8Array };
   /** The runs of entries, by the index of their first entry. */
   log: { key: number; value: StoredRun };
@@ -115,7 +116,7 @@ async function openOldest(
   });
 }
 
-/** Refuses an upgrade that another tab blocks, instead of waiting for that tab. */
+/** Rejects an upgrade that another tab blocks, instead of waiting for that tab. */
 async function openUnblocked(
   name: string,
   version: number,

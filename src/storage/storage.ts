@@ -13,7 +13,7 @@ export interface StoreIdentity {
 /** Everything that one node has stored. In a new store, `hardState` is null and there are no entries. */
 export interface StoredState {
   readonly hardState: HardState | null;
-  /** Without data: it is in pieces, which `StagingStorage.read` gives. */
+  /** Without data: it is in chunks, which `StagingStorage.read` gives. */
   readonly snapshot: HeldSnapshot | null;
   /** Contiguous. The first entry is at most the one right after the snapshot; without a snapshot it has index 1. */
   readonly entries: readonly Entry[];
@@ -23,9 +23,9 @@ export interface StoredState {
 export interface WriteBatch {
   /** Null: unchanged. */
   readonly hardState: HardState | null;
-  /** Replaces the stored snapshot. Null: that one stays. Without data: the pieces that were staged for its index. */
+  /** Replaces the stored snapshot. Null: that one stays. Without data: the chunks that were staged for its index. */
   readonly snapshot: HeldSnapshot | null;
-  /** Older snapshots in pieces that can still be read after this one has replaced them. Absent: none. */
+  /** Older snapshots in chunks that can still be read after this one has replaced them. Absent: none. */
   readonly inTransfer?: readonly number[];
   /** The store may remove entries up to this one, which the snapshot covers, now or later. Null: it must keep all. */
   readonly compactTo: number | null;
@@ -60,13 +60,13 @@ export interface Storage {
   close(): Promise<void>;
 }
 
-/** Stores large snapshots in pieces, beside the current one. */
+/** Stores large snapshots in chunks, beside the current one. */
 export interface StagingStorage {
   /**
-   * Adds the piece at `offset` to the snapshot at `index`. Offset 0 starts that snapshot anew. It takes effect with the
-   * batch that names it, and is lost if the storage is closed before. Resolves once the piece is durable, with its
-   * checksum (CRC-32). Null: there is no space, and the snapshot's earlier pieces are deleted. A piece that `isNeeded` gets
-   * all the space that can be freed, and the storage fails if that is not enough.
+   * Adds the chunk at `offset` to the snapshot at `index`. Offset 0 starts that snapshot anew. It takes effect with the
+   * batch that names it, and is lost if the storage is closed before. Resolves once the chunk is durable, with its
+   * checksum (CRC-32). Null: there is no space, and the snapshot's earlier chunks are deleted. A chunk that `isNeeded`
+   * gets all the space that can be freed, and the storage fails if that is not enough.
    */
   stage(
     index: number,
@@ -75,7 +75,7 @@ export interface StagingStorage {
     isNeeded?: boolean,
   ): Promise<number | null>;
   /**
-   * Stages pieces that follow each other, with no write in between. Resolves with their checksums. Null: there is no room
+   * Stages chunks that follow each other, with no write in between. Resolves with their checksums. Null: there is no room
    * for all of them. Absent: the storage has only `stage`.
    */
   stageAll?(
@@ -84,12 +84,12 @@ export interface StagingStorage {
     chunks: readonly Uint8Array<ArrayBuffer>[],
   ): Promise<number[] | null>;
   /**
-   * Up to `length` bytes from `offset` on, of the stored snapshot or of one that is being staged. Null: the storage has no
-   * pieces of a snapshot at `index`.
+   * Up to `length` bytes from `offset` on, of the stored snapshot or of one that is being staged. Null: the storage has
+   * no chunks of a snapshot at `index`.
    */
   read(index: number, offset: number, length: number): Promise<Uint8Array | null>;
   /**
-   * Reads as `read` does, but goes on to the end of the last piece, and does not join the pieces. A state can keep them
+   * Reads as `read` does, but goes on to the end of the last chunk, and does not join the chunks. A state can keep them
    * without a copy. Absent: the storage has only `read`.
    */
   readChunks?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;

@@ -5,7 +5,7 @@ import type { Carrier } from './link.ts';
  * no more than this in front of it.
  */
 const MAX_AHEAD_BYTES = 512 * 1024;
-/** A message that would make more bytes wait is refused. A single one may be larger. */
+/** A message that would make more bytes wait is rejected. A single one may be larger. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 /** How often the queue looks whether the carrier has sent enough. */
 const PERIOD_MS = 10;

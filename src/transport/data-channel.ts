@@ -17,7 +17,7 @@ export class DataChannelCarrier implements Carrier {
     channel.binaryType = 'arraybuffer';
     channel.onopen = () => this.onOpen();
     channel.onmessage = ({ data }: MessageEvent<unknown>) => {
-      // Text is not a frame. It counts as an empty frame, which is refused like every unreadable one.
+      // Text is not a frame. It counts as an empty frame, which is rejected like every unreadable one.
       this.onFrame(data instanceof ArrayBuffer ? new Uint8Array(data) : new Uint8Array());
     };
     channel.onclose = () => this.#close();

@@ -49,7 +49,7 @@ interface Hello {
   readonly member: MemberId;
   /** The sender has received the receiver's hello. */
   readonly acknowledges: boolean;
-  /** The sender knows that its own hello was received. Until then it wants an answer. */
+  /** The sender knows that its own hello was received. Until then it wants a response. */
   readonly isAcknowledged: boolean;
 }
 

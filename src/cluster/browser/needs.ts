@@ -55,7 +55,7 @@ export function hasWebRtc(): boolean {
   return typeof RTCPeerConnection !== 'undefined';
 }
 
-/** Where site data are blocked, browsers refuse all of it, but each with another error. */
+/** Where site data are blocked, browsers reject all of it, but each with another error. */
 async function storageRejection(): Promise<string | null> {
   try {
     await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);

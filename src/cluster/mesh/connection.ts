@@ -58,7 +58,7 @@ export class Connection extends Path {
   onDisturbed: (isDisturbed: boolean) => void = () => undefined;
   /** Whether the browser lets the page connect in the local network. Only told if ICE does not begin. */
   onPermission: (state: PermissionState) => void = () => undefined;
-  /** The browser refuses to create a connection, or a TURN server refuses the credentials. */
+  /** The browser refuses to create a connection, or a TURN server rejects the credentials. */
   onRejected: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
   /** `kind` has changed. */
   onKind: () => void = () => undefined;

@@ -10,7 +10,7 @@ export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedByt
 const MAX_WAITING = 8;
 
 /**
- * Sends control messages to one page, in a form that the page reads. A message that it cannot take is refused and the
+ * Sends control messages to one page, in a form that the page reads. A message that it cannot take is rejected and the
  * person is told, because a browser closes the channel of a message that is too large.
  */
 export class ControlSender {

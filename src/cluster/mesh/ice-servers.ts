@@ -75,7 +75,7 @@ export function readIceServers(servers: unknown): RTCIceServer[] {
   throw new TypeError('iceServers: expected a list such as [{ urls: "stun:stun.example.org" }]');
 }
 
-/** Only the browser knows which servers it takes. Asked later, it would refuse each connection. */
+/** Only the browser knows which servers it takes. Asked later, it would reject each connection. */
 export function checkIceServers(iceServers: RTCIceServer[]): void {
   if (iceServers.length === 0 || !hasWebRtc()) return;
   try {

@@ -49,7 +49,7 @@ export interface MeshHandlers {
    * passed it on. False: this page does not know such messages.
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
-  /** Input from outside was refused. `what` is the name of a counter. */
+  /** Input from outside was rejected. `what` is the name of a counter. */
   onRejected(what: string, reason: string): void;
 }
 
@@ -507,7 +507,7 @@ export class Mesh {
   #onRelayed(from: string, payload: string): void {
     this.#unsealing = this.#next(this.#unsealing, async () => {
       const message = parseSignal(await unseal(this.options.keys, { from, to: this.self }, payload));
-      await this.options.renewer?.renew(); // this page may answer with a connection
+      await this.options.renewer?.renew(); // this page may respond with a connection
       if (message === null) this.handlers.onRejected('signal', `a signal from ${from} is forged or damaged`);
       else this.#remote(from)?.onSignal(message);
     });
@@ -548,7 +548,7 @@ export class Mesh {
     }
   }
 
-  /** Pages of releases that do not know the answer get none. */
+  /** Pages of releases that do not know the response get none. */
   #respondToUnknown(page: string, message: object): void {
     const what = 'type' in message ? String(message.type).slice(0, 32) : '';
     if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });

@@ -117,7 +117,7 @@ const SignalSchema = v.variant('type', [
 export type SignalMessage = v.InferOutput<typeof SignalSchema>;
 
 const LocalSchema = v.variant('type', [
-  /** Announces the page `from`. If `to` is null, every page answers. */
+  /** Announces the page `from`. If `to` is null, every page responds. */
   v.object({ type: v.literal('here'), from: Id, to: v.nullable(Id) }),
   /** Opens a link within this browser, because WebRTC finds no path. */
   v.object({ type: v.literal('open'), from: Id, to: Id, link: Id }),

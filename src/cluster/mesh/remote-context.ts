@@ -13,7 +13,7 @@ export interface LinkHost {
   removeLink(link: string): void;
   /** The page at the other end has said what its node reads. */
   setCapabilities(link: string, reads: Capabilities): void;
-  /** Asks the member at the other end for an answer. If nothing comes soon, the worker reports the link as silent. */
+  /** Asks the member at the other end for a response. If nothing comes soon, the worker reports the link as silent. */
   probeLink(link: string): void;
 }
 
@@ -64,7 +64,7 @@ export interface RemoteContext {
   onRejected(what: string, reason: string): void;
   /** A path has opened. It may replace another one. */
   onConnected(page: string): void;
-  /** The network may have changed: a path gets no answers. */
+  /** The network may have changed: a path gets no responses. */
   onDisturbed(): void;
   /** No path to the page is open. */
   onLost(page: string): void;

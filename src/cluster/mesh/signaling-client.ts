@@ -24,7 +24,7 @@ export type SignalingState =
   | { readonly state: 'connecting'; readonly detail: string | null }
   /** `hasRelay`: both this page and the server take part in circuits. */
   | { readonly state: 'connected'; readonly hasRelay?: true }
-  /** `refusal`: the server answers, but does not let this page in. */
+  /** `refusal`: the server responds, but does not let this page in. */
   | { readonly state: 'lost'; readonly detail: string; readonly refusal: 'full' | 'other' | null };
 
 export interface SignalingHandlers {
@@ -37,13 +37,13 @@ export interface SignalingHandlers {
   onCircuit(from: string, payload: Uint8Array<ArrayBuffer>): void;
   /** The server's STUN and TURN servers. Called before `onPeers`, and again before their credentials expire. */
   onIceServers(servers: RTCIceServer[]): void;
-  /** The server sent an invalid message, or refused a request. */
+  /** The server sent an invalid message, or rejected a request. */
   onRejected(code: RefusalCode | 'unparsable', reason: string): void;
 }
 
 /** Limits the time from dialling until the server confirms the join. */
 const JOIN_TIMEOUT_MS = 10_000;
-/** A socket is dead if no answer to a ping comes in time, for example after sleep or a network change. */
+/** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
 const PONG_TIMEOUT_MS = 5000;
 /** The same after a sign that the network has changed. A reconnect costs little. */
@@ -60,7 +60,7 @@ export class SignalingClient {
   #pauseMs: number;
   #timer: ReturnType<typeof setTimeout> | null = null;
   #lastRejection: string | null = null;
-  /** The server has refused the join. */
+  /** The server has rejected the join. */
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
   readonly #dialNow = (): void => this.#dialAtOnce();
@@ -202,7 +202,7 @@ export class SignalingClient {
           return;
         }
         this.handlers.onRejected(message.code, message.reason);
-        // The server refused the join: the room is full, or there are too many rooms. It leaves the socket open, but
+        // The server rejected the join: the room is full, or there are too many rooms. It leaves the socket open, but
         // the socket is useless.
         if (!this.#isJoined) {
           if (message.code === 'room-full') this.#rejection = 'full';

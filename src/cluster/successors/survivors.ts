@@ -127,7 +127,7 @@ export class Survivors {
     }
   }
 
-  /** Two pieces of news that replace each other would circle among the tabs for ever, so a tab passes on no echo. */
+  /** Two chunks of news that replace each other would circle among the tabs for ever, so a tab passes on no echo. */
   #passOn(message: MessageOf<'successor' | 'fork'>): void {
     for (const [text, at] of this.#passedOn) if (this.#now - at > ECHO_MS) this.#passedOn.delete(text);
     const text = JSON.stringify(message);

@@ -41,7 +41,7 @@ const DepartureSchema = v.variant('type', [
   v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
   /** The sender wants to start anew, and asks what the receiver holds. */
   v.object({ type: v.literal('survey') }),
-  /** The answer to a survey. `isAhead`: the sender starts anew itself, and the asker must wait for it. */
+  /** The response to a survey. `isAhead`: the sender starts anew itself, and the asker must wait for it. */
   v.object({
     type: v.literal('survivor'),
     ...LOG_END,

@@ -132,7 +132,7 @@ export class NodeHandle<
   isRestarting = false;
   /** The node could not start, because the backup for its cluster cannot be restored. */
   hasBadBackup = false;
-  /** Things that this page refused, by kind. */
+  /** Things that this page rejected, by kind. */
   readonly counters = new Map<string, number>();
   readonly operations: OperationCalls;
   /** As the worker has claimed it. */
@@ -240,7 +240,7 @@ export class NodeHandle<
     return null;
   }
 
-  /** What this member holds, for a new cluster. Null: nothing, or its node does not answer. */
+  /** What this member holds, for a new cluster. Null: nothing, or its node does not respond. */
   async bootstrapState(): Promise<BootstrapState | null> {
     return this.within(COPY_TIMEOUT_MS, this.#calls.node.bootstrapState().catch(nullIfGone));
   }
@@ -262,7 +262,7 @@ export class NodeHandle<
     return report !== null;
   }
 
-  /** The node's answer; null where none comes in time. */
+  /** The node's response; null where none comes in time. */
   async within<T>(timeoutMs: number, response: Promise<T>): Promise<T | null> {
     return new Promise((resolve, reject) => {
       const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
@@ -342,7 +342,7 @@ export class NodeHandle<
     this.#mesh = null;
   }
 
-  /** Counts what was refused, and tells the person of the first of each kind. */
+  /** Counts what was rejected, and tells the person of the first of each kind. */
   onRejected(what: string, reason: string): void {
     const counter = `refused-${what}`;
     const count = (this.counters.get(counter) ?? 0) + 1;
@@ -369,7 +369,7 @@ export class NodeHandle<
     this.status = { ...status, members };
   }
 
-  /** The answer to `refresh` and the node's own reports have different ports, so either may overtake the other. */
+  /** The response to `refresh` and the node's own reports have different ports, so either may overtake the other. */
   #onReport({ number, status, notices }: NodeReport<S>): void {
     const newest = number > this.#reportNumber ? status : this.#reported;
     this.#reportNumber = Math.max(number, this.#reportNumber);

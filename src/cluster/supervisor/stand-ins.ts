@@ -191,7 +191,7 @@ export class StandIns {
     try {
       run = this.deps.createRun(options, () => this.#plan(0));
     } catch {
-      this.#noteFailure(member, true); // The browser refuses another worker.
+      this.#noteFailure(member, true); // The browser rejects another worker.
       return;
     }
     this.#running.set(member, { run, runsSince: clock.now(), isEnding: false });

@@ -44,7 +44,7 @@ export class Supervisor<R extends Supervised> {
   /** It has stopped, and all attempts to start it again were in vain. */
   #givenUp: R | null = null;
   #changing: Promise<void> = Promise.resolve();
-  /** How many changes are under way or wait. */
+  /** How many changes are in flight or wait. */
   #changes = 0;
   isClosed = false;
 

@@ -51,11 +51,11 @@ export type RegisterEffect =
 
 export interface RegisterOptions {
   readonly id: MemberId;
-  /** Operations in progress. More are refused as `overloaded`. */
+  /** Operations in progress. More are rejected as `overloaded`. */
   readonly maxOperations: number;
-  /** A message without an answer is sent again after this many ticks. */
+  /** A message without a response is sent again after this many ticks. */
   readonly resendTicks: number;
-  /** This member refuses writes that would make the registers larger than this. Absent: it refuses none. */
+  /** This member rejects writes that would make the registers larger than this. Absent: it rejects none. */
   readonly maxStateBytes?: number;
   /** Approximate size of the registers in one message. */
   readonly maxTransferBytes: number;

@@ -5,7 +5,7 @@ import { compareTags, type Found, type ReplicaState, type Tag } from './register
 
 /** The rules that make the registers correct. Only the simulator's mutants replace them. */
 export interface RegisterRules {
-  /** How many replicas must answer. Any two majorities share a replica. */
+  /** How many replicas must respond. Any two majorities share a replica. */
   quorum(replicas: readonly MemberId[]): number;
   /**
    * Whether a read must store what it found before it returns, because fewer than a majority hold it. Otherwise a
@@ -13,8 +13,8 @@ export interface RegisterRules {
    */
   writesBack(holders: number, quorum: number): boolean;
   /**
-   * The write that must be durable before a replica sends an answer of this type. `sequence` is the newest write that
-   * the answer tells of.
+   * The write that must be durable before a replica sends a response of this type. `sequence` is the newest write that
+   * the response tells of.
    */
   awaits(sequence: number, type: RegisterMessage['type']): number;
   /** A tag later than all that a majority has ever stored. `known` is the latest one that the query found. */
@@ -28,8 +28,8 @@ export interface RegisterRules {
   /** How many replicas of the previous epoch must hand over their registers. */
   transferQuorum(previous: readonly MemberId[]): number;
   /**
-   * The name under which an answer counts, so that all answers of one replica count as one. `answers` is the number
-   * of answers so far.
+   * The name under which a response counts, so that all responses of one replica count as one. `answers` is the number
+   * of responses so far.
    */
   nameOfResponse(from: MemberId, responses: number): string;
   /** What an operation stores in the next epoch, if it had begun to store: the same value under the same tag. */

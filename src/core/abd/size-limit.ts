@@ -13,8 +13,8 @@ function bytesOf({ key, value }: Texts): number {
 }
 
 /**
- * Counts what a replica holds, and refuses writes of this member for which there is no room. There is no leader that
- * could refuse them, and a replica must store what others write.
+ * Counts what a replica holds, and rejects writes of this member for which there is no room. There is no leader that
+ * could reject them, and a replica must store what others write.
  */
 export class RegisterRoom {
   #bytes = 0;

@@ -10,12 +10,14 @@ import { MAX_PACKED_BYTES } from './record-block.ts';
 const MAX_KEYS = 30_000_000;
 /** `created`, `modified` and `version`. */
 const REVISION_FIELDS = 3;
-/** A record that fills so much of its piece stays in it. A smaller one is copied, or it would keep the piece in memory. */
+/**
+ * A record that fills so much of its chunk stays in it. A smaller one is copied, or it would keep the chunk in memory.
+ */
 const MIN_KEPT_SHARE = 1 / 5;
 
 /**
- * Writes items after what `writer` holds, and returns the bytes in pieces of about `chunkBytes`. Where a piece ends
- * depends on its keys, not on its place. So items that have not changed are in the same pieces as in the snapshot before,
+ * Writes items after what `writer` holds, and returns the bytes in chunks of about `chunkBytes`. Where a chunk ends
+ * depends on its keys, not on its place. So items that have not changed are in the same chunks as in the snapshot before,
  * whatever has changed in front of them.
  */
 export function* itemChunks(
@@ -31,7 +33,7 @@ export function* itemChunks(
   const areRecordsFinal = hasRevisions && firstRevision === 0;
   for (const block of blocks) {
     const { joined } = block;
-    // No piece ends within this block.
+    // No chunk ends within this block.
     if (areRecordsFinal && joined !== null && writer.length + joined.length < chunkBytes / 2) {
       writer.raw(joined);
       continue;
@@ -59,8 +61,8 @@ export function* followedBy(
 }
 
 /**
- * Whether a piece of `length` bytes ends after this record. A large record may end even a short piece. Otherwise all pieces
- * would have the same number of such records, and one deleted key would shift all that follow.
+ * Whether a chunk of `length` bytes ends after this record. A large record may end even a short chunk. Otherwise all
+ * chunks would have the same number of such records, and one deleted key would shift all that follow.
  */
 function isChunkEnd(key: string, recordBytes: number, length: number, chunkBytes: number): boolean {
   if (length >= 2 * chunkBytes) return true;

@@ -38,7 +38,7 @@ export class Draft {
     private readonly at: EntryContext,
   ) {}
 
-  /** Returns why the instruction is refused. Null: it is not. */
+  /** Returns why the instruction is rejected. Null: it is not. */
   add(instruction: Exclude<Instruction, { op: 'ELSE' }>): Rejection | null {
     const { key } = instruction;
     switch (instruction.op) {

@@ -46,7 +46,7 @@ export type Instruction =
 
 type Op = Instruction['op'];
 
-/** A tag never changes its meaning. A new instruction gets the next one, and is used from a later level on. */
+/** A tag never changes its meaning. A new instruction gets the next one, and is used from a later cluster version on. */
 const OPS = [
   'ASSERT',
   'SET',
@@ -143,8 +143,8 @@ export function firstKey(command: Uint8Array): string | null {
 }
 
 /**
- * Reads a transaction of a cluster with this level. Throws `DecodeError`: an `UnknownKindError` for an instruction that only
- * a later release can know.
+ * Reads a transaction of a cluster with this cluster version. Throws `DecodeError`: an `UnknownKindError` for an
+ * instruction that only a later release can know.
  */
 export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_VERSION): Instruction[] {
   const reader = new Reader(command);

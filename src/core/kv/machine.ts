@@ -131,7 +131,7 @@ export class KeyValueMachine {
     return this.#owned.has(session) || this.locks.owners.has(session);
   }
 
-  /** The cluster has a higher level from here on. Before that, nodes knew different revisions of a key. */
+  /** The cluster has a higher cluster version from here on. Before that, nodes knew different revisions of a key. */
   upgrade(from: number, to: number, revision: number): void {
     if (from >= COORDINATION_VERSION || to < COORDINATION_VERSION) return;
     this.#revision = revision;
@@ -182,7 +182,7 @@ export class KeyValueMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, after what `head` holds, in pieces of about `chunkBytes`. They are encoded when
+   * A snapshot of the state as it is now, after what `head` holds, in chunks of about `chunkBytes`. They are encoded when
    * they are asked for. The machine may change meanwhile. The map's order depends only on the commands, so equal states
    * have equal bytes.
    */

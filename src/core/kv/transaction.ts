@@ -32,7 +32,7 @@ const APPLIED_RESULT: TransactionResult = { applied: true };
 /** A message shows 60 characters of a string. One more tells it that the string continues. */
 const EXCERPT_LENGTH = 61;
 
-/** Cuts the strings of a refusal to what a message needs. Sessions keep results, and so do snapshots. */
+/** Cuts the strings of a rejection to what a message needs. Sessions keep results, and so do snapshots. */
 export function shortened(result: TransactionResult): TransactionResult {
   if (result.applied || 'malformed' in result) return result;
   const key = excerpt(result.key);

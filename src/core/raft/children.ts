@@ -38,8 +38,9 @@ export function hearObserver(raft: Raft, id: MemberId, index: number): void {
 }
 
 /**
- * Returns whether the message was an observer's answer to what this server has sent it. Only an answer that says something
- * new makes this server send more. Otherwise each copy of an answer would lead to further messages, without end.
+ * Returns whether the message was an observer's response to what this server has sent it. Only a response that says
+ * something new makes this server send more. Otherwise each copy of a response would lead to further messages, without
+ * end.
  */
 export function hearChild(raft: Raft, message: RaftMessage): boolean {
   if (message.type !== 'appendResponse' && message.type !== 'snapshotResponse') return false;
@@ -175,7 +176,7 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
   child.isAsking = false;
   if (child.transfer !== null) {
     const { snapshot, receivedBytes } = child.transfer;
-    // The observer may have all parts, and its last answer was lost. Any part makes it repeat that.
+    // The observer may have all chunks, and its last response was lost. Any part makes it repeat that.
     const offset = Math.min(receivedBytes, snapshot.metadata.bytes - 1);
     const end = sendChunk(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
     noteSupplied(raft, child, end - offset);

@@ -13,20 +13,20 @@ import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
 import { silentTicks } from './server-placement.ts';
 
-/** The cluster's level: when the leader raises it, and who is kept out (docs/decisions/0032). */
+/** The cluster version: when the leader raises it, and who is kept out (docs/decisions/0032). */
 
-/** How long a member may be silent and still hold the level down, if lost voters are never replaced. */
+/** How long a member may be silent and still hold the cluster version down, if lost voters are never replaced. */
 const PATIENCE_MS = 60_000;
 
 /** Servers of which this one remembers what they read: all members, and some that want to join. */
 const MAX_KNOWN = 2 * MAX_MEMBERS;
 
-/** The newest level in the log, committed or not. All entries after it in the log may use it. */
+/** The newest cluster version in the log, committed or not. All entries after it in the log may use it. */
 export function versionInForce({ versions }: Pick<Raft, 'versions'>): number {
   return versions.history.at(-1)?.level ?? FIRST_CLUSTER_VERSION;
 }
 
-/** The highest level that the data has, without that of a snapshot whose data is elsewhere. */
+/** The highest cluster version that the data has, without that of a snapshot whose data is elsewhere. */
 export function storedVersion({
   snapshot,
   entries,
@@ -42,13 +42,13 @@ export function storedVersion({
 }
 
 /**
- * The level to which the leader can raise the cluster at tick `at`, which may lie ahead. Null: it has to stay. Members
- * that are gone do not count: some never come back.
+ * The cluster version to which the leader can raise the cluster at tick `at`, which may lie ahead. Null: it has to
+ * stay. Members that are gone do not count: some never come back.
  */
 export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks): number | null {
   const { options, log } = raft;
   const current = versionInForce(raft);
-  // Without an entry of its own term, the leader may not know yet that the level has risen.
+  // Without an entry of its own term, the leader may not know yet that the cluster version has risen.
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // A transfer's target needs the whole log. One more entry could make it lose the election.
   if (isTransferring(raft)) return null;
@@ -68,7 +68,7 @@ export function versionOf(raft: Raft, id: MemberId): number {
 
 // ── Servers that read less ──────────────────────────────────────────────────────────────────────
 
-/** The server has said that it reads less than the cluster's level. */
+/** The server has said that it reads less than the cluster version. */
 export function isOutdated(raft: Raft, id: MemberId): boolean {
   const clusterVersion = versionInForce(raft);
   return (

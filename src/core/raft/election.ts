@@ -107,7 +107,7 @@ function campaign(raft: Raft, force: boolean): void {
 
 /**
  * Campaigns even if there is a leader, because a person or the leader asked for it (dissertation §3.10). A server
- * that may not lead records its refusal in the trace.
+ * that may not lead records its rejection in the trace.
  */
 export function forceCampaign(raft: Raft): void {
   if (raft.leadership !== null) return;

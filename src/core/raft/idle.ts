@@ -11,7 +11,7 @@ import { dueChanges, isAway } from './server-placement.ts';
  */
 
 /**
- * Ticks between two heartbeats of this leader. Only an idle leader may wait longer: a busy leader needs the answers
+ * Ticks between two heartbeats of this leader. Only an idle leader may wait longer: a busy leader needs the responses
  * to find out that an entry was lost.
  */
 export function heartbeatTicks(raft: Raft, leadership: Leadership): number {

@@ -29,7 +29,7 @@ export type Input =
   /** The state machine's snapshot at `index`, which a `snapshot` effect asked for. */
   | { readonly type: 'snapshotTaken'; readonly index: number; readonly data: Uint8Array }
   /**
-   * The same, but the storage already has the data, in pieces. It takes the place of the stored snapshot with the
+   * The same, but the storage already has the data, in chunks. It takes the place of the stored snapshot with the
    * `persist` effect that names it.
    */
   | {
@@ -106,7 +106,7 @@ export type Effect =
       readonly hardState: HardState | null;
       /** Replaces the stored snapshot. The stored log only has to reach back to it. Without data: it is staged. */
       readonly snapshot: HeldSnapshot | null;
-      /** Older snapshots that members are still getting. The storage keeps their pieces. Absent: none. */
+      /** Older snapshots that members are still getting. The storage keeps their chunks. Absent: none. */
       readonly inTransfer?: readonly number[];
       /** Entries up to and including this one may be deleted. */
       readonly compactTo: number | null;
@@ -127,7 +127,7 @@ export type Effect =
       readonly awaits: number;
     }
   /**
-   * Apply the entries to the state machine in order, then report `applied` with the answers to the `wanted` indexes.
+   * Apply the entries to the state machine in order, then report `applied` with the responses to the `wanted` indexes.
    * The entries are committed, so they are durable on a majority. This node's own write of them may still be in
    * flight.
    */
@@ -138,8 +138,8 @@ export type Effect =
    */
   | { readonly type: 'snapshot'; readonly index: number }
   /**
-   * Store a part of a snapshot that arrives, beside the stored snapshot, and report `partStaged`. Offset 0 starts that
-   * snapshot anew. Parts are stored in order. Later effects may be carried out meanwhile.
+   * Store a chunk of a snapshot that arrives, beside the stored snapshot, and report `partStaged`. Offset 0 starts that
+   * snapshot anew. Chunks are stored in order. Later effects may be carried out meanwhile.
    */
   | {
       readonly type: 'stagePart';
@@ -148,7 +148,7 @@ export type Effect =
       readonly part: Uint8Array;
     }
   /**
-   * All parts of the snapshot are durable. Read its state beside that of the state machine, and report `stateLoaded`.
+   * All chunks of the snapshot are durable. Read its state beside that of the state machine, and report `stateLoaded`.
    * Later effects may be carried out meanwhile.
    */
   | { readonly type: 'loadState'; readonly metadata: SnapshotMetadata }
@@ -198,7 +198,7 @@ export interface RaftOptions {
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   /**
-   * A larger snapshot is in the storage alone, in pieces of about this size. Absent: the storage has no pieces, so all
+   * A larger snapshot is in the storage alone, in chunks of about this size. Absent: the storage has no chunks, so all
    * snapshots stay in memory.
    */
   readonly chunkBytes?: number;
@@ -206,15 +206,15 @@ export interface RaftOptions {
   readonly runEntries?: number;
   /** Entries that stay behind a snapshot, for followers that lag a little. */
   readonly retainedEntries: number;
-  /** The cluster refuses commands that would make the state larger than this. */
+  /** The cluster rejects commands that would make the state larger than this. */
   readonly maxStateBytes: number;
-  /** Client operations in flight on one node. The node refuses more as `overloaded`. */
+  /** Client operations in flight on one node. The node rejects more as `overloaded`. */
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/0029). */
   readonly targetVoters: number;
   /** The leader moves votes only on request, because its driver places them (`placement.ts`). */
   readonly driverPlacesVotes?: true;
-  /** A follower takes the answer to its command as the news that the entry is committed (docs/decisions/0050). */
+  /** A follower takes the response to its command as the news that the entry is committed (docs/decisions/0050). */
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
@@ -222,7 +222,7 @@ export interface RaftOptions {
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */
   readonly removeLearnerTicks: number | null;
-  /** The highest level that this server reads (`core/cluster-version.ts`). */
+  /** The highest cluster version that this server reads (`core/cluster-version.ts`). */
   readonly level: number;
   /** The display names of the first members. */
   readonly memberNames: readonly string[];
@@ -236,7 +236,7 @@ export interface InitialState {
   readonly hardState: HardState | null;
   /** Without data: the state machine already has its state. */
   readonly snapshot: HeldSnapshot | null;
-  /** The level of a snapshot without data. Absent: the first. */
+  /** The cluster version of a snapshot without data. Absent: the first. */
   readonly snapshotVersion?: number;
   /** Contiguous. The first entry follows directly on the snapshot, or is covered by it. */
   readonly entries: readonly Entry[];

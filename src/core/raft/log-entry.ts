@@ -2,7 +2,7 @@ import type { MemberId } from '../ids.ts';
 
 /**
  * Limits that every writer of an entry keeps, so that no server stores or sends what it cannot read back. The codecs
- * refuse more.
+ * reject more.
  */
 export const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
 export const MAX_MEMBERS = 100;
@@ -10,7 +10,7 @@ export const MAX_MEMBERS = 100;
 export const MAX_ANCESTORS = 4;
 
 /**
- * The cluster refuses writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of more
+ * The cluster rejects writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of more
  * than 1 GiB. A map of the browser holds 16 million keys, and each key counts 64 bytes besides its text.
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;
@@ -40,7 +40,7 @@ export type Payload =
   /** `timeMs` is log time. It advances while a server leads, and never decreases along the log. */
   | { readonly kind: 'command'; readonly command: Uint8Array; readonly timeMs: number }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
-  /** Raises the cluster's level. This entry and all later ones may contain whatever that level has. */
+  /** Raises the cluster version. This entry and all later ones may contain whatever that cluster version has. */
   | { readonly kind: 'level'; readonly level: number };
 
 /** `index` starts at 1. Index 0 with term 0 stands for the empty log. */
@@ -82,7 +82,7 @@ export interface Snapshot {
   readonly data: Uint8Array;
 }
 
-/** A snapshot as a server holds it. Null: the data is large, so only the storage has it, in pieces. */
+/** A snapshot as a server holds it. Null: the data is large, so only the storage has it, in chunks. */
 export interface HeldSnapshot extends Omit<Snapshot, 'data'> {
   readonly data: Uint8Array | null;
 }

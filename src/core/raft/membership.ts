@@ -23,7 +23,7 @@ import { dueChanges, longestAway } from './server-placement.ts';
 
 /** Membership: joint consensus, learners, replacement of lost voters (dissertation, chapter 4). */
 
-/** A refusal counts until this many join requests have had no answer. */
+/** A rejection counts until this many join requests have had no response. */
 const REJECTION_EXPIRY_REQUESTS = 4;
 
 export type ChangeResult =
@@ -195,7 +195,7 @@ export function handleJoinRejection(
     raft.membership.joinRejection = { reason, atTick: raft.ticks };
 }
 
-/** Why the leader does not add this server. Null: it has not refused it lately. */
+/** Why the leader does not add this server. Null: it has not rejected it lately. */
 export function joinRejection(raft: Raft): string | null {
   const { options, ticks } = raft;
   const rejection = raft.membership.joinRejection;
@@ -205,7 +205,7 @@ export function joinRejection(raft: Raft): string | null {
 
 /**
  * Tells a joiner that was a member before that it has been removed; it can come back only under a new identity. This
- * server finds the former membership in its log or, if that part is compacted, in the joiner's `memberAt`. Returns
+ * server finds the former membership in its log or, if that chunk is compacted, in the joiner's `memberAt`. Returns
  * false if the joiner is not known as a former member.
  */
 function dismissFormer(raft: Raft, { joiner, memberAt }: JoinRequest): boolean {

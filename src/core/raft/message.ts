@@ -49,7 +49,7 @@ export type FailureCode = (typeof FAILURE_CODES)[number];
  * The outcome of a client's operation.
  *
  * - `ok`: it happened. A command's `index` and `term` are those of its entry, and `value` is the state machine's
- *   answer. A read's `index` is the read index, which the state machine of the client's node has reached. A transfer
+ *   response. A read's `index` is the read index, which the state machine of the client's node has reached. A transfer
  *   is `ok` once the target leads. A change is `ok` once its configuration is committed, even if that is joint.
  * - `failed`: it did not and will not happen.
  * - `unknown`: it may have happened, or may still happen.
@@ -120,7 +120,7 @@ export interface AppendRequest extends Envelope {
 }
 
 /**
- * The follower's answer to an append.
+ * The follower's response to an append.
  *
  * - `accepted`: the follower's durable log equals the leader's up to `matchIndex`.
  * - `rejected`: the follower has no entry (`prevIndex`, `prevTerm`). It has (`hintIndex`, `hintTerm`), the newest
@@ -155,7 +155,7 @@ export interface HeartbeatResponse extends Envelope {
   readonly readRound: number;
 }
 
-/** A part of a snapshot (§7). The leader keeps several parts in flight. `route`: as in `AppendRequest`. */
+/** A chunk of a snapshot (§7). The leader keeps several chunks in flight. `route`: as in `AppendRequest`. */
 export interface SnapshotRequest extends Envelope {
   readonly type: 'snapshotRequest';
   readonly route?: Route;
@@ -165,7 +165,7 @@ export interface SnapshotRequest extends Envelope {
 }
 
 /**
- * The receiver has the first `receivedBytes` of the snapshot at `index` and wants the next part. It acknowledges an
+ * The receiver has the first `receivedBytes` of the snapshot at `index` and wants the next chunk. It acknowledges an
  * installed snapshot by an `appendResponse`, once the snapshot is durable.
  */
 export interface SnapshotResponse extends Envelope {
@@ -176,7 +176,7 @@ export interface SnapshotResponse extends Envelope {
 
 /**
  * A client's operation that a node forwards to the leader (dissertation §6.2). `attempt` counts how often the node
- * handed it to a leader. The answer repeats `attempt`, so that the node recognises a late answer to an earlier
+ * handed it to a leader. The response repeats `attempt`, so that the node recognises a late response to an earlier
  * attempt.
  */
 export interface ForwardRequest extends Envelope {
@@ -187,8 +187,8 @@ export interface ForwardRequest extends Envelope {
 }
 
 /**
- * The `request` of a `forwardResponse` that refuses a `joinRequest`. No client's request has this id, so that earlier
- * releases ignore the answer.
+ * The `request` of a `forwardResponse` that rejects a `joinRequest`. No client's request has this id, so that earlier
+ * releases ignore the response.
  */
 export const JOIN_REQUEST: RequestId = 0;
 

@@ -17,7 +17,7 @@ export interface SnapshotTransfer {
  * What a leader knows about one other member.
  *
  * - `probe`: the leader does not know where the logs agree. It keeps one append in flight at a time.
- * - `replicate`: the leader knows it, and sends without waiting for answers. `inflight` holds the unanswered appends.
+ * - `replicate`: the leader knows it, and sends without waiting for responses. `inflight` holds the unanswered appends.
  * - `snapshot`: the member lacks compacted entries, so it gets a snapshot first.
  *
  * Invariant: `matchIndex < nextIndex`.
@@ -26,7 +26,7 @@ export interface Progress {
   state: 'probe' | 'replicate' | 'snapshot';
   matchIndex: number;
   nextIndex: number;
-  /** In `probe`: an append is in flight. The next one waits for its answer or for a heartbeat's. */
+  /** In `probe`: an append is in flight. The next one waits for its response or for a heartbeat's. */
   probeSent: boolean;
   inflight: { readonly lastIndex: number; readonly bytes: number }[];
   inflightBytes: number;
@@ -135,7 +135,7 @@ export function recordSent(progress: Progress, lastIndex: number, bytes: number)
   }
 }
 
-/** Makes room for one more append, whose answer tells what became of those in flight. */
+/** Makes room for one more append, whose response tells what became of those in flight. */
 export function forgetOldestInflight(progress: Progress): void {
   progress.inflightBytes -= progress.inflight.shift()?.bytes ?? 0;
 }
@@ -185,7 +185,7 @@ export function awaitSnapshot(progress: Progress): void {
   progress.probeSent = true;
 }
 
-/** The member is away, so its snapshot need not be kept. It is offered again once the member answers. */
+/** The member is away, so its snapshot need not be kept. It is offered again once the member responds. */
 export function abandonTransfer(progress: Progress): void {
   if (progress.transfer === null) return;
   progress.transfer = null;

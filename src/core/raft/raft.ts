@@ -239,7 +239,7 @@ function handleTermMessage(raft: Raft, message: TermMessage): void {
   }
 }
 
-/** Any answer with the newer term makes the sender a follower. Late answers need no reply. */
+/** Any answer with the newer term makes the sender a follower. Late responses need no reply. */
 function tellOlderSender(raft: Raft, message: TermMessage): void {
   const envelope = { from: raft.id, to: message.from, term: raft.term };
   switch (message.type) {
@@ -323,7 +323,7 @@ function emitWrites(raft: Raft): void {
   raft.unwritten.removeFrom = null;
 }
 
-/** Hands newly committed entries to the state machine. Settles waiters that need no answer from it. */
+/** Hands newly committed entries to the state machine. Settles waiters that need no response from it. */
 function emitCommitted(raft: Raft): void {
   if (raft.delivered.index >= raft.commitIndex) return;
   const entries = raft.log.range(raft.delivered.index + 1, raft.commitIndex);

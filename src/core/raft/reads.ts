@@ -55,7 +55,7 @@ function markAsked(raft: Raft, request: RequestId): void {
 }
 
 /**
- * Whether no answer will come to the question of the batch in flight. This server as leader answers itself as long as
+ * Whether no response will come to the question of the batch in flight. This server as leader answers itself as long as
  * it leads. A question to another server counts as lost after the shortest election timeout.
  */
 function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {

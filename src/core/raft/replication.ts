@@ -143,7 +143,7 @@ export function tellCommitIndex(raft: Raft, leadership: Leadership, to: MemberId
 
 /**
  * Sends the commit index to all members that are there and have no append in flight. The others learn it after they
- * have answered, or with the next entries.
+ * have responded, or with the next entries.
  */
 export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
   const { configuration } = configurationInForce(raft);
@@ -235,7 +235,7 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
   if (isHeldBack(raft, configurationInForce(raft).configuration, message.from, progress)) return;
   // All missing entries were sent and may be lost. An append at the end of the log finds out.
   if (progress.matchIndex < raft.log.lastIndex) sendAppend(raft, message.from, progress);
-  // The follower has everything, so no answer to an append will end its catch-up round.
+  // The follower has everything, so no response to an append will end its catch-up round.
   else recordRound(raft, progress);
 }
 
@@ -294,7 +294,7 @@ export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
 
 /**
  * Follows the sender: only a leader sends entries, heartbeats and snapshots. Election Safety rules out two leaders in
- * one term. A message that claims to come from a second one is broken or forged, so it is refused.
+ * one term. A message that claims to come from a second one is broken or forged, so it is rejected.
  */
 export function followLeader(
   raft: Raft,
@@ -360,7 +360,7 @@ function isCommittedOtherwise({ log, commitIndex }: Raft, index: number, term: n
   return index <= commitIndex && known !== null && known !== term;
 }
 
-/** The answer leaves once all entries are durable (`rules.durableBefore`). */
+/** The response leaves once all entries are durable (`rules.durableBefore`). */
 export function respondAccepted(raft: Raft, to: MemberId, matchIndex: number): void {
   const result = { kind: 'accepted' as const, matchIndex };
   send(raft, { type: 'appendResponse', from: raft.id, to, term: raft.term, result });

@@ -52,7 +52,7 @@ export const RULES = {
     return replyTerm === currentTerm;
   },
 
-  /** A voter counts once, even if its answer arrives several times. */
+  /** A voter counts once, even if its response arrives several times. */
   recordVote(votes: readonly Vote[], vote: Vote): readonly Vote[] {
     return [...votes.filter(({ voter }) => voter !== vote.voter), vote];
   },
@@ -196,8 +196,8 @@ export const RULES = {
   },
 
   /**
-   * Why a leader must not append this command of another server to the log of a cluster of this level. Null: it may.
-   * Raft itself takes any command.
+   * Why a leader must not append this command of another server to the log of a cluster of this cluster version. Null:
+   * it may. Raft itself takes any command.
    */
   whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
 
@@ -219,7 +219,7 @@ export const RULES = {
 
   /**
    * Only an operation that was never handed to a leader is certain not to happen. A leader may have appended any
-   * other one, even if its answer never came.
+   * other one, even if its response never came.
    */
   isCertainlyUndone(isQueued: boolean, attempts: number): boolean {
     return isQueued && attempts === 0;
@@ -257,7 +257,7 @@ export const RULES = {
     return termAtCommitIndex === term && configurationIndex <= commitIndex;
   },
 
-  /** The level that all members can follow, from what each of them reads (docs/decisions/0032). */
+  /** The cluster version that all members can follow, from what each of them reads (docs/decisions/0032). */
   commonVersion(read: readonly number[]): number {
     return Math.min(...read);
   },

@@ -3,8 +3,8 @@ import type { CommandOperation } from './message.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Refuses commands that would make the state too large to be kept, before they are in a log. A command in the log must
- * be applied by all servers alike, so the state machine itself never refuses one for its size.
+ * Rejects commands that would make the state too large to be kept, before they are in a log. A command in the log must
+ * be applied by all servers alike, so the state machine itself never rejects one for its size.
  */
 
 /** How large the state can become by what is in the log. A command adds no more than its own length, or little more. */
@@ -22,7 +22,7 @@ export function isSpaceScarce(raft: Raft): boolean {
  *
  * The node that a client talks to asks this first, because it is certain then that nothing will happen. The leader asks
  * again, and leaves more room to commands of other nodes (`isForwarded`): it cannot tell for certain that no copy of
- * such a command is on its way, so its refusal ends as `unknown`.
+ * such a command is on its way, so its rejection ends as `unknown`.
  */
 export function whyNoSpace(raft: Raft, operation: CommandOperation, isForwarded: boolean): string | null {
   const { command } = operation;

@@ -11,9 +11,9 @@ import { abandonWaiters } from './requests.ts';
 import { isSameSnapshot, reject, send, trace, type IncomingSnapshot, type Raft } from './state.ts';
 
 /**
- * The receiver's side of InstallSnapshot (§7, Figure 13). The parts of a small snapshot are collected in memory. Those of
- * a large one are staged: each is durable before it is acknowledged. All servers have the same snapshot at an index, so
- * another leader may send the remaining parts.
+ * The receiver's side of InstallSnapshot (§7, Figure 13). The chunks of a small snapshot are collected in memory. Those
+ * of a large one are staged: each is durable before it is acknowledged. All servers have the same snapshot at an index,
+ * so another leader may send the remaining chunks.
  */
 
 export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): void {
@@ -110,7 +110,7 @@ function installCollected(raft: Raft, from: MemberId, incoming: IncomingSnapshot
   respondAccepted(raft, from, metadata.index);
 }
 
-/** If the parts do not fit together, the leader has to send all of them again. */
+/** If the chunks do not fit together, the leader has to send all of them again. */
 function isIntact(
   raft: Raft,
   from: MemberId | null,

@@ -6,8 +6,8 @@ import { retryTick } from './retry.ts';
 import { isSnapshotDurable, reject, send, sendStored, type Raft } from './state.ts';
 
 /**
- * The leader's side of InstallSnapshot (§7). The leader sends a snapshot in parts, and keeps several in flight. The parts of
- * a large snapshot come from the storage.
+ * The leader's side of InstallSnapshot (§7). The leader sends a snapshot in chunks, and keeps several in flight. The
+ * chunks of a large snapshot come from the storage.
  */
 
 const WINDOW_CHUNKS = 4;
@@ -79,7 +79,7 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
     reject(raft, message.from, message.type, 'it acknowledges more bytes than the snapshot has');
     return;
   }
-  // The receiver's count decides: it may have lost all parts, or have some from an earlier leader.
+  // The receiver's count decides: it may have lost all chunks, or have some from an earlier leader.
   const isLost = message.receivedBytes < transfer.acknowledgedBytes;
   if (message.receivedBytes > transfer.acknowledgedBytes)
     progress.retryAtTick = retryTick(raft, transfer.sentBytes - message.receivedBytes);
@@ -90,8 +90,9 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
 }
 
 /**
- * Called when the member answers a heartbeat, and the parts in flight have had time to arrive. If it has acknowledged
- * none since its last such answer, they are lost and are sent again. Otherwise each acknowledgement already makes room for more parts.
+ * Called when the member answers a heartbeat, and the chunks in flight have had time to arrive. If it has acknowledged
+ * none since its last such answer, they are lost and are sent again. Otherwise each acknowledgement already makes room
+ * for more chunks.
  */
 export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;
@@ -100,7 +101,7 @@ export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): vo
   transfer.acknowledgedAtHeartbeat = transfer.acknowledgedBytes;
   if (hasAdvanced) return;
   transfer.sentBytes = transfer.acknowledgedBytes;
-  // All parts arrived, but no acknowledgement of the installed snapshot came. Any part makes the receiver repeat it.
+  // All chunks arrived, but no acknowledgement of the installed snapshot came. Any part makes the receiver repeat it.
   if (transfer.sentBytes === transfer.snapshot.metadata.bytes) transfer.sentBytes -= 1;
   sendChunks(raft, to, progress);
 }

@@ -25,14 +25,14 @@ import type { Progress } from './progress.ts';
 import { RULES, type Rules, type Vote } from './rules.ts';
 
 /**
- * The client that waits for an answer. `node` is the member that received its request: this one, or one that
+ * The client that waits for a response. `node` is the member that received its request: this one, or one that
  * forwarded it.
  */
 export interface Origin {
   readonly node: MemberId;
   readonly request: RequestId;
   /**
-   * How often the operation was handed to a leader, this time included. 0 for reads and for answers that need no
+   * How often the operation was handed to a leader, this time included. 0 for reads and for responses that need no
    * leader.
    */
   readonly attempt: number;
@@ -77,7 +77,7 @@ export interface Waiter {
 /** Reads of this node's clients that share one read index (dissertation §6.4). */
 export interface ReadBatch {
   /**
-   * The id of the newest read, which names the batch. Ids are unique across restarts. So any answer to this name,
+   * The id of the newest read, which names the batch. Ids are unique across restarts. So any response to this name,
    * however late, was given after all reads of the batch had come.
    */
   readonly batch: RequestId;
@@ -143,14 +143,14 @@ interface WriteInFlight {
   lastIndex: number;
 }
 
-/** A snapshot that arrives in parts. */
+/** A snapshot that arrives in chunks. */
 export interface IncomingSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly chunks: Uint8Array[];
   receivedBytes: number;
   /** How much of a large snapshot the storage has. `chunks` holds only small ones. */
   stagedBytes: number;
-  /** The checksum of the parts so far. A whole large snapshot would take too long at once. */
+  /** The checksum of the chunks so far. A whole large snapshot would take too long at once. */
   checksum: number;
 }
 
@@ -194,7 +194,7 @@ export interface KnownConfiguration {
   readonly configuration: Configuration;
 }
 
-/** A level of the cluster, and the index of the entry that raised the cluster to it. */
+/** A cluster version of the cluster, and the index of the entry that raised the cluster to it. */
 export interface KnownVersion {
   readonly index: number;
   readonly level: number;
@@ -423,7 +423,7 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
   return raft;
 }
 
-/** All servers have the same snapshot at an index, so another leader can send the remaining parts. */
+/** All servers have the same snapshot at an index, so another leader can send the remaining chunks. */
 export function isSameSnapshot(a: SnapshotMetadata, b: SnapshotMetadata): boolean {
   return a.index === b.index && a.term === b.term && a.bytes === b.bytes && a.checksum === b.checksum;
 }
@@ -519,7 +519,7 @@ export function send(raft: Raft, message: RaftMessage): void {
   raft.outbox.push({ message, partBytes: null });
 }
 
-/** Queues a part of a snapshot that only the storage has. */
+/** Queues a chunk of a snapshot that only the storage has. */
 export function sendStored(raft: Raft, message: Omit<SnapshotRequest, 'part'>, partBytes: number): void {
   raft.outbox.push({ message, partBytes });
 }

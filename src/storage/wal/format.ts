@@ -15,9 +15,9 @@ import type { StoreIdentity } from '../storage.ts';
  */
 
 /**
- * Increases whenever the layout changes. The frame of the head never changes, so every version can refuse every
- * other. Version 2 has the same layout, and entries or a snapshot of a later level than the first. Release 0.0.1 would call
- * them damaged. Version 3 has a snapshot in pieces, or has had one.
+ * Increases whenever the layout changes. The frame of the head never changes, so every version can reject every other.
+ * Version 2 has the same layout, and entries or a snapshot of a later cluster version than the first. Release 0.0.1
+ * would call them damaged. Version 3 has a snapshot in chunks, or has had one.
  */
 export const LOG_VERSION = 1;
 export const UPGRADED_FORMAT_VERSION = 2;

@@ -43,7 +43,7 @@ export class Live {
   /** Contiguous. */
   readonly runs: LiveRun[] = [];
   readonly registers = new Map<string, FilePlace>();
-  /** The pieces of large snapshots, by their id, in the order in which they were written. */
+  /** The chunks of large snapshots, by their id, in the order in which they were written. */
   readonly chunks = new Map<number, LiveChunk>();
   #bytes = 0;
 
@@ -90,7 +90,7 @@ export class Live {
     }
   }
 
-  /** No snapshot needs these pieces any longer. */
+  /** No snapshot needs these chunks any longer. */
   removeChunks(ids: Iterable<number>): void {
     for (const id of ids) {
       this.#replace([this.chunks.get(id)?.place], []);

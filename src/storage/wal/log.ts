@@ -59,7 +59,7 @@ export class Log {
   #rewriting: Rewriting | null = null;
   /** The log is not rewritten before it ends here, because there was no room the last time. */
   #rewriteFrom = 0;
-  /** The pieces at the end of the file, with the positions of their records. */
+  /** The chunks at the end of the file, with the positions of their records. */
   #lastChunks: { readonly id: number; readonly at: number }[] = [];
 
   /** Opens the log, or creates it. */
@@ -149,7 +149,7 @@ export class Log {
     this.#tidy(written);
   }
 
-  /** As `StagingStorage.stage`. The piece is durable when this returns. */
+  /** As `StagingStorage.stage`. The chunk is durable when this returns. */
   stage(index: number, offset: number, data: Uint8Array, digest: string): number {
     if (!this.#chunks.mayStage(index, offset)) throw noSpace();
     this.#upgradeTo(CHUNKED_FORMAT_VERSION);
@@ -161,7 +161,7 @@ export class Log {
     return chunk.checksum;
   }
 
-  /** As `SpaceSources.discard`. Pieces at the end of the file free their space now, and others with the next rewrite. */
+  /** As `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite. */
   discard(isChosen: (index: number) => boolean): void {
     this.#live.removeChunks(this.#chunks.discard(isChosen));
     const kept = this.#lastChunks.findLastIndex(({ id }) => this.#live.chunks.has(id));
@@ -266,7 +266,7 @@ export class Log {
   }
 }
 
-/** The data of a large snapshot stays in its pieces. */
+/** The data of a large snapshot stays in its chunks. */
 function snapshotOf({ metadata: place, data, chunks }: LiveSnapshot, source: FileReader): HeldSnapshot {
   const bytes = source.readPlace(place);
   if (data !== null) return decodeSnapshot({ metadata: bytes, data: source.readPlace(data) });

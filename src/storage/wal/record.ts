@@ -25,9 +25,9 @@ export interface RecordContent {
   /** The entries that the batch adds, after the truncation. */
   readonly run: StoredRun | null;
   readonly snapshot: StoredSnapshot | null;
-  /** A piece of a large snapshot. */
+  /** A chunk of a large snapshot. */
   readonly chunk: ChunkContent | null;
-  /** A large snapshot, whose pieces are in earlier records. */
+  /** A large snapshot, whose chunks are in earlier records. */
   readonly chunked: { readonly metadata: Uint8Array; readonly ids: readonly number[] } | null;
   readonly compactTo: number | null;
   /** The encoded registers. */

@@ -14,8 +14,8 @@ import { decodeRecord, encodeRecord, NO_CONTENT, type RecordContent } from './re
 const REWRITTEN_BYTES = 262_144;
 
 /**
- * Copies the valid content of a log to the other file. The pieces of large snapshots never change, so they can be copied one
- * by one while the log is used. Everything else is copied at the end.
+ * Copies the valid content of a log to the other file. The chunks of large snapshots never change, so they can be
+ * copied one by one while the log is used. Everything else is copied at the end.
  */
 export class Rewriting {
   readonly live = new Live();
@@ -32,7 +32,7 @@ export class Rewriting {
     target.truncate(0);
   }
 
-  /** Copies about `bytes` more of the pieces. Returns whether all are copied. */
+  /** Copies about `bytes` more of the chunks. Returns whether all are copied. */
   copyChunks(live: Live, file: LogFile, bytes: number): boolean {
     let copied = 0;
     for (const [id, { chunk, place }] of live.chunks) {
@@ -94,7 +94,7 @@ export function entriesOf({ first, last, written, place }: LiveRun, source: File
   return last < written ? entries.slice(0, last - first + 1) : entries;
 }
 
-/** All valid content of a log but the pieces of snapshots. */
+/** All valid content of a log but the chunks of snapshots. */
 function* liveContents(live: Live, source: FileReader): Generator<RecordContent> {
   const { runs, snapshot, registers, hardState, replica } = live;
   for (const group of inGroups(runs, ({ place }) => place.length)) {

@@ -73,7 +73,7 @@ export class LogStorage implements Storage {
       this.#inOrder(() =>
         stageWithSpace(index, false, this.#space, () =>
           stageInTurn(offset, chunks, (...chunk) => {
-            if (this.#failure !== null) throw this.#failure; // the files were taken away between two pieces
+            if (this.#failure !== null) throw this.#failure; // the files were taken away between two chunks
             return this.log.withSpace(() => this.log.stage(index, ...chunk));
           }),
         ),
@@ -133,7 +133,7 @@ export class LogStorage implements Storage {
   }
 
   /**
-   * The browser has closed the files: they refuse even a question that needs no disk. Files that still answer are on a
+   * The browser has closed the files: they reject even a question that needs no disk. Files that still answer are on a
    * disk that fails, and opening them again would not mend it.
    */
   #hasLostFiles(): boolean {
