@@ -8,8 +8,8 @@ export function assert(condition: boolean, claim: string): asserts condition {
 }
 
 /**
- * Call this after a failed check, instead of `assert`, where the check runs by the thousand and its claim is costly
- * to build.
+ * Call this after a failed check, instead of `assert`, where the check runs very often and its message is costly to
+ * build.
  */
 export function broken(claim: string): never {
   throw new InvariantViolation(`Broken invariant: ${claim}`);

@@ -5,7 +5,7 @@ export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
-/** More data may follow. If it does not, the data is damaged. */
+/** More data may follow. If it does not, the data is corrupt. */
 class EndError extends DecodeError {
   constructor() {
     super('the data ends too early');
@@ -17,7 +17,7 @@ let encoder: InstanceType<typeof TextEncoder> | undefined;
 let decoder: InstanceType<typeof TextDecoder> | undefined;
 
 /**
- * An ASCII text up to this length is written and read byte by byte. That is faster than the general encoder and
+ * An ASCII string up to this length is written and read byte by byte. That is faster than the general encoder and
  * decoder.
  */
 const SHORT_TEXT_BYTES = 256;
@@ -30,7 +30,7 @@ const MAX_UTF8_BYTES = 3;
 
 const BEYOND_ASCII = /[\u0080-\uffff]/;
 
-/** The length of a text in UTF-8. */
+/** The length of a string in UTF-8. */
 export function utf8Bytes(text: string): number {
   if (text.length > SHORT_TEXT_BYTES && !BEYOND_ASCII.test(text)) return text.length;
   let bytes = text.length;
@@ -134,7 +134,7 @@ export class Writer {
     this.#end = end;
   }
 
-  /** The caller has reserved the room. */
+  /** The caller has reserved the space. */
   #put(byte: number): void {
     this.#buffer[this.#end] = byte;
     this.#end += 1;
@@ -161,7 +161,7 @@ export class Writer {
     if (value !== null) this.text(value);
   }
 
-  /** Writes a short ASCII text. Returns false, and writes nothing, for any other text. */
+  /** Writes a short ASCII string. Returns false, and writes nothing, for any other string. */
   #shortAscii(value: string): boolean {
     const { length } = value;
     if (length > SHORT_TEXT_BYTES) return false;
@@ -181,13 +181,13 @@ export class Writer {
     return true;
   }
 
-  /** Encodes in place. An array for each text would keep the garbage collector busy. */
+  /** Encodes in place. An array for each string would keep the garbage collector busy. */
   #anyText(value: string): void {
-    // The length comes first, but is known only after the text is encoded.
+    // The length comes first, but is known only after the string is encoded.
     this.#reserve(MAX_INTEGER_BYTES);
     this.#end += MAX_INTEGER_BYTES;
     const before = this.length;
-    // Most texts are ASCII and need one byte a unit, so reserve only that at first.
+    // Most strings are ASCII and need one byte a unit, so reserve only that at first.
     let rest = value;
     for (let room = 1; rest !== ''; room = MAX_UTF8_BYTES) {
       this.#reserve(room * rest.length);
@@ -220,7 +220,7 @@ export class Writer {
     return this.view().slice();
   }
 
-  /** Returns the written bytes, not copied, and starts anew after them. */
+  /** Returns the written bytes, not copied, and continues after them. */
   cut(): Uint8Array<ArrayBuffer> {
     const bytes = this.view();
     this.#start = this.#end;
@@ -245,7 +245,8 @@ export class Writer {
   #reserve(more: number): void {
     if (this.#end + more <= this.#buffer.length) return;
     const written = this.view();
-    // Bytes that were cut off stay in the old buffer. If none were, one run needs more room, so the capacity doubles.
+    // Bytes that `cut` has handed out stay in the old buffer. If there are none, a single run needs more space, so the
+    // capacity doubles.
     const capacity = this.#buffer.length * (this.#start === 0 ? 2 : 1);
     this.#buffer = new Uint8Array(Math.max(written.length + more, capacity));
     this.#buffer.set(written);
@@ -254,7 +255,7 @@ export class Writer {
   }
 }
 
-/** Joins `parts`. `bytes`: how many they have in total, if the caller knows. */
+/** Joins `parts`. `bytes`: their total length, if the caller knows it. */
 export function concatenate(
   parts: readonly Uint8Array[],
   bytes = parts.reduce((sum, { length }) => sum + length, 0),
@@ -276,7 +277,7 @@ export function isWorthKeeping(writer: Writer): boolean {
   return writer.capacity <= MAX_SPARE_BYTES;
 }
 
-/** Writers for reuse. A call of `encoded` within another one needs its own. */
+/** Writers for reuse. A call of `encoded` within another one needs its own writer. */
 const spareWriters: Writer[] = [];
 
 /** Lends `use` the bytes that `write` writes. They are valid until `use` returns, because the buffer is reused. */
@@ -297,7 +298,7 @@ export function encoded(write: (writer: Writer) => void): Uint8Array<ArrayBuffer
   return lendEncoded(write, (bytes) => bytes.slice());
 }
 
-/** Reusable lists of character codes, by length. Making a text needs a list of exactly its length. */
+/** Reusable lists of character codes, by length. Making a string needs a list of exactly its length. */
 const codesOf: number[][] = [];
 
 const SHARED_BYTES = 32 * 1024;
@@ -306,8 +307,8 @@ const MAX_SHARE_BYTES = 1024;
 let shared = new Writer(SHARED_BYTES);
 
 /**
- * Like `encoded`, for small results that come by the thousand and live about equally long. They share a buffer, and
- * each keeps the whole buffer alive. `write` must not call `encodePooled`.
+ * Like `encoded`, for many small results with similar lifetimes. They share a buffer, and each keeps the whole buffer
+ * alive. `write` must not call `encodePooled`.
  */
 export function encodePooled(write: (writer: Writer) => void): Uint8Array {
   shared.clear();
@@ -381,7 +382,10 @@ export class Reader {
     return decodeText(this.#view(length));
   }
 
-  /** Negative if the next text is smaller than `other`. Null: their common start is not ASCII. It reads the length only. */
+  /**
+   * Negative if the next string is smaller than `other`. Null: their common prefix is not ASCII. The position moves
+   * past the length only.
+   */
   compareAscii(other: string): number | null {
     const length = this.#lengthWithin(Number.MAX_SAFE_INTEGER);
     for (let at = 0; at < length && at < other.length; at += 1) {
@@ -392,7 +396,7 @@ export class Reader {
     return length - other.length;
   }
 
-  /** Checks a text and goes past it. */
+  /** Validates a string and skips it. */
   skipText(maxBytes: number): void {
     const length = this.#lengthWithin(maxBytes);
     if (isAscii(this.input, this.#position, this.#position + length)) this.#position += length;
@@ -410,14 +414,14 @@ export class Reader {
     return this.bool() ? this.text(maxBytes) : null;
   }
 
-  /** Goes past a text or bytes without looking at them. Returns their length. */
+  /** Skips a string or bytes without validating them. Returns their length. */
   skipBytes(maxBytes: number): number {
     const length = this.#lengthWithin(maxBytes);
     this.#position += length;
     return length;
   }
 
-  /** Reads a length, and checks that so many bytes follow. */
+  /** Reads a length, and checks that that many bytes follow. */
   #lengthWithin(maxBytes: number): number {
     const length = this.integer();
     if (length > maxBytes) throw new DecodeError(`${length} bytes, but the limit is ${maxBytes}`);
@@ -471,7 +475,7 @@ export class Reader {
     return true;
   }
 
-  /** Reads something of which a part may still be missing. Then it reads nothing, and returns null. */
+  /** Runs `read` on input that may be incomplete. If it is incomplete, this reads nothing and returns null. */
   whole<T>(read: () => T): T | null {
     const start = this.#position;
     try {
@@ -488,7 +492,7 @@ export class Reader {
     return this.input.subarray(this.#position);
   }
 
-  /** Leaves out all that is left to read. */
+  /** Skips the rest of the input. */
   skipRest(): void {
     this.#position = this.input.length;
   }

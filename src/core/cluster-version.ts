@@ -1,20 +1,20 @@
 import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
 
 /**
- * A cluster version stands for everything that a log and a snapshot may contain. Releases that meet in one cluster use
- * the cluster version that all of them read (docs/decisions/0032).
+ * A cluster version defines what a log and a snapshot may contain. Releases that meet in one cluster use the highest
+ * version that all of them read (docs/decisions/0032).
  */
 
-/** What release 0.0.1 reads. No entry says it, and no snapshot. */
+/** The version that release 0.0.1 reads. No entry and no snapshot names it. */
 export const FIRST_CLUSTER_VERSION = 1;
 
 /**
  * The highest cluster version that this release reads. A new command, kind of entry or section of a snapshot needs the
- * next one, and is used only once the cluster has that cluster version.
+ * next one, and is used only once the cluster has that version.
  */
 export const CLUSTER_VERSION = 5;
 
-/** From this cluster version on there are revisions, keys that go with a session, and locks. */
+/** From this cluster version on there are revisions, ephemeral keys, and locks. */
 export const COORDINATION_VERSION = 2;
 
 /** From this cluster version on, large commands are compressed. */
@@ -33,8 +33,7 @@ export const SHORT_REPLY_VERSION = 4;
 export const FULL_DISK_VERSION = 4;
 
 /**
- * From this cluster version on, a cluster stores its voting policy. A server that reads this cluster version also
- * places votes.
+ * From this cluster version on, a cluster stores its voting policy. A server that reads this version also places votes.
  */
 export const VOTING_VERSION = 5;
 
@@ -47,7 +46,7 @@ export const OFFER_VERSION = 5;
 /** The cluster version of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;
 
-/** The node must stop, because it cannot read what its cluster uses. Its message is for the person at the page. */
+/** The node must stop, because it cannot read what its cluster uses. Its message is for the user. */
 export class NewerVersionError extends Error {
   override readonly name = 'NewerVersionError';
 
@@ -64,7 +63,7 @@ export function isNewerVersion(reason: string): boolean {
 /** A part of the data has a kind that this release does not know, or that the cluster version does not have. */
 export class UnknownKindError extends DecodeError {}
 
-/** The cluster does not have the cluster version yet that a command needs. */
+/** A command needs a higher cluster version than the cluster has. */
 export class NotYetError extends DecodeError {
   constructor() {
     super('some tabs of this cluster run an older version, which cannot do this: reload them');
@@ -72,10 +71,9 @@ export class NotYetError extends DecodeError {
 }
 
 /**
- * Decides about a command in the log that cannot be decoded. Returns the reason if the command changes nothing, on all
- * nodes alike. On the first cluster version that is always so: release 0.0.1 ignores whatever it cannot decode and, as
- * a leader, lets it in. On later cluster versions leaders reject such commands, so one of unknown kind shows that this
- * node is too old.
+ * Handles a command in the log that cannot be decoded. Returns the reason if every node ignores the command. In the
+ * first cluster version that is always so: release 0.0.1 ignores what it cannot decode, and accepts it as a leader. In
+ * later versions leaders reject such commands, so a command of unknown kind shows that this node is too old.
  */
 export function judgeUndecodable(error: unknown, clusterVersion: number): string {
   if (!(error instanceof DecodeError)) throw error;
@@ -87,7 +85,7 @@ export function judgeUndecodable(error: unknown, clusterVersion: number): string
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Starts a snapshot of a later cluster version than the first. Release 0.0.1 expects a time here, and no time has these
+ * Starts a snapshot of any cluster version but the first. Release 0.0.1 expects a time here, and no time has these
  * bytes. So it stops before it stores the snapshot.
  */
 const MARK = new Uint8Array(8).fill(0xff);
@@ -111,7 +109,10 @@ export function versionOfSnapshot(data: Uint8Array): number {
   return readClusterVersion(new Reader(data));
 }
 
-/** In place of a snapshot, for a server that reads less than `level`: it cannot restore this, and stops. */
+/**
+ * A snapshot that holds only its version. A server that reads less than `clusterVersion` gets it, cannot restore it,
+ * and stops.
+ */
 export function encodeVersionOnlySnapshot(clusterVersion: number): Uint8Array {
   return encoded((writer) => writeClusterVersion(writer, clusterVersion));
 }

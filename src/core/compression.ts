@@ -2,29 +2,29 @@ import { deflateSync, inflateSync } from 'fflate';
 import { DecodeError, Writer, type Reader } from './bytes.ts';
 
 /**
- * Compresses large commands with DEFLATE (docs/decisions/0042). Everything here happens at once, because a node that
+ * Compresses large commands with DEFLATE (docs/decisions/0042). Everything here is synchronous, because a node that
  * applies its log cannot wait.
  */
 
-/** With less than this, compression takes more processor time than it saves in all tabs together. */
+/** Below this size, compression takes more CPU time than it saves in all tabs together. */
 const MIN_BYTES = 8192;
-/** A node sends no heartbeat while it compresses, so it does not take on more. */
+/** A node sends no heartbeat while it compresses, so it compresses nothing larger. */
 const MAX_BYTES = 512 * 1024;
-/** The fastest level and the smallest tables. More takes twice as long, and saves a few percent. */
+/** The fastest level and the smallest tables. Higher settings take twice as long, and save a few percent. */
 const SETTINGS = { level: 1, mem: 0 } as const;
-/** What remains must be smaller than this part of the whole. */
+/** The compressed size must be below this fraction of the original. */
 const WORTHWHILE = 0.75;
 /**
- * Each chunk is compressed for itself. The largest value of a default configuration fits into one. If a forged chunk is
- * longer than it says, no other is looked at.
+ * Each chunk is compressed separately. The largest value of a default configuration fits into one. If a forged chunk is
+ * longer than it says, decoding stops there.
  */
 const CHUNK_BYTES = 80 * 1024;
 /** A chunk that does not shrink grows by a few bytes. */
 const MAX_DEFLATED_BYTES = CHUNK_BYTES + 1024;
 
 /**
- * Returns the compressed form of the bytes, for `readCompressed`. Null: it is not worth its time, because there are too
- * few bytes, too many, or such as do not shrink.
+ * Returns the compressed form of the bytes, for `readCompressed`. Null: compression does not pay, because the input is
+ * too short, too long or incompressible.
  */
 export function compress(bytes: Uint8Array): Uint8Array<ArrayBuffer> | null {
   const { length } = bytes;
@@ -41,7 +41,7 @@ const SAMPLES = 512;
 const MIN_EQUAL = 1 / 40;
 const counts = new Uint16Array(256);
 
-/** Whether some bytes are much more frequent than others. That is so in texts, and it takes microseconds to see. */
+/** Whether some bytes are much more frequent than others. That holds for text, and the check takes microseconds. */
 function isPromising(bytes: Uint8Array): boolean {
   counts.fill(0);
   const stride = bytes.length / SAMPLES;
@@ -62,7 +62,7 @@ export function readCompressedLength(reader: Reader): number {
   return length;
 }
 
-/** Reads what `compress` wrote. Throws `DecodeError`, and needs no more memory than the data may have. */
+/** Reads what `compress` wrote. Throws `DecodeError`, and allocates no more than the size limit. */
 export function readCompressed(reader: Reader): Uint8Array<ArrayBuffer> {
   const length = readCompressedLength(reader);
   // One more byte shows whether a chunk is longer than it says.

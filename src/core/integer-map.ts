@@ -10,14 +10,14 @@ const KEPT_SLOTS = 8192;
 const SPREAD = 0x9e3779b1;
 
 /**
- * A map whose keys are integers from 0 on, for entries that come and go by the thousand, such as waiting requests.
+ * A map whose keys are integers from 0 on, for many short-lived entries, such as pending requests.
  *
- * A `Map` creates a new table every few hundred deletions. Once the garbage collector takes one old table for
+ * A `Map` creates a new table every few hundred deletions. Once the garbage collector treats one old table as
  * long-lived, that table keeps its successor alive, and everything that was in either. So short-lived entries are
  * copied to the old generation and marked there.
  *
- * This map closes the gap in place after a deletion (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table
- * keeps the largest size that it needed, within limits.
+ * This map closes the gap in place after a deletion (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table keeps
+ * the largest size that it needed, within limits.
  */
 export class IntegerMap<V> {
   #keys = new Float64Array(MIN_SLOTS).fill(NONE);

@@ -22,7 +22,7 @@ const CHUNK_SIZE = 1024 * 1024;
 /** The message says what is wrong with the file. */
 export class BackupError extends Error {}
 
-/** The node goes on meanwhile. */
+/** Writes a captured state as a backup. The node keeps running meanwhile. */
 export async function writeBackup(
   { revision, view }: Capture,
   app: string,
@@ -100,7 +100,7 @@ async function readRecords(file: Blob, take: (record: object) => string | null):
     const problem = take(Object(record) as object);
     if (problem !== null) throw rejection(count === 1 ? problem : `${place}: ${problem}`);
   };
-  /** Null: the file has lines. */
+  /** Null: the file has one object a line. */
   let array: string[] | null = null;
   for (let offset = 0; offset < file.size; offset += CHUNK_SIZE) {
     const isLast = offset + CHUNK_SIZE >= file.size;

@@ -8,7 +8,7 @@ import { applyEntry } from '../runtime/state-machine.ts';
 import type { WriteBatch } from '../storage/storage.ts';
 import type { Replica } from './replica.ts';
 
-/** What one node holds, as the start of a new cluster (docs/decisions/0030). Plain data. */
+/** The data of one node, as the initial state of a new cluster (docs/decisions/0030). It is plain data. */
 export interface BootstrapState {
   /** The node's last log entry, and the log time of its last command. */
   readonly index: number;
@@ -21,8 +21,8 @@ export interface BootstrapState {
 }
 
 /**
- * Takes the whole log, also what this node does not know to be committed: after a restart without a majority, that may
- * be acknowledged writes. Null: the node holds nothing yet.
+ * Takes the whole log, including entries that this node does not know to be committed. After a restart without a
+ * majority, those may be acknowledged writes. Null: the node holds nothing yet.
  */
 export function takeBootstrapState({
   raft,
@@ -62,7 +62,10 @@ export function checksumOf({ data }: BootstrapState): number {
   return checksum;
 }
 
-/** The first write of a cluster that starts with `initialState`: one batch, so that a crash leaves all of it or nothing. */
+/**
+ * The first write of a cluster that starts with `initialState`: it is one batch, so a crash leaves all of it or
+ * nothing.
+ */
 export function firstWrite(
   initialState: BootstrapState,
   memberId: MemberId,

@@ -21,13 +21,13 @@ export function memberLock(clusterId: string, memberId: string): string {
   return `tabraft/${clusterId}/${memberId}`;
 }
 
-/** A stand-in holds this lock, too. It shows that the member's lock is given up on request. */
+/** A stand-in holds this lock, too. It shows that the member's lock is released on request. */
 const standInLock = (lock: string): string => `stand-in/${lock}`;
 
 /**
  * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else one
- * that a stand-in runs, else a new one. The worker holds the lock, as it holds the database connection, so that two workers never run the same member. If
- * it must be the same member as before, throws why it cannot be claimed.
+ * that a stand-in runs, else a new one. The worker holds the lock, as it holds the database connection, so that two
+ * workers never run the same member. Throws if the member must be the same as before and cannot be claimed.
  *
  * `list` names the stored members. It is called again under the lock, because the previous holder may have wiped the
  * member. A voter that starts with empty storage would have forgotten its vote.

@@ -44,9 +44,12 @@ export interface Backup {
 export interface StartOptions<C extends NodeConfig = NodeConfig> {
   /** Creates the cluster: the member becomes its first and only voter. */
   readonly bootstrap: boolean;
-  /** What the new cluster starts with. Null: nothing. */
+  /** The initial state of the new cluster. Null: it is empty. */
   readonly initialState: BootstrapState | Backup | null;
-  /** The tab has shown the log up to here, perhaps from another copy. Local reads wait until this copy is as far. */
+  /**
+   * The tab has shown the log up to here, perhaps from another copy. Local reads wait until this copy has reached this
+   * index.
+   */
   readonly shownIndex?: number;
   readonly config: C;
 }
@@ -54,7 +57,7 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 export type StartResult =
   /** `storage`: where the member is stored, which may differ from the configuration. */
   | { readonly outcome: 'started'; readonly storage: StorageKind }
-  /** The node cannot run. `reason` is shown to people. */
+  /** The node cannot run. `reason` is shown to the user. */
   | { readonly outcome: 'stopped'; readonly reason: string; readonly canRestart: boolean }
   /** The backup cannot be restored. Nothing was stored. */
   | { readonly outcome: 'bad-backup'; readonly reason: string };
@@ -74,7 +77,7 @@ export interface MemberView {
   readonly reachable: boolean;
 }
 
-/** `observer`: the cluster has as many members as it can have, so this node follows it without being one. */
+/** `observer`: the cluster is full, so this node follows it without being a member. */
 export type Role = 'follower' | 'candidate' | 'leader' | 'learner' | 'observer' | 'joining' | 'stopped';
 
 /** The state of a node. `leader` and `name` are display names. */
@@ -84,7 +87,7 @@ export interface NodeStatus {
   readonly role: Role;
   readonly term: number;
   readonly leader: string | null;
-  /** For a leader: a majority has answered it recently. For any other member: it knows a leader. */
+  /** For a leader: a majority has responded recently. For any other member: it knows a leader. */
   readonly hasQuorum: boolean;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -95,21 +98,21 @@ export interface NodeStatus {
   readonly paused: boolean;
   /** The cluster has removed this member. */
   readonly removed: boolean;
-  /** It did so while this node was away for as long as a learner may be. */
+  /** The cluster removed this member because it was away for longer than a learner may be. */
   readonly removedWhileAway: boolean;
   /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
   readonly joinRefusal: string | null;
   /**
-   * What a joining node is getting from its leader: entries, or a snapshot of which a part is there. Absent: it has joined,
-   * or hears no leader.
+   * The data that a joining node is getting from its leader: entries, or a snapshot. Absent: it has joined, or hears no
+   * leader.
    */
   readonly arriving?: 'entries' | { readonly bytes: number; readonly percent: number };
   /** The cluster has as many members as it can have. */
   readonly isFull: boolean;
-  /** The node from which an observer gets everything. Null: this node is no observer. */
+  /** The node from which an observer gets the log. Null: this node is not an observer. */
   readonly parent: string | null;
   readonly stoppedReason: string | null;
-  /** The node has stopped for a reason that may pass. Everything durable is there for the next one. */
+  /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */
   readonly room?: QuotaState;
@@ -117,7 +120,7 @@ export interface NodeStatus {
   readonly fullMembers?: readonly string[];
   /** Absent: this node treats its members as servers, as the lab does. */
   readonly voting?: VotingStatus;
-  /** The cluster version: its log may contain all that this cluster version has. */
+  /** The cluster version in force. */
   readonly level: number;
   /** The size of the replicated state. Absent: the node is the lab's. */
   readonly stateBytes?: number;
@@ -129,7 +132,7 @@ export interface NodeStatus {
 
 export type Voter = Pick<MemberView, 'id' | 'name'>;
 
-/** What a page needs to know of the votes, in order to stand in for closed tabs and to explain an outage. */
+/** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
 export interface VotingStatus {
   readonly policy: VotingPolicy;
   /** The sets of voters that each need a majority. There are two while the configuration is joint. */
@@ -144,7 +147,10 @@ export interface VotingStatus {
   readonly ballot: readonly (readonly Voter[])[];
   /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
   readonly electionTimeoutMs: number;
-  /** The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot hides that. */
+  /**
+   * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
+   * that information.
+   */
   readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
   /** The members that this browser stores. Null: not known yet. */
   readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
@@ -160,7 +166,7 @@ export type DepartureHint = { readonly member: string; readonly page: string } &
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );
 
-/** An event, described for people. */
+/** An event, described for the user. */
 export interface NodeNotice {
   readonly level: 'info' | 'warning' | 'error';
   readonly text: string;
@@ -175,8 +181,8 @@ export interface NodeReport<S extends NodeStatus> {
 }
 
 /**
- * What a node reads: the log up to `level` (`core/cluster-version.ts`), and frames up to version `frames`. `observers`: it supplies
- * observers, so it reads what they send. Earlier releases do not say that.
+ * A node's capabilities. It reads the log up to cluster version `level` (`core/cluster-version.ts`), and frames up to
+ * version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit `observers`.
  */
 export interface Capabilities {
   readonly level: number;
@@ -196,9 +202,9 @@ export type LinkCommand =
   | { readonly type: 'add-local'; readonly link: string; readonly self: string; readonly page: string }
   /** Starts to use the link. Messages that have already arrived are delivered first. */
   | { readonly type: 'use'; readonly link: string }
-  /** The page at the other end has said what its node reads. */
+  /** The page at the other end has announced its node's capabilities. */
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
-  /** Asks the member for a response, because ICE gets none. */
+  /** Pings the member, because ICE gets no response from it. */
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string }
   /** A goodbye follows the removal of its tab's link. */
@@ -229,11 +235,11 @@ export type OperationCall =
       /** It sets an ephemeral key. */
       readonly needsOwner?: boolean;
     }
-  /** A read that keeps the whole state. Its result names that state for `NodeApi.backup`. */
+  /** A read that captures the whole state. Its result names that state for `NodeApi.backup`. */
   | { readonly method: 'capture'; readonly consistency: Consistency }
   /** Reads the queues of all locks. */
   | { readonly method: 'locks' }
-  /** Gives up this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
+  /** Releases this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
   | { readonly method: 'leave' }
   | { readonly method: 'readRegister'; readonly key: string }
   | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
@@ -280,8 +286,8 @@ export type OperationHandlers = {
 };
 
 /**
- * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that it
- * tells. Absent: it tells the state first.
+ * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that
+ * it reports. Absent: it reports the state first.
  */
 export type WatchScope = ({ readonly key: string } | { readonly prefix: string }) & {
   readonly from?: number;
@@ -310,7 +316,7 @@ export type PageRequest =
       readonly wish: Wish;
       readonly timeoutMs: number;
     }
-  /** The page sends this once for each `lock`, whatever has become of it. */
+  /** The page sends this once for each `lock`, whatever its outcome was. */
   | { readonly type: 'release'; readonly id: number };
 
 /** The other messages of the worker on the operation port. */
@@ -346,13 +352,16 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   start(options: StartOptions<C>): Promise<StartResult>;
   /** The status now, without notices. Null: the node has not started. */
   report(): NodeReport<S> | null;
-  /** What this node holds, for a new cluster that starts with it. Null: nothing. */
+  /** This node's data, as the initial state of a new cluster. Null: it has none. */
   bootstrapState(): BootstrapState | null;
   /** The checksum of the keys in a state, without the ephemeral ones. */
   checksumOf(state: BootstrapState): number;
-  /** The keys that the operation `capture` has kept, without the ephemeral ones. Called once for each capture. */
+  /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
   backup(app: string, capture: string): Promise<Blob>;
-  /** Stays for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a result. */
+  /**
+   * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
+   * result.
+   */
   handOver(wish: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
   /** Resolves once another worker waits for this member's lock. */
   untilWanted(): Promise<void>;

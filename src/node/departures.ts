@@ -23,7 +23,7 @@ interface DeparturesDeps {
   onChange(): void;
 }
 
-/** The worker's part in keeping a cluster working while its tabs come and go (docs/decisions/0049). */
+/** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/0049). */
 export class Departures {
   /** Grows with each change of `status` that the page must act on at once. */
   version = 0;
@@ -58,7 +58,7 @@ export class Departures {
     if (hint.type === 'presence') {
       const isNew = this.#roster.onPresence(member, hint.page, hint.presence);
       if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
-      // A tab that came and went unseen may have stored a member.
+      // A tab that opened and closed unnoticed may have stored a member.
       if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
     } else {
       if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
@@ -88,7 +88,7 @@ export class Departures {
     this.#leases.onTurn();
   }
 
-  /** The page has told the other tabs of the same wish. */
+  /** The page has announced the same intent to the other tabs. */
   async handOver(wish: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
     const { list } = this.#siblings;
     const presence = { stored: [], closed: [], ...list, wish, ageMs: 0 };

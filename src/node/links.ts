@@ -13,9 +13,9 @@ export interface LinkTableHandlers<S> {
   onMessage(message: Message, stamp: S | null): void;
   /** The set of members with an open link has changed. */
   onLinks(linked: readonly MemberId[]): void;
-  /** The member's page has said what the node reads. */
+  /** The member's page has announced its node's capabilities. */
   onCapabilities(member: MemberId, reads: Capabilities): void;
-  /** The member must be asked for a response now. */
+  /** The member must be pinged now. */
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
@@ -45,7 +45,7 @@ export class LinkTable<S = never> {
   /** Messages that arrived over links that are not in use yet. */
   readonly #withheld = new Map<string, Received<S>[]>();
   readonly #byMember = new Map<MemberId, string>();
-  /** What the nodes at the other ends read, by link. A page may learn of it before it hands over the link. */
+  /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
   readonly #reads = new Map<string, Capabilities>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
   readonly #probed = new Map<string, () => void>();
@@ -169,7 +169,7 @@ export class LinkTable<S = never> {
     this.#changed();
   }
 
-  /** Any message is a response: pings may be what a fault rule drops. */
+  /** Any message counts as a response, because a fault rule may drop pings. */
   #probe(link: string): void {
     const member = this.#sessions.get(link)?.member ?? null;
     if (member === null || this.#probed.has(link)) return;

@@ -14,7 +14,7 @@ const READ_BYTES = 32 * CHUNK_BYTES;
 export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: NodeState };
 
 /**
- * Reads what a node starts with. A large state has a long log, too, which the node's first turn would apply in one task.
+ * Loads a node's stored state. A large state has a long log, too, which the node's first turn would apply in one task.
  * So this restores the state and applies its committed entries, in many short tasks.
  */
 export async function loadState(

@@ -207,7 +207,7 @@ export class NetworkedReplica<S = never> {
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
       removed: raft.membership.isRemoved,
-      // Where the cluster places its votes, no person removes a member.
+      // Where the cluster places its votes, no user removes a member.
       removedWhileAway: raft.membership.isRemoved && (this.#wasAway || this.#departures !== null),
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),
@@ -251,7 +251,7 @@ export class NetworkedReplica<S = never> {
     this.core.driver.fail(error);
   }
 
-  /** Called again and again while the room is short. A snapshot then frees what deleted keys have used. */
+  /** Called repeatedly while the quota is short. A snapshot then frees the space of deleted keys. */
   setQuota(quota: QuotaState): void {
     this.#quota = quota;
     this.#fullDisks.setOwn(quota === 'short');
@@ -282,7 +282,7 @@ export class NetworkedReplica<S = never> {
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
       if (message.type === 'pong') this.#followRoundTrips();
-      // An observer or a tab that still waits to be added holds nobody back.
+      // The full disk of an observer, or of a tab that waits to be added, blocks no writes.
       if (this.nameOf(message.from) !== null) this.#fullDisks.receive(message);
       return;
     }
@@ -304,8 +304,8 @@ export class NetworkedReplica<S = never> {
   }
 
   /**
-   * The leader removes learners that stay away. A node that slept so long was not sent away by anybody, and returns as a
-   * new member. Sleep stops the ticks, so this compares times of the device.
+   * The leader removes learners that stay away. A node that slept that long was not removed by a user, so it returns as
+   * a new member. Sleep stops the ticks, so this compares the device's clock times.
    */
   #noteAbsence({ type }: Message): void {
     const now = this.parts.platform.clock.deviceNow();
@@ -315,7 +315,7 @@ export class NetworkedReplica<S = never> {
     else if (type === 'heartbeat' || type === 'appendRequest') this.#ledAt = now;
   }
 
-  /** Adds this node's own handlers to the extension's observer. */
+  /** Adds this node's own handlers to the extension's hooks. */
   #observe(observer: NodeHooks): NodeHooks {
     return {
       storage: (storage) => observer.storage?.(storage) ?? storage,
@@ -348,7 +348,7 @@ export class NetworkedReplica<S = never> {
     this.parts.onChange();
   }
 
-  /** An observer hands its operations to its parent, which has told it who leads. */
+  /** An observer forwards its operations to its parent, which has told it who leads. */
   #leader(): string | null {
     const { leader } = this.core.raft;
     const { parent } = this.core.raft.observers;
@@ -362,7 +362,7 @@ export class NetworkedReplica<S = never> {
     if (this.#role() !== 'joining' || leader === null || !this.pinger.isReachable(leader)) return {};
     if (incoming === null) return { arriving: 'entries' };
     const { bytes } = incoming.metadata;
-    // Screen readers read each step aloud, so there are few.
+    // Screen readers read each step aloud, so the percentage moves in steps of ten.
     return { arriving: { bytes, percent: 10 * Math.floor((10 * incoming.receivedBytes) / bytes) } };
   }
 

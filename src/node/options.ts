@@ -51,7 +51,7 @@ export function raftOptions(
 }
 
 /**
- * Founds a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with a
+ * Founds a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with an
  * `initialState` also the state that the cluster starts from. All of it is committed, because one of one is a majority.
  */
 export async function foundCluster(

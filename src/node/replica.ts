@@ -47,17 +47,17 @@ export interface NodeParts {
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly lockRules?: LockRules;
-  /** Has the state of the stored snapshot already, if that is in chunks. Absent: a new state. */
+  /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
   readonly state?: NodeState;
-  /** `state` has also applied the committed entries up to `appliedIndex`, which may have raised its cluster version. */
+  /** `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version. */
   readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
   /** Called once the core exists, before anything runs. */
   readonly observe?: (raft: Raft) => NodeHooks;
 }
 
 /**
- * Observes a node. The lab records traces with it, and the simulator checks invariants. An app's node has no
- * observer.
+ * Observes a node. The lab records traces with these hooks, and the simulator checks invariants. An app's node has no
+ * hooks.
  */
 export interface NodeHooks {
   /** Returns a wrapper that observes the storage. */
@@ -88,7 +88,7 @@ export interface RegisterSurroundings {
 
 export type RegisterPart = (node: RegisterSurroundings) => RegisterRouter;
 
-/** A complete node. Tabs, apps and the simulator all use this one. */
+/** A complete node. Tabs, apps and the simulator all use this implementation. */
 export interface Replica extends OwnCalls {
   readonly raft: Raft;
   readonly driver: Driver;

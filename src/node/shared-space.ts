@@ -2,7 +2,10 @@ import { systemClock } from '../runtime/clock.ts';
 import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../storage/reserve.ts';
 import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 
-/** All tabs of a browser hear here that one of them has found no space. Its name and message stay as they are. */
+/**
+ * A tab reports a full disk to all tabs of its browser on this channel. The channel's name and message must never
+ * change.
+ */
 const CHANNEL = 'tabraft-space';
 const FULL = 'full';
 

@@ -34,7 +34,10 @@ export class Siblings {
     void this.#check();
   }
 
-  /** Links or members have changed. A closed tab's worker may keep its lock a little longer, so one check is not enough. */
+  /**
+   * Call this when links or members have changed. A closed tab's worker may keep its lock a little longer, so one check
+   * is not enough.
+   */
   refresh(): void {
     this.#pauseMs = POLL_MS.first;
     if (!this.#isChecking) this.#plan();
@@ -95,8 +98,8 @@ export class Siblings {
   }
 
   /**
-   * This node's configuration may be old, and the member a voter in a newer one. So a linearizable read confirms it, while
-   * the lock keeps the member from joining. The read also shows that this browser keeps a current copy.
+   * This node's configuration may be old, and the member a voter in a newer one. So a linearizable read confirms the
+   * removal, while the lock keeps the member from joining. The read also shows that this browser keeps a current copy.
    */
   async #delete(memberId: MemberId): Promise<void> {
     const { platform, clusterId, driver } = this.deps;

@@ -1,18 +1,18 @@
 import type { Clock } from '../runtime/clock.ts';
 
 /**
- * How much room this browser has left for this site. `low`: more than four fifths of what it allows are used. `short`:
- * it takes hardly anything more, so the node rejects writes that need room.
+ * How much of this site's quota is left. `low`: more than four fifths are used. `short`: the browser accepts hardly any
+ * more data, so the node rejects writes that need space.
  */
 export type QuotaState = 'ample' | 'low' | 'short';
 
 /** The site's reserve of space (`storage/reserve.ts`). */
 export interface Reserve {
-  /** It was given up, and has not fitted since. */
+  /** Whether the reserve was released, and has not been refilled since. */
   isSpent(): Promise<boolean>;
-  /** Its size. 0: there is none. */
+  /** The size of the reserve. 0: there is none. */
   bytes(): Promise<number>;
-  /** False: there is no room for it. */
+  /** False: there is no space for the reserve. */
   fill(bytes: number): Promise<boolean>;
   release(): Promise<void>;
 }
@@ -20,44 +20,47 @@ export interface Reserve {
 export interface SpaceDeps {
   readonly clock: Pick<Clock, 'after'>;
   readonly reserve: Reserve;
-  /** What the browser says. It may be wrong. */
+  /** The browser's estimate. It may be wrong. */
   estimate(): Promise<StorageEstimate>;
-  /** As `Storage.reclaim`. */
+  /** See `Storage.reclaim`. */
   reclaim(): Promise<void>;
   /** The size of the node's state. */
   stateBytes(): number;
-  /** Tells the other tabs of this browser that there is no room left. */
+  /** Tells the other tabs of this browser that there is no space left. */
   tellOthers(): void;
-  /** Called after each look while the room is short, and whenever the room has changed. */
+  /** Called after each check while the quota is short, and whenever its state has changed. */
   onQuota(quota: QuotaState): void;
 }
 
-/** A short run needs no reserve, and most of them are tests. */
+/** A short run needs no reserve, and most short runs are tests. */
 const FIRST_CHECK_MS = 10_000;
 const PERIOD_MS = 30_000;
 const SHORT_PERIOD_MS = 10_000;
-/** After deletions, one look starts a snapshot, and the next ones find its effect. */
+/** After deletions, one check starts a snapshot, and the next ones find its effect. */
 const QUICK_CHECKS = 5;
 const QUICK_PERIOD_MS = 1500;
 const LOW_SHARE = 0.8;
 const MIN_RESERVE_BYTES = 4 * 1024 * 1024;
 const MAX_RESERVE_BYTES = 64 * 1024 * 1024;
-/** The parts of `MIN_RESERVE_BYTES` that are tried. Some browsers allow a site very little, and a small reserve helps there. */
+/**
+ * The fractions of `MIN_RESERVE_BYTES` that are tried, as divisors. Some browsers give a site a tiny quota, and a small
+ * reserve helps there.
+ */
 const DIVISORS = [1, 8, 64];
 /** The reserve is checked early once the state has grown by an eighth and this much. */
 const GROWTH_BYTES = 256 * 1024;
 
 /**
- * Keeps a reserve of at least half of the state's size, so a snapshot fits once half of the data is deleted. Gives it up
- * when a write finds no space, or when it cannot keep up with the state.
+ * Keeps a reserve of at least half of the state's size, so a snapshot fits once half of the data is deleted. Releases
+ * the reserve when a write finds no space, or when it cannot keep up with the state.
  */
 export class Space {
   quota: QuotaState = 'ample';
-  /** Cancels the next look. Null: a look is running. */
+  /** Cancels the next check. Null: a check is running. */
   #cancel: (() => void) | null = null;
-  /** There was space for this part of `MIN_RESERVE_BYTES` only. */
+  /** Only `MIN_RESERVE_BYTES` divided by this fitted. */
   #divisor = 1;
-  /** The size of the state at the last look. */
+  /** The size of the state at the last check. */
   #stateBytes = 0;
   #quickChecks = 0;
   #isClosed = false;
@@ -68,14 +71,14 @@ export class Space {
       (isSpent) => {
         if (!isSpent) return;
         this.onShort();
-        // The device may have had space again for days, and all tabs reject writes until the next look.
+        // The device may have had space again for days, and all tabs reject writes until the next check.
         this.#checkIn(QUICK_PERIOD_MS);
       },
-      () => undefined, // the first look tells
+      () => undefined, // the first check finds out
     );
   }
 
-  /** The state may have changed. An app can fill the disk, or free it, long before the next regular look. */
+  /** The state may have changed. An app can fill the disk, or free it, long before the next regular check. */
   onState(): void {
     if (this.#cancel === null) return;
     const bytes = this.deps.stateBytes();
@@ -88,14 +91,14 @@ export class Space {
     } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
   }
 
-  /** A write has found no room. When this resolves, the reserve's room is free. */
+  /** Call this when a write has found no space. It resolves once the reserve's space is free. */
   async onFull(): Promise<void> {
     this.deps.tellOthers();
-    await this.deps.reserve.release().catch(() => undefined); // the write that is tried again shows whether it helped
+    await this.deps.reserve.release().catch(() => undefined); // the retried write shows whether it helped
     this.onShort();
   }
 
-  /** This tab or another one of this browser has found no room. */
+  /** Call this when any tab of this browser has found no space. */
   onShort(): void {
     if (this.#isClosed) return;
     this.#set('short');
@@ -117,7 +120,7 @@ export class Space {
     this.#cancel?.();
     this.#cancel = null;
     this.#stateBytes = this.deps.stateBytes();
-    const quota = await this.#measure().catch(() => this.quota); // a browser that cannot tell is asked again later
+    const quota = await this.#measure().catch(() => this.quota); // the next check asks the browser again
     if (!this.#isChecking) return;
     if (quota === 'short' && this.quota !== 'short') return this.onFull();
     this.#set(quota);
@@ -125,7 +128,7 @@ export class Space {
     this.#checkIn(quota !== 'short' ? PERIOD_MS : this.#quickChecks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
   }
 
-  /** False: the result of a running look is outdated, because a write has found no space meanwhile. */
+  /** False: the result of a running check is outdated, because a write has found no space meanwhile. */
   get #isChecking(): boolean {
     return this.#cancel === null && !this.#isClosed;
   }
@@ -137,7 +140,7 @@ export class Space {
     return this.#divisor > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
   }
 
-  /** Fills the reserve if there is none, or if the state has outgrown it. One that was given up must fit again as a whole. */
+  /** Fills the reserve if there is none, or if the state has outgrown it. A released reserve must fit again in full. */
   async #hasReserve(held: number): Promise<boolean> {
     const sizeWith = (divisor: number): number =>
       Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES / divisor + this.#stateBytes);

@@ -25,7 +25,7 @@ export interface StoreHandlers {
   readonly freeSpace: FreeSpace;
   /** Reports the kind of storage that the member uses. */
   onKind?(kind: StorageKind): void;
-  /** Tells the person at the page about the choice of storage. */
+  /** Tells the user about the choice of storage. */
   onNotice(clusterVersion: 'info' | 'warning', text: string): void;
 }
 

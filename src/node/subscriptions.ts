@@ -18,7 +18,7 @@ export class Subscriptions {
   constructor(
     private readonly replica: Replica,
     private readonly clock: Clock,
-    /** The node is joining, or its tab has shown more than this copy has. */
+    /** Whether the node is still joining, or its tab has shown a newer state than this copy has. */
     private readonly isBehind: () => boolean,
   ) {
     this.#watches = new Watches(replica.values, (callback) => clock.soon(callback));

@@ -4,10 +4,10 @@ import { boundsOfPrefix } from '../core/kv/range.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from './contract.ts';
 import { itemView } from './item-view.ts';
 
-/** The node's end of the way to a reader. */
+/** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
 
-/** The size of the changes that may wait for a busy reader. The largest transaction has half of it. */
+/** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
 /**
  * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So it
@@ -62,7 +62,7 @@ class Watch {
   #backlogSize = 0;
   /** The size of the changes of other keys since the last message. */
   #skippedSize = 0;
-  /** The reader has asked for the node's revision. */
+  /** Whether the reader has asked for the node's revision. */
   #isAsked = false;
   /** The reader is ready for the next message. */
   #isReady = true;
@@ -85,7 +85,7 @@ class Watch {
     };
   }
 
-  /** Returns whether the caller should plan a message. */
+  /** Returns whether the caller should schedule a message. */
   notice(change: StoredChange): boolean {
     const wasDue = this.#isDue;
     if (change.revision < (this.scope.from ?? 0)) return false;
@@ -118,7 +118,10 @@ class Watch {
     return this.#backlog?.length !== 0 || this.#skippedSize > PROGRESS_SIZE || this.#isAsked;
   }
 
-  /** Takes changes from the cluster's history. It never reaches back to 0, so a new reader gets the state. */
+  /**
+   * Takes changes from the cluster's history. The history never reaches back to revision 0, so a new reader gets the
+   * state.
+   */
   #catchUp(from: number): void {
     const { values, scope } = this;
     const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;

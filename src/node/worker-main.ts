@@ -90,7 +90,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #statusKey = '';
   #reports = 0;
 
-  /** `isSeen`: the page is visible and shows numbers as they grow. */
+  /** `isPageVisible`: the page is visible and shows numbers as they grow. */
   constructor(
     private readonly platform: WorkerPlatform,
     private readonly kind: NodeKind<N, S, C>,
@@ -229,7 +229,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #watchSpace(): WatchedSpace {
     const space = this.platform.watchSpace({
       stateBytes: () => this.#node?.stateBytes ?? 0,
-      // A storage that has failed cannot do this, and the node waits for space all the same.
+      // A storage that has failed cannot do this, and the node still waits for space.
       reclaim: async () => this.#storage?.reclaim?.().catch(() => undefined),
       onQuota: (quota) => this.#node?.setQuota(quota),
     });

@@ -1,10 +1,10 @@
 /** The driver's only source of time, so that a simulator can replace it. All times are in milliseconds. */
 export interface Clock {
-  /** Monotonic, from an arbitrary start. It may stand still within a task. */
+  /** Monotonic, from an arbitrary start. It may stay constant within a task. */
   now(): number;
   /** Calls `callback` after `delayMs`. Returns a function that cancels the call. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls `callback` once the code that runs now has finished. */
+  /** Calls `callback` once the running code has finished. */
   soon(callback: () => void): void;
 }
 
@@ -20,7 +20,8 @@ function forgetTime(): void {
 }
 
 /**
- * One time for a whole task. Thousands of operations come together, and asking the browser for each would be slow.
+ * Reads the time once for a whole task. Thousands of operations arrive together, and asking the browser for each would
+ * be slow.
  */
 function timeOfTask(): number {
   if (taskTime === null) {
@@ -42,7 +43,7 @@ export const systemClock: Clock = {
   soon: (callback) => queueMicrotask(callback),
 };
 
-/** The time of a page or a worker. `now` and the timers may stand still while the device sleeps. */
+/** The time of a page or a worker. `now` and the timers may stop while the device sleeps. */
 export interface DeviceClock extends Clock {
   /** Milliseconds since 1970. It includes sleep, and is the same in page and worker. The user can change it. */
   deviceNow(): number;

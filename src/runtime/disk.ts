@@ -7,11 +7,11 @@ interface Waiting {
   readonly onDurable: () => void;
 }
 
-/** Batches with more bytes of entries are not joined: the node can do nothing else while it hands over a write. */
+/** Batches with more bytes of entries are not merged: the node can do nothing else while it hands over a write. */
 const MAX_JOINED_BYTES = 512 * 1024;
 
 /**
- * Writes batches in order, one storage write at a time. Batches that come during a write go into the next one
+ * Writes batches in order, one storage write at a time. Batches that arrive during a write go into the next one
  * together (group commit).
  */
 export class Disk {

@@ -5,21 +5,24 @@ import type { Clock } from './clock.ts';
 import { LEASE_TTL_MS, RENEW_MS } from './lease.ts';
 import type { Request } from './session.ts';
 
-/** How long an entry may take until it is applied. */
+/** The timeout for applying the entry. */
 const LIMIT_MS = 5000;
-/** The core learns of the newest ticks only with its next input, so log time may be so much later than it says. */
+/**
+ * The core learns of the newest ticks only with its next input, so log time may be this much later than the core
+ * reports.
+ */
 const UNTOLD_MS = 500;
 const MIN_DELAY_MS = 100;
-/** A tab that lives has renewed its session when it has less time left than this. */
+/** A live tab renews its session before it has less time left than this. */
 const OVERDUE_MS = LEASE_TTL_MS - 1.5 * RENEW_MS;
-/** The next leader goes on with the time in the log, so this much is lost at most when one follows on another. */
+/** The next leader continues from the time in the log, so a change of the leader loses at most this much log time. */
 const MAX_UNWRITTEN_MS = 1000;
 
 const NOTHING = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
 
 /**
- * Sessions end by log time, which only entries tell. Where nobody writes, the leader adds an entry when a session is due
- * that owns something. So all nodes end it at the same place of the log.
+ * Sessions expire by log time, which only entries carry. In an idle cluster, the leader appends an entry when a session
+ * that owns something is due. So all nodes end the session at the same index.
  */
 export class Expiry {
   #isPlanned = false;
@@ -56,7 +59,7 @@ export class Expiry {
     });
   }
 
-  /** Until an entry is needed. Null: none will be, or this node does not lead. */
+  /** The time until an entry is needed. Null: none will be, or this node does not lead. */
   #waitMs(): number | null {
     const { leadership, logTimeMs } = this.raft;
     if (leadership === null) return null;

@@ -9,7 +9,7 @@ import { isWorthTrying, type CommandResult, type NodeSession } from './session.t
 import type { OrderedCalls, WriteCall } from './ordered-calls.ts';
 import type { QueuedCall } from './call-queue.ts';
 
-/** How long one attempt to give a lock back may take. */
+/** The timeout of one attempt to release a lock. */
 const RELEASE_MS = 5000;
 const RETRY_MS = 1000;
 
@@ -19,8 +19,8 @@ const STOLEN = lost('Somebody else has taken the lock.');
 /** Tests replace a rule by a mutant. */
 export const LOCK_RULES = {
   /**
-   * Whether a request in the queue is given back, because no client of this node knows it. It was given up on its way, or
-   * is the copy of one that seemed lost.
+   * Whether to release a queued request because no client of this node knows it. It was aborted in flight, or is the
+   * copy of a request that seemed lost.
    */
   isStray(id: number, known: ReadonlySet<number | null>): boolean {
     return !known.has(id);
@@ -28,10 +28,10 @@ export const LOCK_RULES = {
 };
 export type LockRules = typeof LOCK_RULES;
 
-/** What has become of a request for a lock. After all but `granted`, nothing more is told. */
+/** The outcome of a lock request. Every message but `granted` is the last one. */
 export type LockMessage =
   | { readonly type: 'granted'; readonly token: number }
-  /** Somebody else has the lock, and the request did not want to wait. */
+  /** Another request holds the lock, and this one has `ifAvailable`. */
   | { readonly type: 'unavailable' }
   /** The request has lost its place in the queue, or never reached it. The client may make a new one. */
   | { readonly type: 'interrupted'; readonly failure: Failure }
@@ -42,7 +42,10 @@ export type LockMessage =
 /** The options of a lock request. */
 export type Wish = Omit<LockParameters, 'owner'>;
 
-/** Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or has not answered. */
+/**
+ * Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or the release has timed
+ * out.
+ */
 export type Release = (done?: () => void) => void;
 
 interface Request {
@@ -51,7 +54,7 @@ interface Request {
   readonly notify: (message: LockMessage) => void;
   /** The index of the request's entry. Null: not known yet. */
   id: number | null;
-  /** `accepted`: the state machine has taken the request, so its absence from the queue has a meaning. */
+  /** `accepted`: the state machine has taken the request, so its absence from the queue shows that it has ended. */
   stage: 'sent' | 'accepted' | 'granted';
 }
 
@@ -105,19 +108,22 @@ export class HeldLocks {
     };
   }
 
-  /** The machine is about to apply this node's command. So no grant is missed, however soon a steal follows it. */
+  /**
+   * Call this before the machine applies a command of this node. Then no grant is missed, however soon a steal follows
+   * it.
+   */
   beforeCommand(sequence: number, revision: number): void {
     const request = this.#inFlight.get(sequence);
     if (request !== undefined) request.id = revision;
   }
 
-  /** The queue of this lock has changed. Null: any may have. */
+  /** The queue of this lock has changed. Null: any queue may have changed. */
   onLock(name: string | null): void {
     const tokens = name === null || !this.isUsed ? undefined : this.#tokensOf(name);
     for (const request of this.#requests)
       if (name === null || request.name === name) this.#look(request, tokens);
     const { clock, values, lease } = this.deps;
-    // The driver takes no request while it applies entries.
+    // The driver accepts no request while it applies entries.
     clock.soon(() => {
       for (const each of name === null ? values.locks.owners.namesOf([lease.id ?? 0]) : [name])
         this.#releaseStrays(each);

@@ -6,22 +6,22 @@ import type { Clock, DeviceClock } from './clock.ts';
 import type { Failure, SessionResult } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 
-/** How long a tab that says nothing keeps its keys and locks. */
+/** How long a silent tab keeps its keys and locks. */
 export const LEASE_TTL_MS = 10_000;
 /** How often a tab renews its session. */
 export const RENEW_MS = LEASE_TTL_MS / 4;
 const RETRY_MS = 500;
-/** How long one attempt to open a session may take. Most of the session's time must be left then. */
+/** How long one attempt to open a session may take. Most of the session's time must remain afterwards. */
 const OPEN_MS = LEASE_TTL_MS / 4;
-/** The node gives up so much earlier than the cluster does, because no two clocks run equally fast. */
+/** The node gives up its lease this much earlier than the cluster does, because no two clocks run equally fast. */
 const MARGIN_MS = LEASE_TTL_MS / 20;
 
 const NOTHING = encodeTransaction([]);
 
-/** How long the lease is certain to last, by two clocks. The monotonic one may stand still while the device sleeps. */
+/** How long the lease is certain to last, by two clocks. The monotonic one may stop while the device sleeps. */
 export interface LeaseTerm {
   readonly leftMs: number;
-  /** By the device's date (`deviceNow`). */
+  /** The end of the lease by the device's clock (`deviceNow`). */
   readonly endsAt: number;
 }
 
@@ -35,18 +35,18 @@ interface Held {
 type Done = (result: SessionResult) => void;
 
 /**
- * The session to which this tab's keys and locks belong. They go when it ends. The node renews it for as long as it owns
- * something.
+ * The session to which this tab's keys and locks belong. They are released when it ends. The node renews it for as long
+ * as it owns something.
  */
 export class Lease {
   /** Called when the lease opens, and after each renewal. */
   onTerm: (term: LeaseTerm, session: number) => void = () => undefined;
   readonly #replies = new ReplyDecoder();
   #held: Held | null = null;
-  /** Until then, somebody may come to own something, also if nobody does yet. */
+  /** The lease stays open until this time, even if it owns nothing. */
   #wantedUntil = 0;
   #isOpening = false;
-  /** Who waits for a session, and how to stop the timer that ends the wait. */
+  /** The callers that wait for a session, each with the function that cancels its timeout. */
   readonly #waiting = new Map<Done, () => void>();
 
   constructor(
@@ -81,12 +81,12 @@ export class Lease {
     this.#open();
   }
 
-  /** The log has ended the session. That comes first only if this device has slept. */
+  /** The log has ended the session. That happens before the local deadline only if this device has slept. */
   onExpired(): void {
     if (this.#held !== null) this.#end(this.#held);
   }
 
-  /** Stops to renew the session. What it owns goes when the cluster notices. */
+  /** Stops renewing the session. Its keys and locks are released when it expires. */
   close(): void {
     this.#held?.cancel();
     this.#held = null;

@@ -9,33 +9,38 @@ export interface PingerOptions {
   readonly silenceMs: number;
 }
 
-/** Unanswered pings that are remembered for each member. Those that a caller waits for are kept as well. */
+/** How many pings without a response are remembered for each member. Those that a caller waits for are kept as well. */
 const MAX_UNANSWERED = 8;
 
 /** A member needs no ping if it sent another message within this fraction of a period. */
 const RECENT = 0.75;
 /** Every member is still pinged once in this many periods, to measure the round trip. */
 const MEASURED_PERIODS = 10;
-/** The typical round trip is the shortest of the last ones. A retransmission or a busy worker makes single ones long. */
+/**
+ * The typical round trip is the shortest of the last ones. A retransmission or a busy worker makes single round trips
+ * long.
+ */
 const SAMPLES = 3;
 /** A round trip that exceeds the typical one by more than this is measured again in the next period. */
 const SURPRISE_MS = 100;
 /** On a slow link, a member may be silent for this many round trips. */
 const SILENT_ROUND_TRIPS = 12;
 
-/** With more members than this, one ping in a period is enough for a pair. Each of the others goes on pinging. */
+/**
+ * With more members than this, one ping in a period is enough for a pair. The other member of each pair keeps pinging.
+ */
 const FEW_PEERS = 8;
 
 interface Peer {
-  /** When each unanswered ping was sent, by nonce. */
+  /** When each ping in flight was sent, by nonce. */
   readonly sentAt: Map<number, number>;
   pingedAt: number;
   /** The last round trips, oldest first. */
   samples: number[];
   heardAt: number;
   /**
-   * When the last message came that was neither a ping nor a pong. If those counted, two members would spare each
-   * other too many pings. Only a member with many others counts their pings, too.
+   * When the last message came that was neither a ping nor a pong. If those counted, two members would skip too many
+   * pings. Only a member with many peers counts their pings, too.
    */
   talkedAt: number;
 }

@@ -99,7 +99,7 @@ export class RegisterRouter {
     this.#feed({ type: 'request', request, operation });
   }
 
-  /** Tells whether the disk has hardly any room left. */
+  /** Reports whether the disk has hardly any space left. */
   setDiskShort(isShort: boolean): void {
     if (isShort === this.#isDiskShort) return;
     this.#isDiskShort = isShort;
@@ -153,7 +153,7 @@ export class RegisterRouter {
       if (this.#ticks % MANAGE_TICKS === 0) this.#followVoters();
     }
     for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
-    // The ticks may cause no turn, which would call this.
+    // The ticks may cause no turn, and only a turn would set the timer again.
     this.#ticker.scheduleWake();
   }
 
@@ -164,7 +164,7 @@ export class RegisterRouter {
   }
 
   #propose(command: Uint8Array): void {
-    // A later tick proposes again what is still missing then.
+    // A later tick proposes the command again if it is still needed.
     if (this.#isProposing) return;
     this.#isProposing = true;
     this.deps.propose(encodeEnvelope({ kind: 'epochs', command }), () => {

@@ -22,11 +22,11 @@ export interface SnapshotReceiverDeps {
 
 /**
  * Stores the chunks of a large snapshot one after the other as they arrive. Once all are durable, it reads them back
- * into a state beside the current one. The node works on between two chunks.
+ * into a state beside the current one. The node keeps working between two chunks.
  */
 export class SnapshotReceiver {
   #lastChunk: Promise<void> = Promise.resolve();
-  /** How much of a snapshot this has stored without a gap. */
+  /** How much of a snapshot is stored without a gap. */
   #staged = { index: 0, bytes: 0 };
   #loaded: Restoring | null = null;
 
@@ -39,8 +39,8 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Resolves once no part is being stored. One may still be when entries have come instead of the rest, and this node
-   * takes a snapshot of its own at the same index.
+   * Resolves once no chunk is being stored. A chunk can still be in flight when entries have replaced the rest of its
+   * snapshot, and this node takes a snapshot of its own at the same index.
    */
   async settled(): Promise<void> {
     await this.#lastChunk;
@@ -57,17 +57,17 @@ export class SnapshotReceiver {
     this.forget();
   }
 
-  /** No snapshot is coming, so a state that was loaded is of no use. */
+  /** Drops a loaded state, because no snapshot is incoming. */
   forget(): void {
     this.#loaded = null;
   }
 
   async #stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): Promise<void> {
     const { staging, isComing, feed } = this.deps;
-    // The storage may have given up a snapshot for which nobody waits.
+    // The storage may have discarded a snapshot that the core no longer waits for.
     if (staging === null || !isComing(metadata)) return;
     const { index } = metadata;
-    // The chunks before it were left out, because another snapshot was coming then. They will come again.
+    // The earlier chunks were skipped, because another snapshot was incoming then. They will be sent again.
     if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
     // A copy, because the chunk shares its memory with the whole message.
     await staging.stage(index, offset, chunk.slice(), true);

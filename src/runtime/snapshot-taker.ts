@@ -5,11 +5,11 @@ import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**
- * A snapshot advances so many times as fast as the log grows. Chunks and writes of the log take turns in the storage.
+ * A snapshot advances this many times as fast as the log grows. Chunks and writes of the log take turns in the storage.
  * With one chunk in each turn, large writes would add several states to the log before the snapshot is complete.
  */
 const PACE = 4;
-/** A write of the log waits for no more chunks than these. */
+/** A write of the log waits for at most this many chunks. */
 const MAX_CHUNKS_IN_TURN = 16;
 
 export interface SnapshotTakerDeps {
@@ -28,7 +28,7 @@ export interface SnapshotTakerDeps {
 
 /**
  * Takes snapshots of the state machine. A small one is taken at once. The chunks of a larger one are encoded and stored
- * one after the other, and the node works on between them.
+ * one after the other, and the node keeps working between them.
  */
 export class SnapshotTaker {
   /** The snapshot that is being taken. */
@@ -60,7 +60,7 @@ export class SnapshotTaker {
     );
   }
 
-  /** The state that the snapshot would show has been replaced, or the node has stopped. */
+  /** Call this when the captured state has been replaced, or the node has stopped. */
   cancel(): void {
     this.#current?.return();
     this.#current = null;

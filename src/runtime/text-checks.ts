@@ -1,6 +1,6 @@
 import type { Instruction } from '../core/kv/instruction.ts';
 
-/** Each returns null for what a node takes, otherwise what is wrong with it. */
+/** Each check returns null for valid input, and otherwise a description of the problem. */
 
 /** The configured limits that apply to a write. */
 export interface WriteLimits {
@@ -42,7 +42,7 @@ export function checkValue(value: unknown, maxBytes: number): string | null {
 function checkText(what: string, text: string, maxBytes: number): string | null {
   // Half of a surrogate pair has no UTF-8 form: it would be read back as something else.
   if (/\p{Surrogate}/u.test(text)) return `${what}: expected Unicode text, received half of a surrogate pair`;
-  // A UTF-16 unit has three bytes at most, so a short text need not be encoded to be measured.
+  // A UTF-16 unit has three bytes at most, so a short string need not be encoded to be measured.
   const size = 3 * text.length <= maxBytes ? 0 : new TextEncoder().encode(text).length;
   return size <= maxBytes ? null : `${what}: expected at most ${maxBytes} bytes, received ${size}`;
 }

@@ -18,7 +18,7 @@ const EARLY_MS = 0.5;
 
 /**
  * Tells a core how time passes, in ticks. It wakes only for the ticks that matter, and delivers the others before the
- * next input. Ticks that a sleeping tab missed are never made up: the tab would wake to a burst of elections.
+ * next input. Ticks that a sleeping tab missed are never delivered: the tab would wake to a burst of elections.
  */
 export class Ticker {
   #isRunning = false;
@@ -36,7 +36,7 @@ export class Ticker {
     private readonly deps: TickerDeps,
   ) {}
 
-  /** Time counts from now on. */
+  /** Starts counting time from now. */
   start(): void {
     this.stop();
     this.#isRunning = true;
@@ -100,7 +100,7 @@ export class Ticker {
     this.deps.onTicks(due);
   }
 
-  /** Leaves out the ticks since the timer should have fired: nothing ran in that time. */
+  /** Skips the ticks since the timer should have fired: nothing ran in that time. */
   #forgetMissed(): void {
     const missed = Math.floor((this.clock.now() - this.#wakesAt) / this.tickMs);
     if (missed <= 0) return;

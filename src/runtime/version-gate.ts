@@ -6,7 +6,7 @@ import type { Raft } from '../core/raft/state.ts';
 import type { Failure } from './results.ts';
 
 /**
- * Rejects a transaction that needs a higher cluster version than the cluster has. Null: it does not. A node asks this
+ * Rejects a transaction that needs a higher cluster version than the cluster has. Null: it does not. A node checks this
  * before it hands the command over, so it is certain that nothing will happen.
  */
 export function rejectTooNew(raft: Pick<Raft, 'versions'>, command: Uint8Array): Failure | null {

@@ -7,14 +7,14 @@ import { nextTask } from './tasks.ts';
 /** The size of the chunks in which large snapshots are taken and stored. Each takes some milliseconds. */
 export const CHUNK_BYTES = 128 * 1024;
 
-/** A chunk of a snapshot, as a store keeps it. */
+/** A chunk of a snapshot, as the store describes it. */
 export interface StoredChunk {
-  /** Its key in the store. No other chunk ever gets the same one, so a crash cannot mix two snapshots. */
+  /** The chunk's key in the store. No other chunk ever gets the same one, so a crash cannot mix two snapshots. */
   readonly id: number;
   readonly bytes: number;
-  /** Tells its content from any other. */
+  /** A hash that identifies the chunk's content. */
   readonly digest: string;
-  /** The CRC-32 of its content. */
+  /** The CRC-32 of the chunk's content. */
   readonly checksum: number;
 }
 
@@ -31,8 +31,8 @@ interface KnownSnapshot {
 }
 
 /**
- * Knows the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written beside it. A chunk
- * that both have is stored once. Chunks that no snapshot names are removed together with the former snapshot.
+ * Tracks the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written beside it. A
+ * chunk that both have is stored once. Chunks that no snapshot names are removed together with the previous snapshot.
  */
 export class StoredChunks {
   readonly #byDigest = new Map<string, StoredChunk>();
@@ -85,8 +85,8 @@ export class StoredChunks {
   }
 
   /**
-   * The chunk is durable, and belongs at `offset` of the snapshot at `index`. A snapshot that covers more may have
-   * replaced that one while the chunk was written. The chunk goes with the next snapshot that is replaced.
+   * Records a durable chunk at `offset` of the snapshot at `index`. A snapshot that covers more may have replaced that
+   * one while the chunk was written. Then the chunk is deleted at the next replacement.
    */
   add(index: number, offset: number, chunk: StoredChunk): void {
     if (index <= this.#replacedIndex) {
@@ -177,7 +177,7 @@ export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> 
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Stages each chunk at its offset, and returns their checksums. Null: `stage` has found no room for one. */
+/** Stages each chunk at its offset, and returns their checksums. Null: `stage` has found no space for one. */
 export async function stageInTurn(
   offset: number,
   chunks: readonly Uint8Array<ArrayBuffer>[],

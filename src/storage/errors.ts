@@ -47,18 +47,19 @@ export function noSpace(options?: ErrorOptions): StorageError {
 }
 
 /**
- * What a database answers once the browser has closed its connection. Safari does so to tabs in the background, and
- * often says nothing else. (Chromium: `InvalidStateError`, `AbortError`; Safari: `UnknownError`, too.)
+ * The errors that a database throws once the browser has closed its connection. Safari does so to tabs in the
+ * background, and often gives no other sign. (Chromium: `InvalidStateError`, `AbortError`; Safari: `UnknownError`,
+ * too.)
  */
 const CONNECTION_LOST = ['InvalidStateError', 'AbortError', 'UnknownError'];
 
-/** As `storageError`, for a database. */
+/** Like `storageError`, for a database. */
 export function databaseError(error: unknown): StorageError {
   const isLost = error instanceof DOMException && CONNECTION_LOST.includes(error.name);
   return isLost ? takenAway({ cause: error }) : storageError(error);
 }
 
-/** Turns any error into one with a text for the person at the page. */
+/** Turns any error into one with a message for the user. */
 export function storageError(error: unknown): StorageError {
   if (error instanceof StorageError) return error;
   const options = { cause: error };

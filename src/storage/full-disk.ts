@@ -6,14 +6,14 @@ export interface SpaceSources {
   readonly freeSpace: FreeSpace;
   /** Deletes the chunks of the chosen unfinished snapshots, and all chunks that belong to no snapshot. */
   readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
-  /** As `Storage.reclaim`. */
+  /** See `Storage.reclaim`. */
   readonly reclaim?: () => Promise<void>;
 }
 
 /** How often a store waits for the space of deleted data before it gives up. */
 const RECLAIMS = 4;
 
-/** Makes an attempt after each way to get space, the cheapest first. Returns the first result, or null. */
+/** Frees space in several ways, the cheapest first, and retries after each. Returns the first result, or null. */
 async function withMoreSpace<T>(
   { freeSpace, discard, reclaim }: SpaceSources,
   keptSnapshot: number | null,
@@ -32,8 +32,8 @@ async function withMoreSpace<T>(
 }
 
 /**
- * Writes a batch on a disk that may be full: again with the reserve's space, then without snapshots. `tryToWrite` returns
- * whether there was space. If not, it must have changed nothing.
+ * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without snapshots.
+ * `tryToWrite` returns whether there was space. If not, it must have changed nothing.
  */
 export async function writeWithSpace(
   batch: WriteBatch,
@@ -52,8 +52,8 @@ export async function writeWithSpace(
 }
 
 /**
- * Stages a part of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no space.
- * A snapshot that does not fit gives back the space of its chunks. If it `isNeeded`, this throws.
+ * Stages a chunk of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no
+ * space. A snapshot that does not fit frees the space of its chunks. If it `isNeeded`, this throws.
  */
 export async function stageWithSpace<T>(
   index: number,

@@ -6,7 +6,7 @@ import { noSpace } from './errors.ts';
 import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from './chunks.ts';
 import { decodeMetadata } from './stored.ts';
 
-/** A large snapshot. Its data is in chunks of their own. */
+/** A large snapshot. Its data is stored separately, in chunks. */
 export interface ChunkedSnapshot {
   readonly metadata: Uint8Array;
   readonly pieces: readonly StoredChunk[];
@@ -22,7 +22,7 @@ type ChunkStore = IDBPObjectStore<ChunkSchema, ['pieces'], 'pieces'>;
 /** The chunks of large snapshots in a member's database. */
 export class DatabaseChunks {
   readonly known = new StoredChunks();
-  /** The chunk that was read last. The next part often begins in it. */
+  /** The chunk that was read last. The next read often begins in it. */
   #newest: { readonly id: number; readonly bytes: Uint8Array } | null = null;
 
   /** Makes the chunk durable, unless the store has it already. Returns its checksum. */
@@ -39,7 +39,7 @@ export class DatabaseChunks {
     return stored.checksum;
   }
 
-  /** As `SpaceSources.discard`. */
+  /** See `SpaceSources.discard`. */
   async discard(db: ChunkDatabase, isChosen: (index: number) => boolean): Promise<void> {
     const ids = this.known.discard(isChosen);
     // A database of an earlier version has no store for chunks.
@@ -55,7 +55,7 @@ export class DatabaseChunks {
     return { id, bytes: chunk.length, digest, checksum: crc32(chunk) };
   }
 
-  /** As `StagingStorage.read`. Throws a `StorageError` if a chunk is missing or damaged. */
+  /** See `StagingStorage.read`. Throws a `StorageError` if a chunk is missing or corrupt. */
   async readRange(
     db: ChunkDatabase,
     index: number,
@@ -66,7 +66,7 @@ export class DatabaseChunks {
     return chunks && concatenate(chunks).subarray(0, length);
   }
 
-  /** As `StagingStorage.readChunks`. Throws a `StorageError` if a chunk is missing or damaged. */
+  /** See `StagingStorage.readChunks`. Throws a `StorageError` if a chunk is missing or corrupt. */
   async readChunks(
     db: ChunkDatabase,
     index: number,

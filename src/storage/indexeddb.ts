@@ -55,8 +55,8 @@ export async function deleteStoredMember(identity: StoreIdentity): Promise<void>
 
 /**
  * Opens a member's database, or creates it. A member that is known to exist (`mustExist`) is never created anew,
- * because it would have forgotten its vote. `onLost` reports at once that the browser has taken the database away.
- * Every later call fails then.
+ * because it would have forgotten its vote. `onLost` reports at once that the browser has closed or deleted the
+ * database. Every later call fails then.
  */
 export async function openIndexedDbStorage(
   identity: StoreIdentity,
@@ -188,7 +188,7 @@ class IndexedDbStorage implements Storage {
     return { state: state ?? NO_REGISTERS.state, registers };
   }
 
-  /** False: there was no room, and nothing has changed. */
+  /** False: there was no space, and nothing has changed. */
   async #hasWritten(batch: WriteBatch): Promise<boolean> {
     const hardState = this.#hardState;
     // Most batches only add a run, so the list needs no copy.

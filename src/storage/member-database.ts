@@ -11,12 +11,12 @@ import type { StoredRun, StoredSnapshot } from './stored.ts';
 /**
  * Increases whenever the layout changes. A database with a higher version is rejected. Version 1 is unreadable. Version
  * 2 has the snapshot and the envelopes around commands. Version 3 also has the registers. Version 4 has the same
- * layout, and the log or the snapshot is of a later cluster version than the first. Release 0.0.1 would call that
- * damaged.
+ * layout, and the log or the snapshot is of a cluster version above the first. Release 0.0.1 would report that as
+ * corrupt.
  */
 export const DATABASE_VERSION = 3;
 export const UPGRADED_FORMAT_VERSION = 4;
-/** Has a snapshot in chunks, or has had one. */
+/** The version of a database that has, or has had, a snapshot in chunks. */
 export const CHUNKED_FORMAT_VERSION = 5;
 const VERSIONS = [DATABASE_VERSION, UPGRADED_FORMAT_VERSION, CHUNKED_FORMAT_VERSION];
 const OLDEST_VERSION = 2;
@@ -45,8 +45,8 @@ export function databaseName({ clusterId, memberId }: StoreIdentity): string {
 }
 
 /**
- * Opens a member's database, or creates it. One that must exist is never created anew. `onLost` reports that it was taken
- * away.
+ * Opens a member's database, or creates it. A database that must exist is never created anew. `onLost` reports that the
+ * browser has closed or deleted it.
  */
 export async function openDatabase(
   identity: StoreIdentity,

@@ -10,8 +10,8 @@ const WATCH_PERIOD_MS = 1000;
 
 /**
  * Opens a member's log, or creates it. A member that is known to exist (`mustExist`) is never created anew. No other
- * tab can open the log until it is closed. `onLost` reports that the browser has taken the files away. Every later
- * call fails then.
+ * tab can open the log until it is closed. `onLost` reports that the browser has closed or deleted the files. Every
+ * later call fails then.
  */
 export async function openOpfsStorage(
   identity: StoreIdentity,

@@ -11,8 +11,8 @@ const PATIENCE_MS = 3000;
 const RETRY_MS = 50;
 
 /**
- * Why this browser has no private files for workers. Null: it has. Everything that only looks for files or removes them
- * asks this itself. Whoever creates some asks first.
+ * Why this browser has no private files for workers. Null: it has. The functions that only list or remove files check
+ * this themselves. A caller that creates files must check it first.
  */
 export async function whyNoPrivateFiles(): Promise<string | null> {
   if (
@@ -95,7 +95,7 @@ export function writeAll(file: FileSystemSyncAccessHandle, bytes: Uint8Array<Arr
   } catch (error) {
     if (!isNamed(error, 'QuotaExceededError')) throw error;
   }
-  // On a full disk, `write` takes fewer bytes than it is given.
+  // On a full disk, `write` writes fewer bytes than it is given.
   if (written < bytes.length) throw noSpace();
 }
 
@@ -113,7 +113,7 @@ export async function removePrivateEntry(path: readonly string[], name: string):
   }
 }
 
-/** False if a person or the browser has removed the file. */
+/** False if the user or the browser has removed the file. */
 export async function isPrivateFileThere(
   directory: FileSystemDirectoryHandle,
   name: string,

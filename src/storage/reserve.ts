@@ -2,28 +2,28 @@ import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
 import { databaseError } from './errors.ts';
 
 /**
- * Bytes without a meaning that this site keeps, so that there is room for votes, deletions and snapshots once the
- * browser takes nothing more. What browsers say of their quota is no help: Chromium always claims that 10 GiB are left.
- * All tabs of a browser share its space, so they share the reserve (docs/decisions/0031).
+ * Filler bytes that this site stores, so that it can free space for votes, deletions and snapshots once its quota is
+ * used up. The quota that browsers report is no help: Chromium always claims that 10 GiB are left. All tabs of a
+ * browser share its space, so they share the reserve (docs/decisions/0031).
  */
 
 interface ReserveSchema extends DBSchema {
   /**
-   * `spent`: the reserve was given up, and has not fitted since. All other records are parts of the reserve. Earlier
-   * releases have a single one, `kept`.
+   * `spent`: the reserve was released, and has not been refilled since. All other records are parts of the reserve.
+   * Earlier releases have a single one, `kept`.
    */
   reserve: { key: string; value: Uint8Array };
-  /** The size of the reserve, which is read without the reserve. */
+  /** The size of the reserve. It has its own record, so that it can be read without loading the reserve. */
   size: { key: 'kept'; value: number };
 }
 
 const DATABASE = 'tabraft-reserve';
-/** A browser gives no more random bytes at once. */
+/** `getRandomValues` returns at most this many bytes at once. */
 const BLOCK_BYTES = 65_536;
-/** A node can do nothing else while it makes a part. */
+/** A node can do nothing else while it generates one part of the reserve. */
 const PART_BYTES = 256 * 1024;
 
-/** Whether the reserve was given up, and has not fitted since. */
+/** Whether the reserve was released, and has not been refilled since. */
 export async function isReserveSpent(): Promise<boolean> {
   const databases = await indexedDB.databases();
   if (!databases.some(({ name }) => name === DATABASE)) return false;
@@ -35,7 +35,7 @@ export async function reserveBytes(): Promise<number> {
   return withDatabase(async (db) => (await db.get('size', 'kept')) ?? 0);
 }
 
-/** Adds what the reserve lacks, part by part. False: there is no room for it, and the reserve stays as it was. */
+/** Adds what the reserve lacks, part by part. False: there is no space for it, and the reserve stays as it was. */
 export async function fillReserve(bytes: number): Promise<boolean> {
   return withDatabase(async (db) => {
     const added: string[] = [];
@@ -63,7 +63,7 @@ export async function fillReserve(bytes: number): Promise<boolean> {
   });
 }
 
-/** Gives the room of the reserve back. */
+/** Frees the space of the reserve. */
 export async function releaseReserve(): Promise<void> {
   await withDatabase(async (db) => {
     await db.clear('reserve');
@@ -79,7 +79,7 @@ async function put(db: IDBPDatabase<ReserveSchema>, key: string, value: Uint8Arr
   await transaction.done;
 }
 
-/** Browsers compress what they store, and would keep no room for anything that repeats itself. */
+/** Random bytes. Browsers compress what they store, so repetitive data would reserve no space. */
 function noise(bytes: number): Uint8Array {
   const content = new Uint8Array(bytes);
   for (let at = 0; at < bytes; at += BLOCK_BYTES)

@@ -13,7 +13,7 @@ export interface StoreIdentity {
 /** Everything that one node has stored. In a new store, `hardState` is null and there are no entries. */
 export interface StoredState {
   readonly hardState: HardState | null;
-  /** Without data: it is in chunks, which `StagingStorage.read` gives. */
+  /** A snapshot without data is stored in chunks, which `StagingStorage.read` returns. */
   readonly snapshot: HeldSnapshot | null;
   /** Contiguous. The first entry is at most the one right after the snapshot; without a snapshot it has index 1. */
   readonly entries: readonly Entry[];
@@ -23,7 +23,10 @@ export interface StoredState {
 export interface WriteBatch {
   /** Null: unchanged. */
   readonly hardState: HardState | null;
-  /** Replaces the stored snapshot. Null: that one stays. Without data: the chunks that were staged for its index. */
+  /**
+   * Replaces the stored snapshot. Null: it stays. A snapshot without data consists of the chunks that were staged for
+   * its index.
+   */
   readonly snapshot: HeldSnapshot | null;
   /** Older snapshots in chunks that can still be read after this one has replaced them. Absent: none. */
   readonly inTransfer?: readonly number[];
@@ -64,7 +67,7 @@ export interface Storage {
 export interface StagingStorage {
   /**
    * Adds the chunk at `offset` to the snapshot at `index`. Offset 0 starts that snapshot anew. It takes effect with the
-   * batch that names it, and is lost if the storage is closed before. Resolves once the chunk is durable, with its
+   * batch that names it, and is lost if the storage is closed earlier. Resolves once the chunk is durable, with its
    * checksum (CRC-32). Null: there is no space, and the snapshot's earlier chunks are deleted. A chunk that `isNeeded`
    * gets all the space that can be freed, and the storage fails if that is not enough.
    */
@@ -75,8 +78,8 @@ export interface StagingStorage {
     isNeeded?: boolean,
   ): Promise<number | null>;
   /**
-   * Stages chunks that follow each other, with no write in between. Resolves with their checksums. Null: there is no room
-   * for all of them. Absent: the storage has only `stage`.
+   * Stages chunks in a row, with no write in between. Resolves with their checksums. Null: there is no space for all of
+   * them. Absent: the storage has only `stage`.
    */
   stageAll?(
     index: number,
@@ -89,14 +92,14 @@ export interface StagingStorage {
    */
   read(index: number, offset: number, length: number): Promise<Uint8Array | null>;
   /**
-   * Reads as `read` does, but goes on to the end of the last chunk, and does not join the chunks. A state can keep them
+   * Like `read`, but continues to the end of the last chunk, and does not join the chunks. A state can keep them
    * without a copy. Absent: the storage has only `read`.
    */
   readChunks?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;
 }
 
 /**
- * Called when a write finds no space, before the storage tries it again. Resolves once the space that could be freed is
+ * Called when a write finds no space, before the storage retries it. Resolves once the space that could be freed is
  * free.
  */
 export type FreeSpace = () => Promise<void>;
@@ -124,7 +127,7 @@ export type StorageErrorKind =
   | 'contract'
   | 'io';
 
-/** `message` tells the person at the page what happened and what to do. */
+/** `message` tells the user what happened and what to do. */
 export class StorageError extends Error {
   override readonly name = 'StorageError';
   constructor(

@@ -1,4 +1,4 @@
-/** Lets other tasks run before its user goes on. A timer would wait for at least a millisecond. */
+/** Lets other tasks run before the caller continues. A timer would wait for at least a millisecond. */
 export class Tasks {
   readonly #channel = new MessageChannel();
   #begin: () => void = () => undefined;
@@ -15,7 +15,7 @@ export class Tasks {
     });
   }
 
-  /** A caller that waits goes on at once. */
+  /** A waiting caller continues at once. */
   close(): void {
     this.#channel.port1.close();
     this.#begin();

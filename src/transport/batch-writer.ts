@@ -3,7 +3,7 @@ import { isWorthKeeping, Writer } from '../core/bytes.ts';
 const CAPACITY = 16 * 1024;
 
 /**
- * Joins everything that is written within one task of the event loop to one buffer, and sends that. Returns the
+ * Joins everything that is written within one task of the event loop into one buffer, and sends that. Returns the
  * function that writes. If its `write` throws, nothing of that call is sent. Its `flush` sends the buffer early.
  */
 export function createBatchWriter(

@@ -1,16 +1,16 @@
 import type { Carrier } from './link.ts';
 
 /**
- * The carrier gets frames of this queue only while its own buffer holds less than this. Whatever overtakes them then has
- * no more than this in front of it.
+ * The carrier gets frames of this queue only while its own buffer holds less than this. So an urgent frame has at most
+ * this much in front of it.
  */
 const MAX_AHEAD_BYTES = 512 * 1024;
-/** A message that would make more bytes wait is rejected. A single one may be larger. */
+/** A message is rejected if more than this many bytes would wait. A single message may be larger. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
-/** How often the queue looks whether the carrier has sent enough. */
+/** How often the queue checks whether the carrier has sent enough. */
 const PERIOD_MS = 10;
 
-/** Frames of large amounts of data, in order. Urgent frames go to the carrier directly, and so overtake them. */
+/** Queues the frames of bulk data, in order. Urgent frames go to the carrier directly, and so overtake them. */
 export class BulkQueue {
   #waiting: Uint8Array<ArrayBuffer>[] = [];
   #waitingBytes = 0;
@@ -21,7 +21,7 @@ export class BulkQueue {
     private readonly after: (delayMs: number, callback: () => void) => () => void,
   ) {}
 
-  /** A frame that is added now has to wait. */
+  /** Whether a frame that is added now has to wait. */
   get isBusy(): boolean {
     return this.#waiting.length > 0 || this.carrier.bufferedBytes >= MAX_AHEAD_BYTES;
   }
@@ -38,7 +38,7 @@ export class BulkQueue {
     if (this.#waiting.length === 1) this.#sendLater();
   }
 
-  /** Drops what still waits. */
+  /** Drops the waiting frames. */
   close(): void {
     this.#cancel();
     this.#waiting = [];

@@ -3,10 +3,10 @@ import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
  * The first byte of every frame is the version of its layout and of the messages in it. This release reads all from the
- * oldest to the newest. Two tabs use the highest that both read. Release 0.0.1 reads version 2 alone.
+ * oldest to the newest. Two tabs use the highest that both read. Release 0.0.1 reads only version 2.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 3 };
-/** From this version on, a message omits its sender and receiver. They are most of a heartbeat. */
+/** From this version on, a message omits its sender and receiver. They make up most of a heartbeat. */
 export const COMPACT_VERSION = 3;
 const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
@@ -68,7 +68,7 @@ interface Received {
   readonly body: Uint8Array;
 }
 
-/** Joins the frames of one link, which arrive in order, to messages. */
+/** Joins the frames of one link into messages. The frames arrive in order. */
 export class Assembler {
   #number = 0;
   #parts: Uint8Array[] = [];

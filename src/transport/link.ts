@@ -3,7 +3,7 @@ export const MAX_FRAME_BYTES = 64 * 1024;
 
 /**
  * Carries binary frames between two workers. It is ordered and reliable while it is open. When it closes, it does not
- * tell which frames were lost. The owner sets the handlers before the first event.
+ * report which frames were lost. The owner sets the handlers before the first event.
  */
 export interface Carrier {
   /**

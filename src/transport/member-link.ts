@@ -25,7 +25,7 @@ const HELLO_PERIOD_MS = 250;
 export interface MemberLinkOptions<S> {
   readonly clusterId: string;
   readonly self: MemberId;
-  /** Of this link alone. */
+  /** The stamps of this link. No other link shares them. */
   readonly stamps: LinkStamps<S>;
   /** The frames that this side reads. Absent: those of this release. */
   readonly versions?: typeof FRAME_VERSIONS;
@@ -34,9 +34,9 @@ export interface MemberLinkOptions<S> {
 }
 
 export interface MemberLinkHandlers<S> {
-  /** Called once, when the other side has said which member it is. */
+  /** Called once, when the other side has identified itself. */
   onOpen(member: MemberId): void;
-  /** `stamp`: null where the sender gave none. */
+  /** `stamp`: null if the sender attached none. */
   onMessage(message: Message, stamp: S | null): void;
   /** A frame was dropped, but the link stays open. */
   onRejected(reason: string): void;
@@ -56,7 +56,7 @@ interface Hello {
 /** Exchanges messages with one member over a carrier. Each side first introduces itself by a hello. */
 export class MemberLink<S = never> {
   readonly #assembler: Assembler;
-  /** The version of the frames that this side sends: the oldest, until the other side has said what it reads. */
+  /** The version of the frames that this side sends: the oldest, until the other side has announced its version. */
   #version: number;
   #member: MemberId | null = null;
   #isAcknowledged = false;
@@ -83,7 +83,7 @@ export class MemberLink<S = never> {
     return this.options.versions ?? FRAME_VERSIONS;
   }
 
-  /** The other side has said which frames it reads. */
+  /** Records the newest frame version that the other side reads. */
   setNewestVersion(theirs: number): void {
     this.#version = commonVersion(this.#versions, theirs);
   }
@@ -94,8 +94,8 @@ export class MemberLink<S = never> {
   }
 
   /**
-   * Sends a message. False: it was not sent. Entries and snapshots keep their order, and so do messages of several frames.
-   * While they wait for the carrier, all others overtake them: heartbeats, votes and answers.
+   * Sends a message. False: it was not sent. Entries and snapshots keep their order, and so do messages of several
+   * frames. While they wait for the carrier, all others overtake them: heartbeats, votes and responses.
    */
   send(message: Message, stamp: S | null = null): boolean {
     if (this.#member === null || this.#isClosed) return false;
@@ -119,7 +119,7 @@ export class MemberLink<S = never> {
     this.carrier.close();
   }
 
-  /** Sends a message that others may overtake, so its stamp is a whole one. */
+  /** Sends a message that others may overtake, so its stamp depends on no other. */
   #sendBulk(message: Message, stamp: S | null): boolean {
     return lendEncoded(
       (writer) => {

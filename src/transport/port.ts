@@ -8,9 +8,9 @@ import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
 const WINDOW_BYTES = MAX_BUFFERED_BYTES / 2;
 
 /**
- * Messages on the port between a page, which keeps the data channel or the circuit, and its worker: frames as transferred buffers,
- * and news about the channel. `taken`: the page has handed frames of so many bytes to the channel, so the worker may
- * send as many more.
+ * Messages on the port between a page, which keeps the data channel or the circuit, and its worker: frames as
+ * transferred buffers, and events of the channel. `taken`: the page has handed frames of this many bytes to the
+ * channel, so the worker may send as many more.
  */
 export type PortMessage =
   | ArrayBuffer

@@ -1,15 +1,15 @@
 import { DecodeError, type Reader, type Writer } from '../core/bytes.ts';
 
 /**
- * What may travel with each message over one link, such as the clocks of the lab's traces. Both directions of a link
- * share one object.
+ * Data that may travel with each message over one link, such as the clocks of the lab's traces. Both directions of a
+ * link share one object.
  */
 export interface LinkStamps<S> {
-  /** Before a message that keeps its place in the order of its link. */
+  /** Writes the stamp before a message that keeps its place in the order of its link. */
   write(writer: Writer, stamp: S | null): void;
-  /** The message that was written last is on its way: the other side will read it before the next one. */
+  /** Called once the last written message is sent. The other side will read it before the next one. */
   onSent(): void;
-  /** Before a message that others may overtake: such a stamp depends on no other. */
+  /** Writes the stamp before a message that others may overtake. Such a stamp depends on no other. */
   writeWhole(writer: Writer, stamp: S | null): void;
   /** Throws `DecodeError`. */
   read(reader: Reader): S | null;
@@ -17,7 +17,7 @@ export interface LinkStamps<S> {
 
 const NO_STAMP = 0;
 
-/** For nodes that keep no trace: one byte says so before each message. */
+/** For nodes that keep no trace: one byte before each message marks the missing stamp. */
 export const WITHOUT_STAMPS: LinkStamps<never> = {
   write: (writer) => writer.byte(NO_STAMP),
   onSent: () => undefined,

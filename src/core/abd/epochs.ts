@@ -27,8 +27,9 @@ export function majorityOf(replicas: readonly MemberId[]): number {
 }
 
 /**
- * How many replicas must hand over their registers to the next epoch. They share a replica with every majority, so they
- * have all that was ever stored. Once they are sealed, the others are no majority. Of an even number, half is enough.
+ * How many replicas must hand over their registers to the next epoch. They overlap every majority, so they have every
+ * stored value. Once they are sealed, the others cannot form a majority. If the number of replicas is even, half of
+ * them is enough.
  */
 export function handoverQuorumOf(replicas: readonly MemberId[]): number {
   return replicas.length - majorityOf(replicas) + 1;
@@ -40,11 +41,11 @@ function isOpen({ number, replicas, ready }: Epoch): boolean {
 }
 
 /**
- * What a leader must propose so that the voters hold the registers. Null: nothing, or not yet. The current epoch must
- * open first, because only then do enough replicas hold the registers that the next one takes over.
+ * The command that a leader must propose so that the voters hold the registers. Null: none is due. The current epoch
+ * must open first, because only then do enough replicas hold the registers that the next one takes over.
  *
- * A replica that left the cluster before it was ready never says so. If the ready ones can hand over without it, the
- * leader counts it as ready. Otherwise the epoch would never open, and no other could follow.
+ * A replica that left the cluster before it was ready never reports that it is ready. If the ready ones can hand over
+ * without it, the leader counts it as ready. Otherwise the epoch would never open, and no other could follow.
  */
 export function nextEpoch(epoch: Epoch, voters: readonly MemberId[]): EpochCommand | null {
   const replicas = [...voters].sort();
@@ -66,7 +67,7 @@ export class EpochMachine {
     return this.#epoch;
   }
 
-  /** A malformed command changes nothing, on all nodes alike. */
+  /** A malformed command changes nothing, on any node. */
   apply(command: Uint8Array): Uint8Array {
     try {
       this.#apply(decodeEpochCommand(command));
@@ -82,7 +83,7 @@ export class EpochMachine {
     for (const members of [replicas, ready, previous ?? []]) writeMembers(writer, members);
   }
 
-  /** This member alone goes on with the registers that it holds, in a cluster of its own. */
+  /** Starts an epoch in which this member alone holds the registers, in a cluster of its own. */
   startAnew(member: MemberId): void {
     const { number } = this.#epoch;
     if (number === 0) return;

@@ -26,7 +26,7 @@ export type RegisterInput =
   /** The newest epoch in the log. */
   | { readonly type: 'epoch'; readonly epoch: Epoch }
   | { readonly type: 'request'; readonly request: RequestId; readonly operation: RegisterOperation }
-  /** This member's disk has hardly any room left, or has enough again. */
+  /** This member's disk has hardly any space left, or has enough again. */
   | { readonly type: 'disk'; readonly isShort: boolean }
   /** The client's deadline has passed. */
   | { readonly type: 'expire'; readonly request: RequestId };
@@ -46,7 +46,7 @@ export type RegisterEffect =
    */
   | { readonly type: 'send'; readonly message: RegisterMessage; readonly awaits: number }
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: RegisterResult }
-  /** This replica is ready for the epoch, and the log should say so. The effect is repeated until the log does. */
+  /** This replica is ready for the epoch, and the log should record that. The effect is repeated until the log does. */
   | { readonly type: 'ready'; readonly epoch: number };
 
 export interface RegisterOptions {

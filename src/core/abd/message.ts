@@ -4,11 +4,11 @@ import type { Found, Register } from './register.ts';
 interface Envelope {
   readonly from: MemberId;
   readonly to: MemberId;
-  /** The epoch whose replicas the operation uses. A replica answers only in its own epoch. */
+  /** The epoch whose replicas the operation uses. A replica responds only in its own epoch. */
   readonly epoch: number;
 }
 
-/** Asks a replica what it holds of `key`. The first phase of every read and write. */
+/** Asks a replica for its register of `key`. The first phase of every read and write. */
 export interface RegisterQuery extends Envelope {
   readonly type: 'registerQuery';
   readonly operation: RequestId;
@@ -40,7 +40,7 @@ export interface RegisterStoreResponse extends Envelope {
 
 /**
  * A replica of the new `epoch` asks a replica of the previous one for all keys after `after`, in order. The replica
- * that answers has sealed its epoch for good.
+ * that responds has sealed its epoch for good.
  */
 export interface RegisterTransferRequest extends Envelope {
   readonly type: 'registerTransferRequest';

@@ -12,15 +12,15 @@ import { compareTags, type Found } from './register.ts';
 import type { RegisterRules } from './rules.ts';
 
 /**
- * An operation in progress. In the first phase it asks a majority of the replicas what they hold. In the second phase
- * it has a majority store a value.
+ * An operation in progress. In the first phase it asks a majority of the replicas for their registers. In the second
+ * phase it stores a value on a majority.
  */
 export interface InFlight {
   readonly request: RequestId;
   readonly operation: RegisterOperation;
   /** The epoch whose replicas it asks. 0: it waits for the first epoch. */
   epoch: number;
-  /** The replicas' answers in the current phase. In the second phase they are null. */
+  /** The replicas' responses in the current phase. In the second phase they are null. */
   answers: Map<string, Found | null>;
   /** The value to store. Null: the operation is in its first phase. */
   stored: Found | null;
@@ -135,7 +135,7 @@ export class Operations {
     return this.rules.quorum(this.#replicas);
   }
 
-  /** Asks all replicas that have not answered yet. */
+  /** Asks all replicas that have not responded yet. */
   #ask({ request, operation, epoch, answers, stored }: InFlight): void {
     const { key } = operation;
     for (const replica of this.#replicas) {

@@ -10,7 +10,7 @@ export interface Tag {
   readonly operation: RequestId;
 }
 
-/** What a replica holds of a key that was ever written. The value of a deleted key is null. */
+/** A replica's record of a key that was ever written. The value of a deleted key is null. */
 export interface Register {
   readonly key: string;
   readonly tag: Tag;
@@ -27,11 +27,11 @@ export function compareTags(a: Tag, b: Tag): number {
   return a.operation - b.operation;
 }
 
-/** What a replica stores besides the registers. */
+/** The state that a replica stores besides the registers. */
 export interface ReplicaState {
   /** The newest epoch for which this replica holds everything written before. 0: none. */
   readonly ready: number;
-  /** This replica no longer stores or answers anything in epochs up to this one. */
+  /** This replica no longer stores values or responds in epochs up to this one. */
   readonly sealed: number;
 }
 

@@ -43,7 +43,7 @@ export interface RegistersImage {
 }
 
 /**
- * One member's part in the multi-writer registers of Attiya, Bar-Noy and Dolev (1995), with the tags of Lynch and
+ * One member's side of the multi-writer registers of Attiya, Bar-Noy and Dolev (1995), with the tags of Lynch and
  * Shvartsman (1997). It holds a replica of every key, and runs this member's operations on all replicas. It is pure:
  * the same inputs in the same turns give the same effects.
  */
@@ -55,7 +55,7 @@ export class Registers {
   #keysInOrder: string[] | null = null;
   readonly #operations: Operations;
   #transfer: Transfer | null = null;
-  /** The last `persist` effect. What this turn changes becomes durable with the next one. */
+  /** The last `persist` effect. The changes of this turn become durable with the next one. */
   #sequence = 0;
   #durableSequence = 0;
   /** The `persist` effect that makes `#state` durable. */
@@ -201,7 +201,7 @@ export class Registers {
     this.#respond(from, { type: 'registerStoreResponse', epoch, operation }, sequence);
   }
 
-  /** Keeps `register` if it is later than what is held of its key. */
+  /** Keeps `register` if it is later than the one that this replica holds for its key. */
   #hold(register: Register): void {
     const { key, tag, value } = register;
     const held = this.#held.get(key);
@@ -255,9 +255,9 @@ export class Registers {
   }
 
   /**
-   * Hands over what this replica holds from the previous epoch, and seals that epoch here: this replica stores
-   * nothing in it from now on. The replicas that hand over have everything that a majority stored
-   * (`handoverQuorumOf`). No later write can reach a majority there.
+   * Hands over this replica's registers of the previous epoch, and seals that epoch here: this replica stores nothing
+   * in it from now on. The replicas that hand over have everything that a majority stored (`handoverQuorumOf`). No
+   * later write can reach a majority there.
    */
   #onTransferRequest(from: MemberId, epoch: number, after: string | null): void {
     const ended = epoch - 1;

@@ -14,25 +14,28 @@ export interface RegisterRules {
   writesBack(holders: number, quorum: number): boolean;
   /**
    * The write that must be durable before a replica sends a response of this type. `sequence` is the newest write that
-   * the response tells of.
+   * the response reports.
    */
   awaits(sequence: number, type: RegisterMessage['type']): number;
   /** A tag later than all that a majority has ever stored. `known` is the latest one that the query found. */
   nextTag(known: Tag | null, writer: MemberId, operation: RequestId): Tag;
   /** Whether a replica replaces `held` by `stored`. */
   supersedes(stored: Tag, held: Tag): boolean;
-  /** Whether a replica answers in `epoch`. */
+  /** Whether a replica responds in `epoch`. */
   serves(epoch: number, state: ReplicaState): boolean;
   /** The epoch up to which a replica is sealed once it has handed over its registers of the epoch `ended`. */
   sealedOnTransfer(sealed: number, ended: number): number;
   /** How many replicas of the previous epoch must hand over their registers. */
   transferQuorum(previous: readonly MemberId[]): number;
   /**
-   * The name under which a response counts, so that all responses of one replica count as one. `answers` is the number
-   * of responses so far.
+   * The name under which a response counts, so that all responses of one replica count as one. `responses` is the
+   * number of responses so far.
    */
   nameOfResponse(from: MemberId, responses: number): string;
-  /** What an operation stores in the next epoch, if it had begun to store: the same value under the same tag. */
+  /**
+   * The value that an operation stores in the next epoch, if it had begun to store. It is the same value under the same
+   * tag.
+   */
   carriedOver(stored: Found | null): Found | null;
   /** Whether a write that timed out may have been stored, or may still be. */
   isUncertain(hasStored: boolean): boolean;

@@ -3,7 +3,7 @@ import { inWords } from '../raft/size-limit.ts';
 import type { RegisterOperation } from './interface.ts';
 import type { Register } from './register.ts';
 
-/** What a register counts besides its texts. It limits the number of registers, too. */
+/** The bytes that a register counts besides its strings. This also limits the number of registers. */
 const REGISTER_OVERHEAD_BYTES = 64;
 
 type Texts = Pick<Register, 'key' | 'value'>;
@@ -13,12 +13,12 @@ function bytesOf({ key, value }: Texts): number {
 }
 
 /**
- * Counts what a replica holds, and rejects writes of this member for which there is no room. There is no leader that
- * could reject them, and a replica must store what others write.
+ * Counts the size of a replica, and rejects this member's writes if they do not fit. No leader could reject them
+ * instead, and a replica must store the writes of other members.
  */
 export class RegisterRoom {
   #bytes = 0;
-  /** The disk has hardly any room left. */
+  /** The disk has hardly any space left. */
   isDiskShort = false;
 
   constructor(private readonly maxBytes = Number.POSITIVE_INFINITY) {}
@@ -27,9 +27,9 @@ export class RegisterRoom {
     this.#bytes += bytesOf(next) - (former === undefined ? 0 : bytesOf(former));
   }
 
-  /** Why there is no room for the operation. Null: there is. */
+  /** Why the operation does not fit. Null: it fits. */
   whyNone(operation: RegisterOperation, held: Texts | undefined): string | null {
-    // A deleted register stays as a mark, so deleting one that does not exist would add something.
+    // A deleted register stays as a tombstone, so deleting one that does not exist would add something.
     if (operation.kind === 'read' || (operation.value === null && held !== undefined)) return null;
     const growth = bytesOf(operation) - (held === undefined ? 0 : bytesOf(held));
     if (growth <= 0) return null;

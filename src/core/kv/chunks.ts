@@ -6,19 +6,20 @@ import { MAX_TEXT_BYTES } from './limits.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { MAX_PACKED_BYTES } from './record-block.ts';
 
-/** Far more than the largest state has. It limits what a damaged snapshot can do. */
+/** Far more than the largest state has. It limits what a corrupt snapshot can do. */
 const MAX_KEYS = 30_000_000;
 /** `created`, `modified` and `version`. */
 const REVISION_FIELDS = 3;
 /**
- * A record that fills so much of its chunk stays in it. A smaller one is copied, or it would keep the chunk in memory.
+ * A record that fills at least this share of its chunk is not copied. A smaller one is, or it would keep the whole
+ * chunk in memory.
  */
 const MIN_KEPT_SHARE = 1 / 5;
 
 /**
  * Writes items after what `writer` holds, and returns the bytes in chunks of about `chunkBytes`. Where a chunk ends
- * depends on its keys, not on its place. So items that have not changed are in the same chunks as in the snapshot before,
- * whatever has changed in front of them.
+ * depends on its keys, not on its position. So items that have not changed are in the same chunks as in the previous
+ * snapshot, whatever has changed in front of them.
  */
 export function* itemChunks(
   writer: Writer,
@@ -71,16 +72,16 @@ function isChunkEnd(key: string, recordBytes: number, length: number, chunkBytes
   return nextFraction(createRandom(mixSeed(1, key))) < ((isLarge ? 1 : 4) * recordBytes) / chunkBytes;
 }
 
-/** The items of a snapshot, of which more and more arrives. */
+/** The items of a snapshot that is read in chunks. */
 export class ArrivingItems {
   readonly items = new ItemTable();
   readonly owned = new OwnerIndex();
-  /** How many are still to come. Null: their number is. */
+  /** How many items are still to come. Null: the count has not arrived yet. */
   #left: number | null = null;
 
   constructor(private readonly hasRevisions: boolean) {}
 
-  /** Reads all items that are there, and leaves what follows them. Throws `DecodeError`. */
+  /** Reads all complete items, and leaves the rest unread. Throws `DecodeError`. */
   read(reader: Reader): void {
     this.#left ??= reader.whole(() => reader.integer());
     if (this.#left === null) return;

@@ -4,9 +4,9 @@ import { isSameJson } from './json-equality.ts';
 import type { LockTable } from './locks.ts';
 import type { Rejection } from './transaction.ts';
 
-/** What a machine knows of the entry that it applies. */
+/** What a state machine knows about the entry that it applies. */
 export interface EntryContext {
-  /** The cluster's. */
+  /** The cluster version in force at the entry. */
   readonly clusterVersion: number;
   /** The index of the entry. */
   readonly revision: number;
@@ -21,14 +21,14 @@ export interface State {
 interface Write {
   /** Null: the key is deleted. */
   readonly value: string | null;
-  /** The session with which the key goes. 0: none. */
+  /** The session that owns this ephemeral key. 0: none. */
   readonly owner: number;
 }
 
-/** Changes of what sessions own, in the order in which they are made. */
+/** Changes to the keys and locks that sessions own, in order. */
 export type OwnerChange = Extract<Instruction, { op: 'LOCK' | 'UNLOCK' | 'DISOWN' }>;
 
-/** What a transaction would change. Conditions see the effect of what stands before them. */
+/** The changes that a transaction would make. A condition sees the effect of the instructions before it. */
 export class Draft {
   readonly writes = new Map<string, Write>();
   readonly ownerChanges: OwnerChange[] = [];
@@ -38,7 +38,7 @@ export class Draft {
     private readonly at: EntryContext,
   ) {}
 
-  /** Returns why the instruction is rejected. Null: it is not. */
+  /** Returns why the instruction is rejected. Null: it is accepted. */
   add(instruction: Exclude<Instruction, { op: 'ELSE' }>): Rejection | null {
     const { key } = instruction;
     switch (instruction.op) {
@@ -111,7 +111,7 @@ function rejection(
   return actual === expected ? null : { applied: false, key, measure, actual };
 }
 
-/** Something cannot be done, whatever the conditions say. So there is no alternative to it. */
+/** Whether the rejection does not come from a condition. The `ELSE` branch does not run then. */
 const isFinal = (rejection: Rejection): boolean =>
   'measure' in rejection && (rejection.measure === 'session' || rejection.measure === 'room');
 
@@ -133,7 +133,7 @@ export function evaluate(
       if (rejection === null) continue;
       draft = new Draft(state, at);
       if (isFinal(rejection)) return { draft, refused: rejection };
-      // If the alternative fails as well, nothing is changed.
+      // If the `ELSE` branch fails as well, nothing is changed.
       if (isElse) break;
       refused = rejection;
     }

@@ -27,21 +27,21 @@ export type Instruction =
   | { readonly op: 'ASSERT_JSON'; readonly key: string; readonly val: string }
   /** The key must have been changed last by the entry with this index. 0: it must not exist. */
   | { readonly op: 'ASSERT_REVISION'; readonly key: string; readonly revision: number }
-  /** The key must have been set so often since it exists. 0: it must not exist. */
+  /** The key must have been set exactly this many times since its creation. 0: it must not exist. */
   | { readonly op: 'ASSERT_VERSION'; readonly key: string; readonly version: number }
   /** The lock with this name must still be held with this token. */
   | { readonly op: 'ASSERT_LOCK'; readonly key: string; readonly token: number }
-  /** What follows is done instead if a condition before it fails. */
+  /** The following instructions run instead if an earlier condition fails. */
   | { readonly op: 'ELSE'; readonly key: '' }
   /** Deletes all keys that start with `key`. */
   | { readonly op: 'DELETE_PREFIX'; readonly key: string }
   /** Sets a key that is deleted when the session `owner` ends. */
   | { readonly op: 'OWN'; readonly key: string; readonly val: string; readonly owner: number }
-  /** Asks for the lock with this name. */
+  /** Requests the lock with this name. */
   | ({ readonly op: 'LOCK'; readonly key: string } & LockParameters)
-  /** Gives the lock back, or no longer waits for it. `id`: the index of the entry that asked. */
+  /** Releases the lock, or stops waiting for it. `id`: the index of the entry that requested it. */
   | { readonly op: 'UNLOCK'; readonly key: string; readonly id: number }
-  /** Ends whatever the session owns. */
+  /** Deletes the session's ephemeral keys, and releases its locks. */
   | { readonly op: 'DISOWN'; readonly key: ''; readonly owner: number };
 
 type Op = Instruction['op'];
@@ -69,7 +69,7 @@ function versionOf(op: Op): number {
   return op === 'ASSERT_JSON' ? JSON_VERSION : COORDINATION_VERSION;
 }
 
-/** Far more than a client may send. It only bounds what a damaged command can do. */
+/** Far more than a client may send. It only bounds what a corrupt command can do. */
 const MAX_INSTRUCTIONS = 65_536;
 
 export function encodeTransaction(instructions: readonly Instruction[]): Uint8Array {
@@ -143,7 +143,7 @@ export function firstKey(command: Uint8Array): string | null {
 }
 
 /**
- * Reads a transaction of a cluster with this cluster version. Throws `DecodeError`: an `UnknownKindError` for an
+ * Reads a transaction under the rules of `clusterVersion`. Throws `DecodeError`: an `UnknownKindError` for an
  * instruction that only a later release can know.
  */
 export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_VERSION): Instruction[] {
@@ -158,7 +158,7 @@ export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_
 }
 
 /**
- * Throws the `DecodeError` of a transaction that `decodeTransaction` cannot read. It looks at no text, which makes it
+ * Throws the `DecodeError` of a transaction that `decodeTransaction` cannot read. It decodes no strings, which makes it
  * much faster.
  */
 export function checkTransaction(command: Uint8Array, clusterVersion: number): void {

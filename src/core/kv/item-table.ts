@@ -7,13 +7,13 @@ import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
 /**
  * All keys with their items, in the order in which the keys were created (docs/decisions/0043). They are kept as bytes,
- * as a snapshot has them. A million objects would take several times the memory, and stop the node for each garbage
- * collection.
+ * in the format of a snapshot. A million objects would take several times the memory, and stop the node for each
+ * garbage collection.
  *
  * The id of a key is `BLOCK_SLOTS` times the number of its block, plus its slot.
  */
 export class ItemTable {
-  /** By number, and the oldest first. */
+  /** The blocks by number, oldest first. */
   readonly #blocks = new Map<number, RecordBlock>();
   readonly #freeNumbers: number[] = [];
   /** The number of the block that takes new keys. Null: the next key starts one. */
@@ -28,7 +28,7 @@ export class ItemTable {
   #firstRevision = 0;
   #bytes = 0;
 
-  /** What all keys and values count for the limit of the state. */
+  /** The size of all keys and values, as the state's size limit counts it. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -60,7 +60,7 @@ export class ItemTable {
     );
   }
 
-  /** Takes a record with revisions. `mayKeep`: its bytes never change, so the table needs no copy. */
+  /** Stores a record with revisions. `mayKeep`: its bytes never change, so the table needs no copy. */
   setRecord(key: string, record: Uint8Array, mayKeep: boolean): void {
     const known = this.#keys.get(key);
     const id = known ?? this.#nextId();
@@ -109,7 +109,7 @@ export class ItemTable {
     return found;
   }
 
-  /** The table as it is now. It copies no record, and needs no end. */
+  /** A view of the table as it is now. It copies no record, and need not be closed. */
   view(): TableView {
     this.#generation += 1;
     return new TableView([...this.#blocks.values()], this.size, this.#firstRevision);

@@ -8,16 +8,19 @@ export interface Item<V = string> {
   readonly created: number;
   /** The revision of the newest change. */
   readonly modified: number;
-  /** How often the key was set since it exists. */
+  /** How often the key was set since its creation. */
   readonly version: number;
-  /** The session with which the key goes. 0: none. */
+  /** The session that owns this ephemeral key. 0: none. */
   readonly owner: number;
 }
 
-/** What a key or a lock counts besides its text. It limits their number, and covers what a snapshot adds to the texts. */
+/**
+ * The bytes that a key or a lock counts besides its strings. This limits their number, and covers a snapshot's
+ * overhead.
+ */
 const OVERHEAD_BYTES = 64;
 
-/** What a key counts for the limit of the state. */
+/** The size of a key, as the state's size limit counts it. */
 export function entryBytes(key: string, value: string): number {
   return OVERHEAD_BYTES + utf8Bytes(key) + utf8Bytes(value);
 }

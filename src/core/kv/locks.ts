@@ -4,7 +4,7 @@ import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES, type LockMode } from './lock-mode.ts';
 import { OwnerIndex } from './owner-index.ts';
 
-/** A lock that somebody holds or waits for. */
+/** A request for a lock, granted or waiting. */
 export interface LockRequest {
   /** The index of the entry that asked for the lock. */
   readonly id: number;
@@ -18,17 +18,17 @@ export interface LockRequest {
 export interface LockParameters {
   readonly owner: number;
   readonly mode: LockMode;
-  /** Gives up if it would have to wait. */
+  /** The request fails if it would have to wait. */
   readonly ifAvailable: boolean;
   /** Takes the lock from its holder, before all requests that wait. */
   readonly steal: boolean;
 }
 
-/** Far more than people need. It limits what a broken client can do. */
+/** Far more than an app needs. It limits what a broken client can do. */
 const MAX_REQUESTS = 65_536;
 
 /**
- * Locks by name, granted in the order of the requests. The requests of a lock stand in one queue, with its holders at the
+ * Locks by name, granted in the order of the requests. The requests of a lock are in one queue, with its holders at the
  * front.
  */
 export class LockTable {
@@ -36,7 +36,7 @@ export class LockTable {
   /** The sessions that hold locks or wait for them. */
   readonly owners = new OwnerIndex();
   #count = 0;
-  /** What all requests count for the limit of the state. */
+  /** The size of all requests, as the state's size limit counts it. */
   #bytes = 0;
 
   /** No more requests fit. */
@@ -48,7 +48,7 @@ export class LockTable {
     return this.#bytes;
   }
 
-  /** `revision` is the index of the entry that asks. */
+  /** `revision` is the index of the entry that requests the lock. */
   request(name: string, { owner, mode, ifAvailable, steal }: LockParameters, revision: number): void {
     const queue = this.#queues.get(name) ?? [];
     const request: LockRequest = { id: revision, owner, mode, token: null };
@@ -59,13 +59,13 @@ export class LockTable {
     else this.#replace(name, [request, ...this.#without(name, ({ token }) => token !== null)], revision);
   }
 
-  /** Takes back a request, granted or not. */
+  /** Removes a request, granted or not. */
   release(name: string, id: number, revision: number): void {
     const left = this.#without(name, (request) => request.id === id);
     this.#replace(name, left, revision);
   }
 
-  /** The sessions have ended, and so have their locks. Returns the names of these locks. */
+  /** Releases the locks of sessions that have ended. Returns the names of these locks. */
   releaseAllOf(owners: readonly number[], revision: number): string[] {
     const names = this.owners.namesOf(owners);
     for (const name of names) {
@@ -80,7 +80,7 @@ export class LockTable {
     return this.queueOf(name).some((request) => request.token === token);
   }
 
-  /** The holders first, then whoever waits, in the order in which they get the lock. */
+  /** The holders first, then the waiting requests in the order in which they get the lock. */
   queueOf(name: string): readonly LockRequest[] {
     return this.#queues.get(name) ?? [];
   }
@@ -137,7 +137,7 @@ export class LockTable {
     this.#bytes += added * entryBytes(name, '');
   }
 
-  /** Grants the lock to all at the front of the queue that can hold it together. */
+  /** Grants the lock to all requests at the front of the queue that can hold it together. */
   #replace(name: string, queue: readonly LockRequest[], revision: number): void {
     this.#resize(name, queue.length - this.queueOf(name).length);
     const granted: LockRequest[] = [];

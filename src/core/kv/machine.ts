@@ -11,7 +11,7 @@ import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
 import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
 
-/** Hears of every change in the order of the log. It must not change the machine. */
+/** Is told of every change in the order of the log. It must not change the machine. */
 export interface KeyValueListener {
   /** The listener needs no `onSet` at the moment, so no value is decoded for it. */
   readonly isIdle?: boolean;
@@ -21,11 +21,11 @@ export interface KeyValueListener {
   onRestored(before: number): void;
 }
 
-/** A state of which more and more arrives. Both methods throw `DecodeError`. */
+/** A snapshot that is read in chunks. Both methods throw `DecodeError`. */
 export interface ArrivingState {
-  /** Reads as much as there is, and leaves what is incomplete. */
+  /** Reads the available input, and leaves an incomplete record unread. */
   read(reader: Reader): void;
-  /** Reads its end, and puts the state in the place of the current one. */
+  /** Reads the end of the snapshot, and replaces the current state. */
   finish(reader: Reader): void;
 }
 
@@ -41,9 +41,9 @@ export class KeyValueMachine {
   /** The index of the last entry that was applied. */
   #revision = 0;
   #hasRevisions = false;
-  /** Null: nobody listens. */
+  /** Null: there is no listener. */
   listener: KeyValueListener | null = null;
-  /** Hears when somebody got a lock, gave it back or asked for it. Null: any may have changed. */
+  /** Called when a lock is requested, granted or released. Null: any lock may have changed. */
   onLock: (name: string | null) => void = () => undefined;
 
   /** Applies an encoded transaction and returns its encoded result. */
@@ -80,13 +80,14 @@ export class KeyValueMachine {
     return refused ?? { applied: true };
   }
 
-  /** The size of all keys, values and locks. The snapshot is larger by no more than the history. */
+  /** The size of all keys, values and locks. A snapshot adds at most the size of the history. */
   get bytes(): number {
     return this.#items.bytes + this.locks.bytes;
   }
 
   /**
-   * By how much an encoded transaction would change `bytes` now, at most, if its conditions hold. Negative: it frees room.
+   * By how much an encoded transaction would change `bytes` now, at most, if its conditions hold. Negative: it frees
+   * space.
    */
   growthBy(command: Uint8Array): number {
     let instructions: Instruction[];
@@ -115,7 +116,7 @@ export class KeyValueMachine {
     return growth;
   }
 
-  /** Sessions have ended, and so does what they own. */
+  /** Deletes the ephemeral keys and releases the locks of sessions that have ended. */
   end(sessions: readonly number[], revision: number): void {
     this.#revision = revision;
     this.#release(sessions);
@@ -131,7 +132,10 @@ export class KeyValueMachine {
     return this.#owned.has(session) || this.locks.owners.has(session);
   }
 
-  /** The cluster has a higher cluster version from here on. Before that, nodes knew different revisions of a key. */
+  /**
+   * Upgrades the state to a higher cluster version. Before `COORDINATION_VERSION`, nodes knew different revisions of a
+   * key.
+   */
   upgrade(from: number, to: number, revision: number): void {
     if (from >= COORDINATION_VERSION || to < COORDINATION_VERSION) return;
     this.#revision = revision;
@@ -182,8 +186,8 @@ export class KeyValueMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, after what `head` holds, in chunks of about `chunkBytes`. They are encoded when
-   * they are asked for. The machine may change meanwhile. The map's order depends only on the commands, so equal states
+   * A snapshot of the state as it is now, after the contents of `head`, in chunks of about `chunkBytes`. Each chunk is
+   * encoded on demand. The machine may change meanwhile. The map's order depends only on the commands, so equal states
    * have equal bytes.
    */
   capture(

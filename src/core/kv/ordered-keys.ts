@@ -1,6 +1,6 @@
-/** How many keys a leaf has at most. To add a key moves no more than these. */
+/** How many keys a leaf has at most. An insertion moves no more than this many. */
 const LEAF_KEYS = 256;
-/** A leaf grows and shrinks by so many keys. */
+/** A leaf grows and shrinks by this many keys. */
 const GROWTH_KEYS = 32;
 
 /** Neighbouring keys. */
@@ -8,7 +8,7 @@ interface Leaf {
   /** Two numbers for each key, in the order of the keys: its head and its id. */
   pairs: Uint32Array;
   count: number;
-  /** All keys between the bounds of this leaf start with the same so many characters. */
+  /** The length of the prefix that all keys between the bounds of this leaf share. */
   shared: number;
 }
 
@@ -21,12 +21,12 @@ interface Leaf {
  */
 export class OrderedKeys {
   readonly #leaves: Leaf[] = [];
-  /** No key of a leaf is smaller than its bound, or as large as the next one. */
+  /** Every key of a leaf is at least the leaf's bound, and below the next leaf's bound. */
   readonly #bounds = [''];
   #size = 0;
   /** The key of the last search, because a write looks its key up first. Null: keys have moved since. */
   #sought: string | null = null;
-  /** Where that key is, or would be: the number of its leaf, the leaf, and the place in it. */
+  /** Where that key is, or would be: the number of its leaf, the leaf, and the position in it. */
   #at = 0;
   #leaf: Leaf = { pairs: new Uint32Array(), count: 0, shared: 0 };
   #place = 0;
@@ -80,7 +80,7 @@ export class OrderedKeys {
     this.#renewHeads(this.#at - 1);
   }
 
-  /** The ids of all keys from `start` on, `start` included. No key may come or go meanwhile. */
+  /** The ids of all keys from `start` on, `start` included. No key may be added or deleted meanwhile. */
   *upwards(start: string): IterableIterator<number> {
     this.#seek(start);
     let at = this.#at;
@@ -89,7 +89,7 @@ export class OrderedKeys {
       for (; place < leaf.count; place += 1) yield idAt(leaf, place);
   }
 
-  /** The ids of all keys below `end`, the largest first. Null: all keys. No key may come or go meanwhile. */
+  /** The ids of all keys below `end`, the largest first. Null: all keys. No key may be added or deleted meanwhile. */
   *downwards(end: string | null): IterableIterator<number> {
     if (end !== null) this.#seek(end);
     let [at, below] = end === null ? [this.#leaves.length - 1, LEAF_KEYS] : [this.#at, this.#place];
@@ -97,7 +97,7 @@ export class OrderedKeys {
       for (let place = Math.min(below, leaf.count) - 1; place >= 0; place -= 1) yield idAt(leaf, place);
   }
 
-  /** Finds the place of the key. Returns whether it is there. */
+  /** Finds the position of the key. Returns whether the key exists. */
   #seek(key: string): boolean {
     if (key === this.#sought) return this.#isFound;
     this.#sought = key;
@@ -136,7 +136,7 @@ export class OrderedKeys {
     this.#renewHeads(at + 1);
   }
 
-  /** The bounds of the leaf have changed. */
+  /** Computes the heads of a leaf again, after its bounds have changed. */
   #renewHeads(at: number): void {
     const leaf = this.#leaves[at];
     const shared = sharedLength(this.#bounds[at] ?? '', this.#bounds[at + 1] ?? '');
@@ -162,8 +162,8 @@ function resize(leaf: Leaf): void {
 }
 
 /**
- * The first 32 bits of the key from character `from` on. An ASCII character has 8 bits, and any other a one and its 16
- * bits. So a smaller key never has a larger head.
+ * The first 32 bits of the key from character `from` on. An ASCII character has 8 bits, and any other character has a 1
+ * bit followed by its 16 bits. So a smaller key never has a larger head.
  */
 function headOf(key: string, from: number): number {
   let head = 0;
@@ -182,7 +182,7 @@ function sharedLength(one: string, other: string): number {
   return length;
 }
 
-/** The place of the last text that is not above `key`. The first one never is. */
+/** The position of the last string that is not above `key`. The first string never is above it. */
 function lastUpTo(sorted: readonly string[], key: string): number {
   let low = 1;
   for (let high = sorted.length; low < high;) {

@@ -1,4 +1,4 @@
-/** The names of what each session owns. */
+/** The names of the keys or locks that each session owns. */
 export class OwnerIndex {
   /** For each owner, how often it owns something of each name. */
   readonly #names = new Map<number, Map<string, number>>();
@@ -26,7 +26,10 @@ export class OwnerIndex {
     return this.#names.keys();
   }
 
-  /** Sorted: a node that was restored from a snapshot has learnt of them in another order, and must do the same. */
+  /**
+   * The names are sorted. A node that was restored from a snapshot has learnt them in another order, and must act the
+   * same way.
+   */
   namesOf(owners: readonly number[]): string[] {
     const names = new Set<string>();
     for (const owner of owners) for (const name of this.#names.get(owner)?.keys() ?? []) names.add(name);

@@ -1,8 +1,8 @@
 /** Keys in the order in which `sort` puts them. */
 export interface KeyRange {
-  /** The first key, itself included. */
+  /** The first key, inclusive. */
   readonly from: string;
-  /** The end, itself not included. Null: there is none. */
+  /** The end, exclusive. Null: there is none. */
   readonly to: string | null;
   readonly limit: number;
   /** Begins with the last key. */

@@ -12,11 +12,11 @@ export class RecordBlock {
   #packed = NO_RECORD;
   /** Where each slot ends in `#packed`. An empty slot has no bytes there, and neither has a large record. */
   #ends: number[] = [];
-  /** The large records, by slot. Their bytes never change. Null: there never was one. */
+  /** The large records, by slot. Their bytes never change. Null: the block never had one. */
   #large: Map<number, Uint8Array> | null = null;
   #count = 0;
 
-  /** `generation`: tells the owner whether somebody else may still read this block. */
+  /** `generation`: tells the owner whether a view may still read this block. */
   constructor(readonly generation: number) {}
 
   /** How many slots there are, the empty ones included. */
@@ -50,8 +50,8 @@ export class RecordBlock {
   }
 
   /**
-   * Fills a slot, or the one after the last. `NO_RECORD` empties it. `mayKeep`: the bytes never change, so a large record
-   * needs no copy.
+   * Fills a slot, or appends a slot. `NO_RECORD` empties it. `mayKeep`: the bytes never change, so a large record needs
+   * no copy.
    */
   put(slot: number, record: Uint8Array, mayKeep: boolean): void {
     if (slot === this.slots) this.#ends.push(this.#startOf(slot));
@@ -92,7 +92,7 @@ export class RecordBlock {
     if (growth !== 0) {
       const length = this.#startOf(this.slots);
       const needed = Math.max(length, length + growth);
-      // The slots to come will probably be like those that are there.
+      // The remaining slots will probably be as large as the filled ones.
       const expected = Math.min(Math.ceil((needed * BLOCK_SLOTS) / this.slots), 8 * needed);
       if (needed > this.#packed.length) this.#resize(expected, length);
       if (end < length) this.#packed.copyWithin(end + growth, end, length);
@@ -102,7 +102,7 @@ export class RecordBlock {
     this.#packed.set(record, start);
   }
 
-  /** Leaves some room, because records grow by a byte now and then. */
+  /** Leaves some spare capacity, because records grow by a byte now and then. */
   #resize(capacity: number, length: number): void {
     const packed = new Uint8Array(capacity + (capacity >> 5));
     packed.set(this.#packed.subarray(0, length));

@@ -13,14 +13,14 @@ export type Rejection =
       readonly expected: string | null;
       readonly actual: string | null;
     }
-  /** `session`: the one that was to own something has ended. `room`: no more requests for locks fit. */
+  /** `session`: the intended owner has ended. `room`: the limit of lock requests is reached. */
   | { readonly applied: false; readonly key: string; readonly measure: Measure; readonly actual: number };
 
-/** The result of a transaction. Either all of it was applied, or a condition failed and only the alternative was. */
+/** The result of a transaction. Either all of it was applied, or a condition failed and only its `ELSE` branch was. */
 export type TransactionResult =
   | { readonly applied: true }
   | Rejection
-  /** The command cannot be decoded. It changes nothing, on all nodes alike. */
+  /** The command cannot be decoded. It changes nothing, on any node. */
   | { readonly applied: false; readonly malformed: string };
 
 const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;

@@ -21,8 +21,8 @@ function createTables(): Int32Array {
 }
 
 /**
- * CRC-32 as in IEEE 802.3. It detects damage and mix-ups, not deliberate changes. `before`: the checksum of the bytes in
- * front of these.
+ * CRC-32 as in IEEE 802.3. It detects corruption and mix-ups, not deliberate changes. `before`: the checksum of the
+ * bytes in front of these.
  */
 export function crc32(bytes: Uint8Array, before = 0): number {
   let value = ~before;

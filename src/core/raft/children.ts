@@ -17,16 +17,16 @@ import {
 } from './state.ts';
 
 /**
- * The parent's side of observers (docs/decisions/0041). Any server supplies a few of them with committed entries. It sends
- * only what they ask for, so it needs no timers for them.
+ * The parent's side of observers (docs/decisions/0041). Any server supplies a few of them with committed entries. It
+ * sends only on request, so it needs no timers for them.
  */
 
 /** The maximum number of observers that one server supplies. */
 const MAX_CHILDREN = 8;
-/** The pause between two proposals of an observer to a full cluster, in periods of those who want to join. */
+/** The pause between two proposals of an observer to a full cluster, in periods of `joinTicks`. */
 const FULL_PAUSE = 20;
 
-/** A server outside the configuration has all committed entries up to `index`, and asks for what follows. */
+/** A server outside the configuration has all committed entries up to `index`, and asks for the next ones. */
 export function hearObserver(raft: Raft, id: MemberId, index: number): void {
   const child = childOf(raft, id) ?? adopt(raft, id);
   if (child === null) return;
@@ -38,9 +38,8 @@ export function hearObserver(raft: Raft, id: MemberId, index: number): void {
 }
 
 /**
- * Returns whether the message was an observer's response to what this server has sent it. Only a response that says
- * something new makes this server send more. Otherwise each copy of a response would lead to further messages, without
- * end.
+ * Returns whether the message was an observer's response to this server. Only a response that reports progress makes
+ * this server send more. Otherwise each copy of a response would lead to further messages, without end.
  */
 export function hearChild(raft: Raft, message: RaftMessage): boolean {
   if (message.type !== 'appendResponse' && message.type !== 'snapshotResponse') return false;
@@ -49,7 +48,7 @@ export function hearChild(raft: Raft, message: RaftMessage): boolean {
   child.heardAtTick = raft.ticks;
   if (message.type === 'snapshotResponse') hearReceived(child, message);
   else if (message.result.kind === 'accepted') hearAccepted(child, message.result.matchIndex);
-  else raft.observers.children.delete(message.from); // it has another parent
+  else raft.observers.children.delete(message.from); // the observer has another parent
   return true;
 }
 
@@ -66,11 +65,12 @@ function hearReceived(child: Child, { index, receivedBytes }: SnapshotResponse):
   transfer.receivedBytes = receivedBytes;
 }
 
-/** Null: this server does not supply it, or no longer, because it is a member now. */
+/** Null: this server does not supply `id`, or `id` has become a member. */
 function childOf(raft: Raft, id: MemberId): Child | null {
   const child = raft.observers.children.get(id) ?? null;
   if (child === null) return null;
-  // A leader supplies it as a member. Any other parent goes on until the observer itself knows that it is one.
+  // A leader supplies a new member through replication. Any other parent continues until the observer itself knows that
+  // it is a member.
   const { configuration } =
     raft.leadership === null ? configurationUpTo(raft, child.index) : configurationInForce(raft);
   if (!raft.membership.isRemoved && findMember(configuration, id) === null) return child;
@@ -93,8 +93,8 @@ function adopt(raft: Raft, id: MemberId): Child | null {
 }
 
 /**
- * Whether the leader is asked to make this server a member. It hears of one observer of each parent at a time, and of none
- * too often: in a full cluster, only a learner that goes away leaves its place to another.
+ * Whether to ask the leader to make this observer a member. Each parent proposes one observer at a time, and rarely. In
+ * a full cluster, a place becomes free only when a learner goes away.
  */
 export function mayPropose(raft: Raft, id: MemberId): boolean {
   const child = raft.observers.children.get(id);
@@ -106,14 +106,17 @@ export function mayPropose(raft: Raft, id: MemberId): boolean {
   return true;
 }
 
-/** The observer has another parent by now. */
+/** Whether the observer has been silent for so long that it has another parent by now. */
 function isSilent(raft: Raft, { heardAtTick }: Child): boolean {
   const { ticks } = raft;
   const { timeoutRange } = raft.election;
   return heardAtTick < ticks - 2 * timeoutRange[1];
 }
 
-/** A snapshot must not stay in memory for an observer that is gone. All others matter only once their places are needed. */
+/**
+ * A snapshot must not stay in memory for an observer that is gone. Other silent observers are removed only when their
+ * places are needed.
+ */
 export function forgetSilent(raft: Raft): void {
   for (const [id, child] of raft.observers.children)
     if (child.transfer !== null && isSilent(raft, child)) raft.observers.children.delete(id);
@@ -127,7 +130,7 @@ export function haveChildrenToWait(raft: Raft): boolean {
   );
 }
 
-/** Whether this server is a member, or follows one and is not too far away from it. */
+/** Whether this server is a member, or is an observer with few enough ancestors. */
 function isSupplied(raft: Raft): boolean {
   if (raft.observers.parent === null) return ownKind(raft) !== null;
   return routeOf(raft).ancestors.length <= MAX_ANCESTORS;
@@ -140,7 +143,7 @@ function routeOf(raft: Raft): Route {
   return { leader: parent.route.leader, ancestors: [id, ...parent.route.ancestors] };
 }
 
-/** Sends each observer what it waits for. Runs at the end of each turn. */
+/** Sends each observer the entries or the chunk that it waits for. Runs at the end of each turn. */
 export function supplyChildren(raft: Raft): void {
   if (raft.observers.children.size === 0) return;
   if (!isSupplied(raft)) raft.observers.children.clear();
@@ -169,14 +172,14 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
   const isCompacted = child.index < last && prevTerm === null;
   if (isCompacted && child.transfer === null) {
     const snapshot = snapshotToSend(raft);
-    // It is asked for again at the end of the next turn.
+    // The snapshot is not stored yet. The next turn tries again.
     if (snapshot === null) return;
     child.transfer = { snapshot, receivedBytes: 0 };
   }
   child.isAsking = false;
   if (child.transfer !== null) {
     const { snapshot, receivedBytes } = child.transfer;
-    // The observer may have all chunks, and its last response was lost. Any part makes it repeat that.
+    // The observer may have all chunks, and its last response was lost. Any chunk makes it repeat the response.
     const offset = Math.min(receivedBytes, snapshot.metadata.bytes - 1);
     const end = sendChunk(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
     noteSupplied(raft, child, end - offset);

@@ -13,12 +13,12 @@ import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
 import { silentTicks } from './server-placement.ts';
 
-/** The cluster version: when the leader raises it, and who is kept out (docs/decisions/0032). */
+/** When the leader upgrades the cluster version, and which servers it keeps out (docs/decisions/0032). */
 
-/** How long a member may be silent and still hold the cluster version down, if lost voters are never replaced. */
+/** How long a member may be silent and still block an upgrade, if lost voters are never replaced. */
 const PATIENCE_MS = 60_000;
 
-/** Servers of which this one remembers what they read: all members, and some that want to join. */
+/** How many servers' versions this server remembers: all members, and some that want to join. */
 const MAX_KNOWN = 2 * MAX_MEMBERS;
 
 /** The newest cluster version in the log, committed or not. All entries after it in the log may use it. */
@@ -26,7 +26,7 @@ export function versionInForce({ versions }: Pick<Raft, 'versions'>): number {
   return versions.history.at(-1)?.level ?? FIRST_CLUSTER_VERSION;
 }
 
-/** The highest cluster version that the data has, without that of a snapshot whose data is elsewhere. */
+/** The highest cluster version in the stored data. A snapshot without its data does not count. */
 export function storedVersion({
   snapshot,
   entries,
@@ -42,13 +42,13 @@ export function storedVersion({
 }
 
 /**
- * The cluster version to which the leader can raise the cluster at tick `at`, which may lie ahead. Null: it has to
- * stay. Members that are gone do not count: some never come back.
+ * The cluster version to which the leader can upgrade at tick `at`, which may lie ahead. Null: no upgrade is possible.
+ * Members that are gone do not count, because some never come back.
  */
 export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks): number | null {
   const { options, log } = raft;
   const current = versionInForce(raft);
-  // Without an entry of its own term, the leader may not know yet that the cluster version has risen.
+  // Without an entry of its own term, the leader may not know yet of an earlier upgrade.
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // A transfer's target needs the whole log. One more entry could make it lose the election.
   if (isTransferring(raft)) return null;
@@ -61,14 +61,14 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   return next > current ? next : null;
 }
 
-/** A member that has not said what it reads may be of release 0.0.1. */
+/** The highest cluster version that a member reads. A member that has not announced one may be of release 0.0.1. */
 export function versionOf(raft: Raft, id: MemberId): number {
   return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;
 }
 
 // ── Servers that read less ──────────────────────────────────────────────────────────────────────
 
-/** The server has said that it reads less than the cluster version. */
+/** Whether the server has announced a version below the cluster's. */
 export function isOutdated(raft: Raft, id: MemberId): boolean {
   const clusterVersion = versionInForce(raft);
   return (
@@ -102,8 +102,8 @@ export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'l
 }
 
 /**
- * Whether a server must stay out of the cluster. The leader tells it so, if it is known to read too little. Until a
- * server has said what it reads, it waits. An observer that has the log up to `after` has said it that way.
+ * Whether a server must stay out of the cluster. If its version is too low, the leader tells it so. A server waits
+ * until it has announced its version. An observer that has the log up to `after` has shown its version that way.
  */
 export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
   const clusterVersion = versionInForce(raft);
@@ -118,8 +118,8 @@ export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
 }
 
 /**
- * Takes the place of a snapshot, for a server that cannot read the cluster's own. It covers the whole log, so that no
- * receiver believes that it has everything already.
+ * The snapshot for a server that cannot read the real one. It covers the whole log, so that no receiver believes that
+ * it has everything already.
  */
 export function versionOnlySnapshot(raft: Raft): Snapshot {
   const data = encodeVersionOnlySnapshot(versionInForce(raft));

@@ -34,8 +34,8 @@ export function tick(raft: Raft): void {
 }
 
 /**
- * Check-quorum (dissertation §6.2): a leader that no longer hears from a quorum steps down, so that clients look for
- * another leader.
+ * Check-quorum (dissertation §6.2): a leader that no longer gets responses from a quorum steps down, so that clients
+ * look for another leader.
  */
 function tickAsLeader(raft: Raft, leadership: Leadership): void {
   raft.logTimeMs += raft.options.tickMs;
@@ -106,8 +106,8 @@ function campaign(raft: Raft, force: boolean): void {
 }
 
 /**
- * Campaigns even if there is a leader, because a person or the leader asked for it (dissertation §3.10). A server
- * that may not lead records its rejection in the trace.
+ * Campaigns even if there is a leader, because the user or the leader asked for it (dissertation §3.10). A server that
+ * may not lead records its rejection in the trace.
  */
 export function forceCampaign(raft: Raft): void {
   if (raft.leadership !== null) return;
@@ -154,7 +154,7 @@ function turnTicks(raft: Raft): number {
   );
 }
 
-/** Stops being loyal to a leader that has left. The election itself is the usual one, with its pre-vote. */
+/** Starts an early election, because the leader has left. The election itself is the usual one, with its pre-vote. */
 export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
   if (raft.leadership !== null || raft.observers.parent !== null) return;
   if (raft.leader !== null && raft.leader !== gone) return;
@@ -169,7 +169,7 @@ export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
   campaignEarly(raft);
 }
 
-/** Asks once a tick, because a voter stays loyal until the hint has reached it, too. */
+/** Asks for pre-votes once a tick, because a voter rejects them until the hint has reached it, too. */
 function campaignEarly(raft: Raft): void {
   const { ticks } = raft;
   const { early } = raft.election;
@@ -181,7 +181,7 @@ function campaignEarly(raft: Raft): void {
   }
 }
 
-/** A candidate that can win gets time for it. One that cannot has used its turn. */
+/** A candidate that can win gets time to do so. Any other candidate has used up its turn. */
 function passTurn(raft: Raft, canWin: boolean): void {
   if (raft.election.early === null) return;
   if (canWin) raft.election.early.askAtTick = raft.ticks + turnTicks(raft);

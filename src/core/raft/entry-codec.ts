@@ -120,8 +120,8 @@ function writePayload(writer: Writer, payload: Payload): void {
 }
 
 /**
- * Takes an entry of unknown kind for one that raises the cluster version beyond this release. Nobody knows its end, so
- * everything after it stays unread.
+ * Treats an entry of unknown kind as an upgrade beyond this release. Its length is unknown, so everything after it
+ * stays unread.
  */
 function readPayload(reader: Reader): Payload {
   const tag = reader.byte();
@@ -143,7 +143,7 @@ function readPayload(reader: Reader): Payload {
   }
 }
 
-/** A run of entries and its encoded bytes, which may be chunk of a larger buffer. */
+/** A run of entries and its encoded bytes, which may be part of a larger buffer. */
 interface EncodedRun {
   readonly first: Entry | undefined;
   readonly last: Entry | undefined;

@@ -6,15 +6,15 @@ import type { Progress } from './progress.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Learners that nobody uses must not slow the voters down (docs/decisions/0040). In a cluster with more than a few
- * learners, the leader sends them new entries together.
+ * Idle learners must not slow the voters down (docs/decisions/0040). In a cluster with more than a few learners, the
+ * leader sends them new entries in batches.
  */
 
 /** The longest time that entries wait. The first one after a pause does not wait. */
 export const HELD_BACK_MS = 500;
-/** With more entries than this, a message is worth its cost. */
+/** With more entries than this, the leader sends them without delay. */
 const MAX_HELD_BACK = 100;
-/** A learner counts as used for this long after it has passed on a write or a read. */
+/** A learner counts as active for this long after it has forwarded a write or a read. */
 const USED_MS = 1000;
 
 /** How many entries may wait. A snapshot must not remove any that the receiver lacks. */
@@ -22,7 +22,7 @@ export function mostHeldBack({ retainedEntries }: RaftOptions): number {
   return Math.min(MAX_HELD_BACK, retainedEntries);
 }
 
-/** Whether the leader keeps the next entries for this member for a moment. */
+/** Whether the leader delays the next entries for this member. */
 export function isHeldBack(
   raft: Raft,
   configuration: Configuration,
@@ -39,7 +39,7 @@ export function isHeldBack(
   if (waiting === 0 || waiting > (isDiskShort ? 0 : mostHeldBack(options))) return false;
   const isUsed = progress.askedAtTick !== null && ticks - progress.askedAtTick < USED_MS / options.tickMs;
   if (isUsed) return false;
-  // Each has a tick of its own, so that they do not all write to their disks at once.
+  // Each learner has a tick of its own, so that they do not all write to their disks at once.
   const period = Math.max(1, Math.round(HELD_BACK_MS / options.tickMs));
   const waited = ticks - progress.suppliedAtTick;
   return waited < period && (waited === 0 || ticks % period !== place % period);

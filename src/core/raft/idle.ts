@@ -6,7 +6,7 @@ import { configurationInForce, ownKind, type Leadership, type Parent, type Raft 
 import { dueChanges, isAway } from './server-placement.ts';
 
 /**
- * What an idle cluster leaves out (docs/decisions/0020). A leader sends fewer heartbeats once its followers have
+ * The work that an idle cluster saves (docs/decisions/0020). A leader sends fewer heartbeats once its followers have
  * everything. The driver need not wake for ticks at which nothing is due.
  */
 
@@ -50,7 +50,7 @@ function ticksToAsk(raft: Raft, parent: Parent): number {
 
 /**
  * Whether the leader has nothing to do now and, if no message comes, `ahead` ticks from now. Then every member that is
- * there has the whole log, was sent the commit index and was heard from recently. No read round is in flight, and no
+ * not away has the whole log, was sent the commit index and was heard from recently. No read round is in flight, and no
  * change of the configuration is due.
  */
 function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
@@ -67,12 +67,15 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
     const hasAll = matchIndex === raft.log.lastIndex && commitIndexSent >= raft.commitIndex;
     return hasAll && heardAtTick >= oldestTick - crowdTicks(raft, configuration, id);
   });
-  // While data flow, a leader is hardly ever at rest, and need not look any further.
+  // A busy leader returns here, and skips the costlier checks.
   if (!areAtRest || nextVersion(raft, leadership, raft.ticks + ahead) !== null) return false;
   return !isChangeDue(raft, leadership, ahead);
 }
 
-/** A change that needs live learners is due now or never, one that waits for a deadline is due at the end. */
+/**
+ * A change that needs live learners is due now or never. A change that waits for a deadline is due at the last tick, if
+ * at all.
+ */
 function isChangeDue(raft: Raft, leadership: Leadership, ahead: number): boolean {
   return [1, ahead].some((later) => dueChanges(raft, leadership, raft.ticks + later).length > 0);
 }

@@ -15,8 +15,8 @@ export type Input =
   /** The `persist` effect with this sequence number, and all earlier ones, are durable. */
   | { readonly type: 'persisted'; readonly sequence: number }
   /**
-   * The state machine has applied all entries up to `index`. `answers` are those to the `wanted` entries. `stateBytes` is
-   * the size of its state now. Absent: as before.
+   * The state machine has applied all entries up to `index`. `answers` are its responses to the `wanted` entries.
+   * `stateBytes` is the size of its state now. Absent: as before.
    */
   | {
       readonly type: 'applied';
@@ -29,8 +29,8 @@ export type Input =
   /** The state machine's snapshot at `index`, which a `snapshot` effect asked for. */
   | { readonly type: 'snapshotTaken'; readonly index: number; readonly data: Uint8Array }
   /**
-   * The same, but the storage already has the data, in chunks. It takes the place of the stored snapshot with the
-   * `persist` effect that names it.
+   * Like `snapshotTaken`, but the storage already has the data, in chunks. The snapshot replaces the stored snapshot
+   * with the `persist` effect that names it.
    */
   | {
       readonly type: 'snapshotStaged';
@@ -38,11 +38,11 @@ export type Input =
       readonly bytes: number;
       readonly checksum: number;
     }
-  /** The storage has no room for the snapshot at `index`. */
+  /** The storage has no space for the snapshot at `index`. */
   | { readonly type: 'snapshotFailed'; readonly index: number }
-  /** The first `bytes` of a snapshot that arrives are durable: a `stagePart` effect is done. */
+  /** The first `bytes` of an incoming snapshot are durable: a `stagePart` effect is done. */
   | { readonly type: 'partStaged'; readonly metadata: SnapshotMetadata; readonly bytes: number }
-  /** A `loadState` effect is done. `level` is that of the snapshot. */
+  /** A `loadState` effect is done. `level` is the snapshot's cluster version. */
   | { readonly type: 'stateLoaded'; readonly metadata: SnapshotMetadata; readonly level: number }
   /** Take a snapshot now, whatever the thresholds are. */
   | { readonly type: 'compact' }
@@ -61,8 +61,8 @@ export type Input =
   /** Start an election, even if there is a leader. */
   | { readonly type: 'campaign' }
   /**
-   * A hint that waiting for an election timeout is in vain: `member` has left, or (null) a voter has just come back. It has
-   * no effect on a server that follows another leader. A wrong hint costs at most an election.
+   * A hint to start an election before the timeout: `member` has left, or (null) a voter has just come back. It has no
+   * effect on a server that follows another leader. A wrong hint costs at most an election.
    */
   | { readonly type: 'hurry'; readonly member: MemberId | null }
   /** The longest typical round trip to a voter. The election timeouts follow it. */
@@ -73,8 +73,8 @@ export type Input =
    */
   | { readonly type: 'links'; readonly linked: readonly MemberId[] }
   /**
-   * `member` has said that it reads everything up to `level`. `observers`: whether it supplies observers. Absent: it is
-   * of an earlier release, which does not know them.
+   * `member` has announced that it reads cluster versions up to `level`. `observers`: whether it supplies observers.
+   * Absent: its release does not know observers.
    */
   | {
       readonly type: 'level';
@@ -104,7 +104,10 @@ export type Effect =
       readonly type: 'persist';
       readonly sequence: number;
       readonly hardState: HardState | null;
-      /** Replaces the stored snapshot. The stored log only has to reach back to it. Without data: it is staged. */
+      /**
+       * Replaces the stored snapshot. The stored log only has to reach back to it. A snapshot without data is staged
+       * already.
+       */
       readonly snapshot: HeldSnapshot | null;
       /** Older snapshots that members are still getting. The storage keeps their chunks. Absent: none. */
       readonly inTransfer?: readonly number[];
@@ -117,8 +120,8 @@ export type Effect =
   /** Send the message once the `persist` effect `awaits` is durable; 0: at once. The message may get lost. */
   | { readonly type: 'send'; readonly message: RaftMessage; readonly awaits: number }
   /**
-   * The same with `bytes` of a stored snapshot, from the message's offset on. The storage may take its time: the network
-   * may delay any message.
+   * Like `send`, with a chunk of `bytes` from the stored snapshot, at the message's offset. The storage may be slow,
+   * because the network may delay any message.
    */
   | {
       readonly type: 'sendPart';
@@ -138,7 +141,7 @@ export type Effect =
    */
   | { readonly type: 'snapshot'; readonly index: number }
   /**
-   * Store a chunk of a snapshot that arrives, beside the stored snapshot, and report `partStaged`. Offset 0 starts that
+   * Store a chunk of an incoming snapshot, beside the stored snapshot, and report `partStaged`. Offset 0 starts that
    * snapshot anew. Chunks are stored in order. Later effects may be carried out meanwhile.
    */
   | {
@@ -154,7 +157,7 @@ export type Effect =
   | { readonly type: 'loadState'; readonly metadata: SnapshotMetadata }
   /** Replace the whole state of the state machine by `snapshot`. Without data: by the state that was loaded last. */
   | { readonly type: 'restore'; readonly snapshot: HeldSnapshot }
-  /** Answer the client. For a read, take the value from the state machine as it is now. */
+  /** Respond to the client. For a read, take the value from the state machine as it is now. */
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: OperationResult }
   /** Tell the client that it is time to retry. The request stays open, because a late reply may still come. */
   | { readonly type: 'lost'; readonly request: RequestId }
@@ -184,25 +187,28 @@ export interface RaftOptions {
   /** How much log time one tick adds. */
   readonly tickMs: number;
   readonly heartbeatTicks: number;
-  /** The same for an idle leader. It must be less than half of the shortest election timeout. Absent: see `pace.ts`. */
+  /**
+   * Ticks between two heartbeats of an idle leader. It must be less than half of the shortest election timeout. Absent:
+   * see `pace.ts`.
+   */
   readonly idleHeartbeatTicks?: number;
   /** Ticks between two join requests of a server outside the configuration. */
   readonly joinTicks: number;
   /** Bytes of the entries in one append. A single larger entry is still sent. */
   readonly maxAppendBytes: number;
-  /** Unanswered appends to one member. */
+  /** The limit of appends in flight to one member. */
   readonly maxInflightAppends: number;
-  /** Bytes of the unanswered appends to one member. The last append may exceed the limit. */
+  /** Bytes of the appends in flight to one member. The last append may exceed the limit. */
   readonly maxInflightBytes: number;
   /** The server takes a snapshot after this many entries or after `snapshotBytes`, whichever comes first. */
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   /**
-   * A larger snapshot is in the storage alone, in chunks of about this size. Absent: the storage has no chunks, so all
-   * snapshots stay in memory.
+   * A larger snapshot is kept only in the storage, in chunks of about this size. Absent: the storage has no chunks, so
+   * all snapshots stay in memory.
    */
   readonly chunkBytes?: number;
-  /** The log packs its applied entries at once, in runs of so many. Absent: it packs only thousands of old ones. */
+  /** The log packs its applied entries at once, in runs of this many. Absent: it packs only thousands of old ones. */
   readonly runEntries?: number;
   /** Entries that stay behind a snapshot, for followers that lag a little. */
   readonly retainedEntries: number;
@@ -212,9 +218,9 @@ export interface RaftOptions {
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/0029). */
   readonly targetVoters: number;
-  /** The leader moves votes only on request, because its driver places them (`placement.ts`). */
+  /** The leader moves votes only on request, because its driver places them (`runtime/departures/placement.ts`). */
   readonly driverPlacesVotes?: true;
-  /** A follower takes the response to its command as the news that the entry is committed (docs/decisions/0050). */
+  /** A follower learns from the response to its command that the entry is committed (docs/decisions/0050). */
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;

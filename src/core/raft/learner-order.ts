@@ -2,13 +2,16 @@ import type { MemberId } from '../ids.ts';
 import { isVoter } from './configuration.ts';
 import type { Configuration } from './log-entry.ts';
 
-/** So many learners are served like voters. */
+/** Up to this many learners are served like voters. */
 const FEW_LEARNERS = 2;
 
 /** Caches the learners of a configuration, which never changes, and their places. */
 const places = new WeakMap<Configuration, ReadonlyMap<MemberId, number>>();
 
-/** The place of a learner among many. Null: it is a voter, or there are only a few learners. */
+/**
+ * The position of a learner in a configuration with many learners. Null: it is a voter, or there are only a few
+ * learners.
+ */
 export function placeInCrowd(configuration: Configuration, id: MemberId): number | null {
   const { members } = configuration;
   if (members.length <= FEW_LEARNERS || isVoter(configuration, id)) return null;

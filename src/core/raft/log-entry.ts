@@ -6,15 +6,18 @@ import type { MemberId } from '../ids.ts';
  */
 export const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
 export const MAX_MEMBERS = 100;
-/** Between an observer and the nearest member are at most so many other observers (docs/decisions/0041). */
+/** The maximum number of other observers between an observer and the nearest member (docs/decisions/0041). */
 export const MAX_ANCESTORS = 4;
 
 /**
- * The cluster rejects writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of more
- * than 1 GiB. A map of the browser holds 16 million keys, and each key counts 64 bytes besides its text.
+ * The cluster rejects writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of
+ * more than 1 GiB. A browser's `Map` holds 16 million keys, and each key counts 64 bytes besides its strings.
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;
-/** The largest snapshot that a server takes from another one. Its own snapshot has no limit: it must be read. */
+/**
+ * The largest snapshot that a server accepts from another one. Its own snapshot has no limit: the server must be able
+ * to load it.
+ */
 export const MAX_SNAPSHOT_BYTES = 2 * 1024 * 1024 * 1024;
 
 /** A server of the cluster. Voters count towards quorums. Learners only receive the log (dissertation §4.2.1). */
@@ -40,7 +43,7 @@ export type Payload =
   /** `timeMs` is log time. It advances while a server leads, and never decreases along the log. */
   | { readonly kind: 'command'; readonly command: Uint8Array; readonly timeMs: number }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
-  /** Raises the cluster version. This entry and all later ones may contain whatever that cluster version has. */
+  /** Upgrades the cluster version. This entry and all later ones may use the features of that version. */
   | { readonly kind: 'level'; readonly level: number };
 
 /** `index` starts at 1. Index 0 with term 0 stands for the empty log. */

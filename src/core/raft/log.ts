@@ -4,7 +4,7 @@ import { PackedEntries } from './packed-entries.ts';
 
 /** Approximate size of an entry in a message, besides its command. Batch limits count it. */
 const ENTRY_OVERHEAD_BYTES = 24;
-/** So many entries are packed together. Reading one of them decodes all. */
+/** This many entries are packed together. Reading one of them decodes all. */
 const RUN_ENTRIES = 2048;
 
 export function entryBytes({ payload }: Entry, lengthOf = lengthAsStored): number {
@@ -39,9 +39,9 @@ export class RaftLog {
   #packedTo: number;
   /** The entries after `#packedTo`. */
   #entries: Entry[];
-  /** For each of these, the uncompressed size of all entries up to it since this object was created. */
+  /** For each of `#entries`, the uncompressed size of all entries up to it since this object was created. */
   #ends: number[] = [];
-  /** That size at the base, and at `#packedTo`. */
+  /** The size that `#ends` counts, at the base, and at `#packedTo`. */
   #baseEnd = 0;
   #packedEnd = 0;
   #base: LogBase;
@@ -80,7 +80,7 @@ export class RaftLog {
     return copy;
   }
 
-  /** Keeps the oldest entries as bytes from now on: at most `maxRuns` whole runs, up to `index`, which is committed. */
+  /** Packs the oldest entries into bytes: at most `maxRuns` whole runs, up to `index`, which is committed. */
   pack(index: number, maxRuns: number, runEntries = RUN_ENTRIES): void {
     const runs = Math.floor((Math.min(index, this.lastIndex) - this.#packedTo) / runEntries);
     const count = Math.min(runs, maxRuns) * runEntries;

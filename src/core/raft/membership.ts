@@ -92,7 +92,7 @@ export function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
   } else if (wantsToJoin(raft)) askToJoin(raft, reached);
 }
 
-/** The member may be back, so it gets the next heartbeat even if it counts as away. */
+/** The member may be back, so it gets the next heartbeat even if it is considered away. */
 function callAgain({ progress }: Leadership, id: MemberId): void {
   const known = progress.get(id);
   if (known !== undefined) known.calledAtTick = 0;
@@ -104,7 +104,7 @@ export function repeatJoinRequest(raft: Raft): void {
 }
 
 export function wantsToJoin(raft: Raft): boolean {
-  if (raft.observers.parent !== null) return false; // its parent speaks for it
+  if (raft.observers.parent !== null) return false; // its parent sends the join requests
   const kind = ownKind(raft);
   // A learner without a leader may have been added by an entry that was never committed, so it asks again.
   // So does an app's voter: it may have been removed, and all voters that it knows may be gone.
@@ -133,7 +133,7 @@ function knownMembership(raft: Raft): number {
   return findMember(configuration, raft.id) === null ? 0 : index;
 }
 
-/** Drops a request that cannot be met now, because the joiner repeats it until it is a member. */
+/** Drops a request that cannot be granted now, because the joiner repeats it until it is a member. */
 export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
   const { from, joiner, memberAt, after } = message;
   const isChild = raft.observers.children.has(from);
@@ -157,13 +157,13 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
   }
 }
 
-/** So many newcomers at a time get the state and the log. The others ask again soon. */
+/** At most this many newcomers get the state and the log at a time. The others ask again soon. */
 const MAX_JOINING = 3;
 /** A newcomer that takes longer no longer keeps others waiting. */
 const JOINING_MS = 5000;
 
 function isBusyWithNewcomers({ ticks, options }: Raft, { progress, electedAtTick }: Leadership): boolean {
-  // Members from before the election are no newcomers, and some of them may be away.
+  // Members from before the election are not newcomers, and some of them may be away.
   const oldest = Math.max(electedAtTick, ticks - JOINING_MS / options.tickMs);
   let joining = 0;
   for (const { isCaughtUp, sinceTick } of progress.values())
@@ -195,7 +195,7 @@ export function handleJoinRejection(
     raft.membership.joinRejection = { reason, atTick: raft.ticks };
 }
 
-/** Why the leader does not add this server. Null: it has not rejected it lately. */
+/** Why the leader does not add this server. Null: it has not rejected it recently. */
 export function joinRejection(raft: Raft): string | null {
   const { options, ticks } = raft;
   const rejection = raft.membership.joinRejection;
@@ -205,7 +205,7 @@ export function joinRejection(raft: Raft): string | null {
 
 /**
  * Tells a joiner that was a member before that it has been removed; it can come back only under a new identity. This
- * server finds the former membership in its log or, if that chunk is compacted, in the joiner's `memberAt`. Returns
+ * server finds the former membership in its log or, if that part is compacted, in the joiner's `memberAt`. Returns
  * false if the joiner is not known as a former member.
  */
 function dismissFormer(raft: Raft, { joiner, memberAt }: JoinRequest): boolean {
@@ -226,8 +226,8 @@ export function settledVoters(raft: Raft): readonly MemberId[] | null {
 }
 
 /**
- * Handles a newly committed configuration. The leader tells the members that it leaves out. If it leaves this server
- * out, this server leaves the cluster.
+ * Handles a newly committed configuration. The leader tells the members that it removes. If it removes this server,
+ * this server leaves the cluster.
  */
 export function onConfigurationCommitted(raft: Raft, index: number): void {
   const position = raft.configurations.findIndex((known) => known.index === index);

@@ -98,8 +98,9 @@ export interface VoteResponse extends Envelope {
 }
 
 /**
- * What the parent of an observer says of the way to the leader (docs/decisions/0041). `leader` is null if it knows none.
- * `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the parent is a member.
+ * The path from an observer's parent to the leader (docs/decisions/0041). `leader` is null if it knows none.
+ * `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the parent is a
+ * member.
  */
 export interface Route {
   readonly leader: MemberId | null;
@@ -210,7 +211,7 @@ export const MAX_PLACEMENTS = 1024;
 
 /**
  * The leader stores its log up to `storedIndex`, and forms a quorum with the receiver. So the receiver commits these
- * entries once it stores them too, and answers its own clients (docs/decisions/0054).
+ * entries once it stores them too, and responds to its own clients (docs/decisions/0054).
  */
 export interface CommitOffer extends Envelope {
   readonly type: 'commitOffer';
@@ -244,8 +245,8 @@ export interface TimeoutNow extends Envelope {
  * index of the newest configuration that the joiner knows to be committed, if that one names the joiner; else 0.
  *
  * With `after`, the joiner also asks the receiver itself for all committed entries after this one, in case the
- * configuration is full. An observer repeats that to its parent. A server that forwards the request leaves it in, if the
- * leader knows it.
+ * configuration is full. An observer repeats that to its parent. A server that forwards the request keeps `after` if
+ * the leader's release reads it.
  */
 export interface JoinRequest extends Envelope {
   readonly type: 'joinRequest';

@@ -17,18 +17,18 @@ import {
 } from './state.ts';
 
 /**
- * An observer is a server for which the configuration has no room (docs/decisions/0041). It gets committed entries and
- * snapshots from a parent, and hands its operations to the parent as a follower does to the leader. It has no vote and
- * counts for nothing.
+ * An observer is a server that does not fit into the full configuration (docs/decisions/0041). It gets committed
+ * entries and snapshots from a parent, and forwards its operations to the parent as a follower does to the leader. It
+ * has no vote and counts towards no quorum.
  */
 
-/** Takes what a parent has sent. The first server that sends something becomes the parent. */
+/** Handles entries or a chunk from a parent. The first server that sends any becomes the parent. */
 export function handleSupply(raft: Raft, message: AppendRequest | SnapshotRequest, route: Route): void {
   if (!followParent(raft, message, route)) return;
   if (message.type === 'snapshotRequest') receiveChunk(raft, message);
   else takeCommitted(raft, message);
   const { configuration } = configurationUpTo(raft, raft.commitIndex);
-  // The leader has made it a member, and sends it the log from now on.
+  // The leader has made this server a member, and sends it the log from now on.
   if (findMember(configuration, raft.id) !== null) leaveParent(raft);
 }
 
@@ -39,7 +39,7 @@ function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, rout
     decline(raft, from);
     return false;
   }
-  // Entries would go round in a circle.
+  // The chain of parents has a cycle, or is too long.
   if (route.ancestors.includes(raft.id) || route.ancestors.length > MAX_ANCESTORS) {
     leaveParent(raft);
     return false;
@@ -69,16 +69,16 @@ function electedTerm(message: AppendRequest | SnapshotRequest, { leader }: Route
   return message.type === 'snapshotRequest' ? message.metadata.term : (message.entries.at(-1)?.term ?? 0);
 }
 
-/** Several servers may have offered to be the parent. The others have room for further observers then. */
+/** Declines an offer to be the parent. Several servers may have offered, and each can then supply another observer. */
 function decline(raft: Raft, to: MemberId): void {
-  if (raft.term === 0) return; // it knows no election yet, so it could not be answered
+  if (raft.term === 0) return; // without a known term, it can send no response
   const result = { kind: 'rejected', prevIndex: 0, hintIndex: 0, hintTerm: 0 } as const;
   send(raft, { type: 'appendResponse', from: raft.id, to, term: raft.term, result });
 }
 
 function takeCommitted(raft: Raft, message: AppendRequest): void {
   const { from, type, prevIndex, entries } = message;
-  // It was sent before this server restarted, or says only that the parent is there.
+  // The message was sent before this server restarted, or is only a sign of life.
   if (entries.length === 0 || prevIndex > raft.commitIndex) return;
   if (contradictsCommitted(raft, message)) {
     reject(raft, from, type, 'it contradicts committed entries');
@@ -89,7 +89,7 @@ function takeCommitted(raft: Raft, message: AppendRequest): void {
   respondAccepted(raft, from, raft.commitIndex);
 }
 
-/** Asks the parent again from time to time, so that both know of each other. Gives up a parent that is silent. */
+/** Asks the parent again from time to time, as a sign of life. Drops a parent that is silent. */
 export function tickObserver(raft: Raft): void {
   const { ticks, options } = raft;
   const { parent } = raft.observers;

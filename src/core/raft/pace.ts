@@ -12,9 +12,9 @@ import { isAway } from './server-placement.ts';
 
 /** An idle leader's heartbeats are this many times as far apart as a busy leader's. */
 const IDLE_FACTOR = 2;
-/** An idle leader does not go below this many heartbeats in the shortest election timeout. */
+/** An idle leader sends at least this many heartbeats in the shortest election timeout. */
 const HEARTBEATS_PER_TIMEOUT = 5;
-/** A learner among many takes its leader for gone after so many election timeouts. */
+/** In a configuration with many learners, a learner considers its leader gone after this many election timeouts. */
 const LEARNER_TIMEOUT_FACTOR = 2;
 
 /** The shortest election timeout outlasts a few retransmissions of one packet, which hold back all later ones. */
@@ -33,7 +33,7 @@ export function timeoutsFor(
   return [shortest, shortest + Math.max(max - min, Math.ceil(SPREAD_ROUND_TRIPS * ticks))];
 }
 
-/** The running timeout moves with its range. */
+/** Adapts the range of election timeouts, and shifts the current timeout with it. */
 export function handleRoundTrip(raft: Raft, roundTripMs: number): void {
   const range = timeoutsFor(raft.options, roundTripMs);
   raft.election.timeoutTicks += range[0] - raft.election.timeoutRange[0];
@@ -51,7 +51,7 @@ export function idleHeartbeatTicks({
   );
 }
 
-/** A learner among many gets one of so many heartbeats of an idle leader (docs/decisions/0040). */
+/** With many learners, each gets only one in this many heartbeats of an idle leader (docs/decisions/0040). */
 function crowdFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }
@@ -67,21 +67,21 @@ export function quietTicks(
   return crowdTicks(raft, configuration, id);
 }
 
-/** The same for a member that is there. */
+/** Like `quietTicks`, for a member that is not away. */
 export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
   if (placeInCrowd(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
-  // Release 0.0.1 has no more patience than a voter.
+  // A learner of release 0.0.1 times out as soon as a voter does.
   const isPatient = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
   return isPatient ? crowdFactor(raft.options) * ticks : ticks;
 }
 
-/** Brings the second heartbeat to a learner among many forward, so that they do not all answer at once. */
+/** Sends a learner its second heartbeat early, so that many learners do not all respond at once. */
 export function headStartTicks({ options }: Raft, configuration: Configuration, id: MemberId): number {
   return ((placeInCrowd(configuration, id) ?? 0) % crowdFactor(options)) * idleHeartbeatTicks(options);
 }
 
-/** After how many ticks without a word from its leader this server takes it for gone. */
+/** After how many ticks without a message from its leader this server considers it gone. */
 export function patienceTicks(raft: Raft): number {
   const { configuration } = configurationInForce(raft);
   const isOneOfMany = placeInCrowd(configuration, raft.id) !== null;

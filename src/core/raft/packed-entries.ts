@@ -27,12 +27,12 @@ interface DecodedRun {
  */
 export class PackedEntries {
   #runs: Run[] = [];
-  /** The run that was read last. The next entry is mostly in it. */
+  /** The run that was read last. The next entry is usually in it. */
   #open: DecodedRun | null = null;
 
   constructor(private readonly sizeOf: (entry: Entry) => number) {}
 
-  /** The entries follow the last run. `start`, `end`: the size of the log before and with them. */
+  /** Adds entries after the last run. `start`, `end`: the size of the log before and with them. */
   add(entries: readonly Entry[], start: number, end: number): void {
     const first = entries[0];
     const last = entries.at(-1);

@@ -9,7 +9,7 @@ export interface SnapshotTransfer {
   readonly snapshot: HeldSnapshot;
   acknowledgedBytes: number;
   sentBytes: number;
-  /** `acknowledgedBytes` at the time of the member's last heartbeat answer. */
+  /** `acknowledgedBytes` at the time of the member's last heartbeat response. */
   acknowledgedAtHeartbeat: number;
 }
 
@@ -17,7 +17,8 @@ export interface SnapshotTransfer {
  * What a leader knows about one other member.
  *
  * - `probe`: the leader does not know where the logs agree. It keeps one append in flight at a time.
- * - `replicate`: the leader knows it, and sends without waiting for responses. `inflight` holds the unanswered appends.
+ * - `replicate`: the leader knows it, and sends without waiting for responses. `inflight` holds the appends without a
+ *   response.
  * - `snapshot`: the member lacks compacted entries, so it gets a snapshot first.
  *
  * Invariant: `matchIndex < nextIndex`.
@@ -31,7 +32,7 @@ export interface Progress {
   inflight: { readonly lastIndex: number; readonly bytes: number }[];
   inflightBytes: number;
   transfer: SnapshotTransfer | null;
-  /** Before this tick, the leader takes nothing in flight for lost (`retry.ts`). */
+  /** Before this tick, the leader considers nothing in flight lost (`retry.ts`). */
   retryAtTick: number;
   /** The leader's tick at which this progress was created. */
   sinceTick: number;
@@ -44,11 +45,14 @@ export interface Progress {
    * created.
    */
   heardAtTick: number;
-  /** The leader's tick at which it last called a learner that does not get every heartbeat. 0: the next one is for it. */
+  /**
+   * The leader's tick at which it last sent a heartbeat to a learner that does not get every one. 0: the learner gets
+   * the next one.
+   */
   calledAtTick: number;
   /** The leader's tick at which it last sent this member entries. */
   suppliedAtTick: number;
-  /** The leader's tick at which this member last passed on a write or a read. Null: it has not. */
+  /** The leader's tick at which this member last forwarded a write or a read. Null: it has not. */
   askedAtTick: number | null;
   /**
    * The last index of the current catch-up round (dissertation §4.2.1). A round replicates the entries that the log
@@ -135,7 +139,7 @@ export function recordSent(progress: Progress, lastIndex: number, bytes: number)
   }
 }
 
-/** Makes room for one more append, whose response tells what became of those in flight. */
+/** Allows one more append. Its response shows whether the appends in flight arrived. */
 export function forgetOldestInflight(progress: Progress): void {
   progress.inflightBytes -= progress.inflight.shift()?.bytes ?? 0;
 }
@@ -158,7 +162,7 @@ export function recordAccepted(progress: Progress, matchIndex: number): void {
   progress.nextIndex = progress.matchIndex + 1;
 }
 
-/** Whether a rejection answers an append that is older than what the leader knows by now. */
+/** Whether a rejection belongs to an append that is older than what the leader knows by now. */
 export function isStaleRejection(progress: Progress, prevIndex: number): boolean {
   switch (progress.state) {
     case 'probe':
@@ -206,7 +210,7 @@ export function beginSnapshot(progress: Progress, snapshot: HeldSnapshot): void 
   progress.transfer = { snapshot, acknowledgedBytes: 0, sentBytes: 0, acknowledgedAtHeartbeat: 0 };
 }
 
-/** Once the member has reached the end of its catch-up round, judges that round and starts the next. */
+/** Once the member has reached the end of its catch-up round, checks the round's duration and starts the next. */
 export function recordRound(
   progress: Progress,
   lastIndex: number,

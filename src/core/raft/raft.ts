@@ -139,7 +139,7 @@ function handleTick(raft: Raft): void {
   requests.repeatLostRequests(raft);
 }
 
-/** Messages whose term decides what they may do. The handlers of all other messages judge for themselves. */
+/** Messages whose term decides what they may do. The handlers of all other messages check the term themselves. */
 type TermMessage = Extract<
   RaftMessage,
   {
@@ -239,7 +239,7 @@ function handleTermMessage(raft: Raft, message: TermMessage): void {
   }
 }
 
-/** Any answer with the newer term makes the sender a follower. Late responses need no reply. */
+/** Any response with the newer term makes the sender a follower. Late responses need no reply. */
 function tellOlderSender(raft: Raft, message: TermMessage): void {
   const envelope = { from: raft.id, to: message.from, term: raft.term };
   switch (message.type) {
@@ -294,7 +294,7 @@ function emitWrites(raft: Raft): void {
   const { writtenHardState } = raft.disk;
   const isNewVote = term !== writtenHardState.term || votedFor !== writtenHardState.votedFor;
   // A new commit index alone is not worth a write: it travels with the next one, or the driver stores it once the node
-  // is idle. The exception is a server that it removes from the cluster, which must know that after a restart.
+  // is idle. The exception is a commit that removes this server, because the server must know that after a restart.
   const isRemoval = raft.membership.isRemoved && commitIndex > writtenHardState.commitIndex;
   const hasEntries = raft.unwritten.from <= raft.log.lastIndex;
   const isIdle = !hasEntries && raft.unwritten.removeFrom === null && !raft.unwritten.snapshot;

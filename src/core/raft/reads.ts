@@ -19,13 +19,13 @@ import {
  * Linearizable reads by ReadIndex (dissertation §6.4), in batches. Each server (leader, follower or learner) asks the
  * leader once for all its waiting reads. The leader confirms its leadership once for all servers that ask.
  *
- * A voter's question also confirms the leader, for that voter's own reads. Where the two form a majority, one round
- * trip is enough. There are no leases: a frozen tab breaks the bound on clock drift that leases need.
+ * A voter's request also confirms the leader, for that voter's own reads. Where the two form a majority, one round trip
+ * is enough. There are no leases: a frozen tab breaks the bound on clock drift that leases need.
  */
 
 // ── The node that clients talk to ───────────────────────────────────────────────────────────────
 
-/** Sends the next batch if none is in flight. Asks again for a batch whose question was lost. */
+/** Sends the next batch if none is in flight. Asks again for a batch whose request was lost. */
 export function routeReads(raft: Raft): void {
   const { reads, leader } = raft;
   const { inFlight } = reads;
@@ -55,8 +55,8 @@ function markAsked(raft: Raft, request: RequestId): void {
 }
 
 /**
- * Whether no response will come to the question of the batch in flight. This server as leader answers itself as long as
- * it leads. A question to another server counts as lost after the shortest election timeout.
+ * Whether the request of the batch in flight will get no response. A leader responds to its own request as long as it
+ * leads. A request to another server counts as lost after the shortest election timeout.
  */
 function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
   if (raft.leader === null) return false;
@@ -102,7 +102,7 @@ function confirmBatch(raft: Raft, readIndex: number): void {
   reads.inFlight = null;
 }
 
-/** Answers confirmed reads once this node has applied all entries up to their read index. */
+/** Responds to confirmed reads once this node has applied all entries up to their read index. */
 export function respondToReads(raft: Raft): void {
   const { reads } = raft;
   if (reads.confirmed.length === 0) return;
@@ -125,16 +125,16 @@ export function handleReadIndexRequest(raft: Raft, message: ReadIndexRequest): v
     sendReadIndex(raft, from, batch, null);
   } else {
     noteUse(raft, raft.leadership, from);
-    // A node has one batch in flight at a time, so its newest question replaces its older one.
+    // A node has one batch in flight at a time, so its newest request replaces its older one.
     raft.rules.readsThatWait(raft.leadership).set(from, batch);
     confirmByQuestion(raft, raft.leadership, from);
   }
 }
 
 /**
- * A voter's question confirms this leader as a heartbeat answer would, for the asker's own reads. The asker knew this
- * server as the leader of the asker's own term. That term is not later than this server's, because terms never
- * decrease. So the asker had not seen a newer leader when it sent the question, and its reads had come by then.
+ * A voter's request confirms this leader for that voter's own reads, as a heartbeat response would. The voter knew this
+ * server as the leader of the voter's own term. That term is not later than this server's, because terms never
+ * decrease. So the voter had not seen a newer leader when it sent the request, and its reads had arrived by then.
  */
 function confirmByQuestion(raft: Raft, leadership: Leadership, asker: MemberId): void {
   const { configuration } = configurationInForce(raft);
@@ -206,7 +206,7 @@ function grant(
   if (readIndex > raft.commitIndex) {
     leadership.heldReads.set(node, { batch, readIndex });
   } else if (node !== raft.id) {
-    // The node answers the reads once it has applied the read index, so it must learn the commit index now.
+    // The node responds to the reads once it has applied the read index, so it must learn the commit index now.
     tellCommitIndex(raft, leadership, node);
     sendReadIndex(raft, node, batch, readIndex);
   } else if (raft.reads.inFlight?.batch === batch) confirmBatch(raft, readIndex);

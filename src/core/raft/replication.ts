@@ -142,7 +142,7 @@ export function tellCommitIndex(raft: Raft, leadership: Leadership, to: MemberId
 }
 
 /**
- * Sends the commit index to all members that are there and have no append in flight. The others learn it after they
+ * Sends the commit index to all members that are not away and have no append in flight. The others learn it after they
  * have responded, or with the next entries.
  */
 export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
@@ -156,7 +156,7 @@ export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
 
 function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   if (isOutdated(raft, to)) {
-    // One that has the whole log reads it. It has not said so yet.
+    // A member that has the whole log can read this version. It has only not announced that yet.
     if (progress.matchIndex < raft.log.lastIndex) sendSnapshot(raft, to, progress, versionOnlySnapshot(raft));
     return;
   }
@@ -273,7 +273,7 @@ export function advanceCommit(raft: Raft, leadership: Leadership): void {
   }
 }
 
-/** A member has passed on a write or a read, so somebody uses it. */
+/** Records that a member has forwarded a write or a read, so it is not idle. */
 export function noteUse({ ticks }: Raft, { progress }: Leadership, id: MemberId): void {
   const known = progress.get(id);
   if (known !== undefined) known.askedAtTick = ticks;

@@ -1,17 +1,17 @@
 import type { Raft } from './state.ts';
 
 /**
- * When a server takes data in flight for lost (docs/decisions/0038). Heartbeats and their responses overtake entries
+ * When a server considers data in flight lost (docs/decisions/0038). Heartbeats and their responses overtake entries
  * and snapshots, so a response does not show that those are lost. A server that sent them again at once would fill a
  * slow link with copies, and make it slower still.
  */
 
 /** The rate of the slowest link that gets no copies. */
 const SLOWEST_BYTES_PER_MS = 128;
-/** By then such a link has delivered a message of the default limit, whatever waits behind it. */
+/** Within this time, such a link delivers a message of the default size limit, whatever is queued behind it. */
 const LONGEST_WAIT_MS = 2000;
 
-/** How long the first response to so many bytes may take beyond a round trip. 0 for small messages. */
+/** How long the first response to this many bytes may take beyond a round trip. 0 for small messages. */
 export function transitTicks({ options }: Raft, bytes: number): number {
   return Math.floor(Math.min(LONGEST_WAIT_MS, bytes / SLOWEST_BYTES_PER_MS) / options.tickMs);
 }

@@ -15,7 +15,7 @@ export interface Vote {
 }
 
 /**
- * A leader's ReadIndex rounds. `roundReads` holds each member's batch that the current round answers, `waitingReads`
+ * A leader's ReadIndex rounds. `roundReads` holds each member's batch that the current round confirms, `waitingReads`
  * those that wait for the next round.
  */
 export interface ReadRounds {
@@ -117,8 +117,8 @@ export const RULES = {
   },
 
   /**
-   * A leader answers a command once its entry is committed. If this log has that entry, it also has all before it (Log
-   * Matching). Another term at that index proves nothing.
+   * A leader responds to a command once its entry is committed. If this log has that entry, it also has all before it
+   * (Log Matching). Another term at that index proves nothing.
    */
   commitIndexAfterResponse(commitIndex: number, index: number, term: number, ownTerm: number | null): number {
     return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
@@ -189,15 +189,16 @@ export const RULES = {
   },
 
   /**
-   * Whose reads a question confirms: the asker's only. Another member's reads may have come after the asker sent it.
+   * Whose reads a read index request confirms: only the sender's. Another member's reads may have arrived after it was
+   * sent.
    */
   readsConfirmedByQuestion(_: ReadRounds, asker: MemberId): readonly MemberId[] {
     return [asker];
   },
 
   /**
-   * Why a leader must not append this command of another server to the log of a cluster of this cluster version. Null:
-   * it may. Raft itself takes any command.
+   * Why a leader must not append this command of another server under this cluster version. Null: it may. Raft itself
+   * accepts any command.
    */
   whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
 
@@ -210,7 +211,7 @@ export const RULES = {
   },
 
   /**
-   * Dissertation §6.3: log time goes on from the newest command in a new leader's log. The server's own count may be
+   * Dissertation §6.3: log time continues from the newest command in a new leader's log. The server's own count may be
    * ahead of that, if it has led before. Sessions that were used since would end too early.
    */
   logTimeOfLeader(_own: number, newestInLog: number): number {
@@ -257,7 +258,10 @@ export const RULES = {
     return termAtCommitIndex === term && configurationIndex <= commitIndex;
   },
 
-  /** The cluster version that all members can follow, from what each of them reads (docs/decisions/0032). */
+  /**
+   * The cluster version that all members can follow, given the highest version that each of them reads
+   * (docs/decisions/0032).
+   */
   commonVersion(read: readonly number[]): number {
     return Math.min(...read);
   },

@@ -7,8 +7,8 @@ import { promotedTogether } from './promotion.ts';
 import { configurationInForce, type Leadership, type Raft } from './state.ts';
 
 /**
- * The changes of the configuration that a leader makes without being asked (docs/decisions/0029). Everything here only
- * reads the state, for the tick `at`, which may lie ahead.
+ * The configuration changes that a leader makes on its own, where members are servers (docs/decisions/0029). Everything
+ * here only reads the state, for the tick `at`, which may lie ahead.
  */
 
 /** The next change that is due. Empty: none is. The configuration in force must not be joint. */
@@ -67,14 +67,14 @@ function isSilent(raft: Raft, { heardAtTick }: Progress, at: number): boolean {
 }
 
 /**
- * A learner that has been silent for the longest election timeout. The leader calls it less often than the others, so
- * that members which never return cost next to nothing.
+ * A learner that has been silent for the longest election timeout. The leader sends it fewer heartbeats than the
+ * others, so that members which never return cost almost nothing.
  */
 export function isAway(raft: Raft, configuration: Configuration, id: MemberId, progress: Progress): boolean {
   return !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.election.timeoutRange[1];
 }
 
-/** The learner that has been away for longest. Null: all are there. */
+/** The learner that has been away for longest. Null: none is away. */
 export function longestAway(raft: Raft, { progress }: Leadership): MemberId | null {
   const { configuration } = configurationInForce(raft);
   const away = [...progress].filter(([id, known]) => isAway(raft, configuration, id, known));
@@ -83,8 +83,8 @@ export function longestAway(raft: Raft, { progress }: Leadership): MemberId | nu
 }
 
 /**
- * The voter that an even number of voters can do without. Null: none, or a learner may soon make the number odd. The
- * leader keeps its vote, so that it goes on alone if everybody else leaves.
+ * The voter to demote when the number of voters is even. Null: none, or a learner may soon make the number odd. The
+ * leader keeps its vote, so that it can continue alone if all others leave.
  */
 function spareVoter(
   raft: Raft,
@@ -98,7 +98,7 @@ function spareVoter(
     return known !== undefined && isSilent(raft, known, at);
   };
   if (promotedOnRequest) return null;
-  // A new leader does not know yet who is there.
+  // A new leader does not know yet which members are reachable.
   if (at - electedAtTick <= raft.election.timeoutRange[1]) return null;
   if (!learners.every(({ id }) => isGone(id))) return null;
   const others = voters(configuration).filter((id) => id !== raft.id);
@@ -128,7 +128,7 @@ function isLongAway({ options }: Raft, leadership: Leadership, id: MemberId, at:
 
 // ── What people ask for ─────────────────────────────────────────────────────────────────────────
 
-/** The changes asked for. If they cost the only voter its vote, a learner that has caught up gets it. */
+/** The requested changes. If they take the only voter's vote, a learner that has caught up gets it. */
 export function withSuccessor(
   raft: Raft,
   leadership: Leadership,
@@ -145,7 +145,7 @@ export function withSuccessor(
   return successor === undefined ? changes : [...changes, { kind: 'promote', id: successor.id }];
 }
 
-/** This learner has caught up and has no vote only because the number of voters is odd. */
+/** Whether this learner has caught up and has no vote only because the number of voters is odd. */
 export function isSpareLearner(raft: Raft, leadership: Leadership, id: MemberId): boolean {
   const { configuration } = configurationInForce(raft);
   const isMissing = voters(configuration).length < raft.options.targetVoters;

@@ -4,7 +4,7 @@ import type { Raft } from './state.ts';
 
 /**
  * Rejects commands that would make the state too large to be kept, before they are in a log. A command in the log must
- * be applied by all servers alike, so the state machine itself never rejects one for its size.
+ * be applied by every server, so the state machine itself never rejects one for its size.
  */
 
 /** How large the state can become by what is in the log. A command adds no more than its own length, or little more. */
@@ -18,11 +18,11 @@ export function isSpaceScarce(raft: Raft): boolean {
 }
 
 /**
- * Why there is no room for a command. Null: there is. Commands that make the state no larger always have room.
+ * Why a command does not fit. Null: it fits. A command that does not grow the state always fits.
  *
- * The node that a client talks to asks this first, because it is certain then that nothing will happen. The leader asks
- * again, and leaves more room to commands of other nodes (`isForwarded`): it cannot tell for certain that no copy of
- * such a command is on its way, so its rejection ends as `unknown`.
+ * The client's node checks this first, because it is certain then that nothing will happen. The leader checks again,
+ * with a higher limit for commands of other nodes (`isForwarded`). A copy of such a command may be in flight, so the
+ * leader's rejection ends as `unknown`.
  */
 export function whyNoSpace(raft: Raft, operation: CommandOperation, isForwarded: boolean): string | null {
   const { command } = operation;
@@ -44,7 +44,7 @@ const SHORT_COMMAND_BYTES = 4096;
 const DISK_SHORT =
   'A browser of this cluster has hardly any space left for this site. Delete keys or free space. Until then nothing can be added.';
 
-/** A limit, for people. */
+/** A size limit as text for the user. */
 export function inWords(bytes: number): string {
   const mebibyte = 1024 * 1024;
   return bytes < mebibyte ? `${bytes} bytes` : `${Math.floor(bytes / mebibyte)} MiB`;

@@ -58,7 +58,7 @@ function isCovered(raft: Raft, { index, term }: SnapshotMetadata): boolean {
   return true;
 }
 
-/** Entries have come instead of the rest of the snapshot, so what has arrived of it is of no use. */
+/** Drops the incoming snapshot if entries have arrived that cover it. */
 export function forgetCovered(raft: Raft): void {
   if (raft.snapshots.incoming !== null && raft.snapshots.incoming.metadata.index <= raft.commitIndex)
     raft.snapshots.incoming = null;
@@ -82,7 +82,7 @@ export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes:
   if (leader !== null) respondReceived(raft, leader, metadata.index, bytes);
 }
 
-/** The state machine has the state of the staged snapshot beside its own. */
+/** Called when the state machine has loaded the staged snapshot beside its current state. */
 export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, clusterVersion: number): void {
   const { leader } = raft;
   const { incoming } = raft.snapshots;
@@ -110,7 +110,7 @@ function installCollected(raft: Raft, from: MemberId, incoming: IncomingSnapshot
   respondAccepted(raft, from, metadata.index);
 }
 
-/** If the chunks do not fit together, the leader has to send all of them again. */
+/** If the chunks do not match the checksum, the leader has to send all of them again. */
 function isIntact(
   raft: Raft,
   from: MemberId | null,

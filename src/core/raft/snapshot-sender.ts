@@ -19,7 +19,7 @@ export function offerSnapshot(raft: Raft, to: MemberId, progress: Progress): voi
   else sendSnapshot(raft, to, progress, snapshot);
 }
 
-/** Null: it is large, and the storage does not have it yet. */
+/** The snapshot to send. Null: it is large, and the storage does not have it yet. */
 export function snapshotToSend(raft: Raft): HeldSnapshot | null {
   const { snapshot } = raft;
   return snapshot?.data === null && !isSnapshotDurable(raft) ? null : snapshot;
@@ -90,9 +90,9 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
 }
 
 /**
- * Called when the member answers a heartbeat, and the chunks in flight have had time to arrive. If it has acknowledged
- * none since its last such answer, they are lost and are sent again. Otherwise each acknowledgement already makes room
- * for more chunks.
+ * Called when the member responds to a heartbeat, and the chunks in flight have had time to arrive. If it has
+ * acknowledged none since its last such response, they are lost and are sent again. Otherwise each acknowledgement
+ * already allows more chunks.
  */
 export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;
@@ -101,7 +101,7 @@ export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): vo
   transfer.acknowledgedAtHeartbeat = transfer.acknowledgedBytes;
   if (hasAdvanced) return;
   transfer.sentBytes = transfer.acknowledgedBytes;
-  // All chunks arrived, but no acknowledgement of the installed snapshot came. Any part makes the receiver repeat it.
+  // All chunks arrived, but no acknowledgement of the installed snapshot came. Any chunk makes the receiver repeat it.
   if (transfer.sentBytes === transfer.snapshot.metadata.bytes) transfer.sentBytes -= 1;
   sendChunks(raft, to, progress);
 }

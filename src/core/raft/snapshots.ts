@@ -39,8 +39,8 @@ export function askForSnapshot(raft: Raft): void {
 }
 
 /**
- * A state is written again only once the log has grown as large (dissertation §5.1.2). The log is in memory, so half of
- * that is enough for a large state, unless a member is catching up: it would need another snapshot.
+ * A state is written again only once the log has grown as large as the state (dissertation §5.1.2). The log is in
+ * memory, so half of that is enough for a large state, unless a member is catching up: it would need another snapshot.
  */
 function leastLogBytes(raft: Raft): number {
   const bytes = raft.snapshot?.metadata.bytes ?? 0;
@@ -68,7 +68,10 @@ export function handleSnapshotStaged(raft: Raft, index: number, { bytes, checksu
   finishSnapshot(raft, index, { bytes, checksum }, null);
 }
 
-/** The log stays as it is. The next snapshot is due after as many entries as if this one had been taken. */
+/**
+ * After a failed snapshot, the log stays as it is. The next snapshot is due after as many entries as if this one had
+ * been taken.
+ */
 export function handleSnapshotFailed(raft: Raft, index: number): void {
   if (raft.snapshots.inFlight?.index !== index) return;
   raft.snapshots.inFlight = null;

@@ -48,7 +48,7 @@ export type RequestStage =
   /** The client was told to retry. */
   | { readonly kind: 'lost' };
 
-/** The value of an `ok` result that has nothing more to say. */
+/** The value of an `ok` result without data. */
 export const NO_VALUE = new Uint8Array();
 
 export const ACCEPTED: RequestStage = { kind: 'accepted' };
@@ -99,7 +99,7 @@ export interface Reads {
 export interface Leadership {
   readonly progress: Map<MemberId, Progress>;
   readonly electedAtTick: number;
-  /** The last change that somebody asked for made a voter. This leader keeps it, also if their number is even. */
+  /** The last requested change added a voter. This leader keeps that voter, even if the number of voters is even. */
   promotedOnRequest: boolean;
   /** The newest ReadIndex round (dissertation §6.4). */
   readRound: number;
@@ -107,7 +107,7 @@ export interface Leadership {
   confirmedRound: number;
   /** The read index when the newest round began. */
   roundReadIndex: number;
-  /** Each member's batch that the current round answers. */
+  /** Each member's batch that the current round confirms. */
   roundReads: Map<MemberId, RequestId>;
   /** Each member's newest batch that waits for the next round. */
   waitingReads: Map<MemberId, RequestId>;
@@ -167,23 +167,23 @@ export interface Parent {
 
 /** An observer that gets the log from this server (`children.ts`). */
 export interface Child {
-  /** It has all committed entries up to this one. */
+  /** The observer has all committed entries up to this one. */
   index: number;
-  /** It waits for further entries. Otherwise it still stores those that it was sent. */
+  /** The observer waits for further entries. False: it is still storing those that it was sent. */
   isWaiting: boolean;
-  /** It gets an answer with this turn, even if nothing is new. */
+  /** The observer gets a response in this turn, even if nothing is new. */
   isAsking: boolean;
   heardAtTick: number;
   suppliedAtTick: number;
-  /** Before this tick, what it was sent last may still be on its way (`retry.ts`). */
+  /** Before this tick, the last message to the observer may still be in flight (`retry.ts`). */
   retryAtTick: number;
   /** When the leader was last asked to make it a member. */
   proposedAtTick: number;
-  /** It lacks compacted entries, and has the first `receivedBytes` of this snapshot. */
+  /** The observer lacks compacted entries, and has the first `receivedBytes` of this snapshot. */
   transfer: { readonly snapshot: HeldSnapshot; receivedBytes: number } | null;
 }
 
-/** A message of this turn. `partBytes`: the storage has that much to add to it. */
+/** A message of this turn. `partBytes`: the size of the chunk that the storage adds to it. */
 type Outgoing =
   | { readonly message: RaftMessage; readonly partBytes: null }
   | { readonly message: Omit<SnapshotRequest, 'part'>; readonly partBytes: number };
@@ -194,7 +194,7 @@ export interface KnownConfiguration {
   readonly configuration: Configuration;
 }
 
-/** A cluster version of the cluster, and the index of the entry that raised the cluster to it. */
+/** A cluster version, and the index of the entry that upgraded the cluster to it. */
 export interface KnownVersion {
   readonly index: number;
   readonly level: number;
@@ -346,7 +346,7 @@ export interface Raft {
 
   // Clients.
   readonly requests: IntegerMap<PendingRequest>;
-  /** Queued operations, without reads. Some may have been answered meanwhile. */
+  /** Queued operations, without reads. Some may have ended meanwhile. */
   queued: RequestId[];
   reads: Reads;
   /** The clients that wait for an entry, by the entry's index. */
@@ -528,7 +528,10 @@ export function reject(raft: Raft, from: MemberId, what: string, reason: string)
   trace(raft, { kind: 'refused', what, from, reason });
 }
 
-/** A full cluster has observers, whose messages may come when this server no longer supplies them. That is no fault. */
+/**
+ * Rejects a message of a server that is not a member. In a full cluster this is not traced, because a former observer
+ * may still send messages.
+ */
 export function rejectStranger(raft: Raft, from: MemberId, what: string): void {
   if (!isFull(raft)) reject(raft, from, what, 'it is not a member');
 }
@@ -584,8 +587,8 @@ export function becomeFollower(raft: Raft, term: number, leader: MemberId | null
 }
 
 /**
- * Removes answered requests from `waiting`, but only once they may be more than half of it. So the cost of each
- * request stays constant, even if thousands time out together.
+ * Removes finished requests from `waiting`, but only once they may be more than half of it. So the cost of each request
+ * stays constant, even if thousands time out together.
  */
 export function stillPending({ requests }: Raft, waiting: RequestId[]): RequestId[] {
   return waiting.length > 2 * requests.size ? waiting.filter((request) => requests.has(request)) : waiting;

@@ -7,7 +7,7 @@ import type { Clock } from '../clock.ts';
 import { LEASE_TTL_MS } from '../lease.ts';
 import type { Request } from '../session.ts';
 
-/** Further leases expire by themselves. */
+/** The maximum number of leases to release early. Further leases expire by themselves. */
 const MAX_LEASES = 256;
 /** A follower needs a moment to apply what it has requested. */
 const PAUSE_MS = 500;

@@ -27,7 +27,8 @@ export class HandOver {
   async yield(timeoutMs: number): Promise<void> {
     const { raft, clock, request } = this.deps;
     const deadline = clock.now() + timeoutMs;
-    // The leader may be promoting this member while its wish is in flight. A round trip later, the log shows that.
+    // The leader may be promoting this member while its departure intent is in flight. A round trip later, the log
+    // shows that.
     if (raft.leader !== null && raft.leadership === null)
       await new Promise((resolve) => request({ kind: 'read' }, timeoutMs / 4, resolve));
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
@@ -40,7 +41,7 @@ export class HandOver {
     while (!raft.membership.isRemoved && clock.now() < deadline) {
       const { configuration } = configurationInForce(raft);
       if (this.#isLast()) return 'alone';
-      if (raft.observers.parent !== null) return 'removed'; // An observer is no member.
+      if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
       const hasVote = isVoter(configuration, raft.id);
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
       const isDue = raft.leader !== null && (!hasVote || !placesVotes(raft, raft.leader));

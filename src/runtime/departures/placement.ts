@@ -15,10 +15,10 @@ export interface Placed {
   readonly id: MemberId;
   readonly isVoter: boolean;
   readonly isLeader: boolean;
-  /** The same for all members of one browser. */
+  /** An id that all members of one browser share. */
   readonly browser: string;
   /**
-   * `quiet`: it has not answered for a moment. `silent`: a learner may take its vote. `gone`: the number of voters may
+   * `quiet`: it has not responded for a moment. `silent`: a learner may take its vote. `gone`: the number of voters may
    * also fall.
    */
   readonly presence: 'here' | 'quiet' | 'silent' | 'gone';
@@ -26,7 +26,7 @@ export interface Placed {
   readonly isCaughtUp: boolean;
   /** False: it runs an earlier release, which would not place the votes as leader. */
   readonly placesVotes: boolean;
-  /** False: it has come and gone several times lately. It gets a vote only in place of another voter. */
+  /** False: it has disconnected and returned several times recently. It gets a vote only in place of another voter. */
   readonly isSteady: boolean;
 }
 
@@ -43,7 +43,7 @@ export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): 
   return onePerBrowser([...spread, ...absent]).slice(0, count);
 }
 
-/** The members that can have a vote, best first. A voter goes before a learner, so that votes move only for a reason. */
+/** The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason. */
 function candidatesOf(members: readonly Placed[]): Placed[] {
   const needsSuccessor = members.some(
     ({ isVoter, presence, wish }) =>
@@ -59,8 +59,8 @@ function candidatesOf(members: readonly Placed[]): Placed[] {
 }
 
 /**
- * Fewer than three browsers cannot outlast the loss of any one. So one of them has the majority, and the other may leave.
- * Several tabs of that browser vote, so that one of them may hang.
+ * Fewer than three browsers cannot survive the loss of any one. So one of them has the majority, and the other may
+ * leave. Several tabs of that browser vote, so that one of them may hang.
  */
 function inOneBrowser(
   voters: readonly Placed[],
@@ -80,14 +80,17 @@ function inOneBrowser(
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
 }
 
-/** No tab that stays answers, and some leave for good. One voter keeps the cluster, so that the others can go. */
+/**
+ * Handles the case that no staying tab responds, and some leave for good. One voter keeps the cluster, so that the
+ * others can go.
+ */
 function lastVoter(voters: readonly Placed[]): readonly Placed[] {
   const present = voters.filter(responses);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
   return last === undefined ? voters : [last];
 }
 
-/** An even number of voters outlasts no more losses than the odd number below it (docs/decisions/0029). */
+/** An even number of voters survives no more losses than the odd number below it (docs/decisions/0029). */
 function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
 }
@@ -109,15 +112,15 @@ function isFit(member: Placed): boolean {
   return responses(member) && member.isCaughtUp && member.wish === 'stay';
 }
 
-/** Whether more than half of these voters answer. */
+/** Whether more than half of these voters respond. */
 function canDecide(voters: readonly Placed[]): boolean {
   return 2 * voters.filter(responses).length > voters.length;
 }
 
 /**
- * The leader's next step towards the wanted voters. Null: there is none now. One change promotes and demotes together, so
- * an interrupted hand-over leaves no other voters behind than the old and the wanted ones. A leader that loses its vote
- * steps down by that change. A leader that closes and keeps its vote transfers its leadership.
+ * The leader's next step towards the wanted voters. Null: there is none now. One change promotes and demotes together,
+ * so an interrupted hand-over leaves only old and wanted voters behind. A leader that loses its vote steps down by that
+ * change. A leader that closes and keeps its vote transfers its leadership.
  */
 export function nextStep(members: readonly Placed[], wanted: readonly Placed[]): LeaderOperation | null {
   // A change that cannot be committed would make the next election need both sets of voters.

@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/ids.ts';
 import type { DepartureIntent } from './placement.ts';
 import type { Clock } from '../clock.ts';
 
-/** What a tab tells the others about itself and its browser. */
+/** What a tab announces about itself and its browser. */
 export interface Presence {
   readonly wish: DepartureIntent;
   /** For how long the tab has been open. */
@@ -14,12 +14,12 @@ export interface Presence {
 }
 
 interface Known {
-  /** Null: its current tab has not told any. */
+  /** Null: the member's current tab has announced no presence. */
   presence: Presence | null;
-  /** The page that told it, and when. A presence may arrive before the link of its page opens. */
+  /** The page that announced the presence, and when. A presence may arrive before the link of its page opens. */
   page: string | null;
   toldAt: number;
-  /** Outlasts the tab, because a member stays in its browser. */
+  /** The members that its browser stores. This outlives the tab, because a member stays in its browser. */
   stored: readonly string[];
   openedAt: number;
   /** When this node learned that its tab is closed. Null: it has a link, or has only fallen silent. */
@@ -27,21 +27,21 @@ interface Known {
   isAway: boolean;
   /** The page that last fell silent. */
   awayPage: string | null;
-  /** When it last came back, and how often it did so in a row. */
+  /** When the member last came back, and how often it did so in a row. */
   backAt: number;
   returns: number;
 }
 
 /** A member waits this long for a vote, unless a voter needs a successor. The index is the number of its recent returns. */
 const PROBATION_MS = [0, 0, 10_000, 30_000];
-/** A member that has stayed this long starts with a clean record. */
+/** After a member has stayed this long, its earlier returns no longer count. */
 const FORGIVEN_MS = 120_000;
-/** What a tab has told is kept for this long, even if it has no link and is no member. */
+/** A tab's announcement is kept for this long, even if the tab has no link and is not a member. */
 const KEPT_MS = 60_000;
 /** Tabs that call `leave` within this time leave together. */
 const TOGETHER_MS = 30_000;
 
-/** What this node has heard of the tabs that run the members. All of it is a hint, and none of it is stored. */
+/** What this node knows about the tabs that run the members. All of it is a hint, and none of it is stored. */
 export class Roster {
   readonly #known = new Map<string, Known>();
   #linked: ReadonlySet<string>;
@@ -55,7 +55,7 @@ export class Roster {
     this.#linked = new Set([self]);
   }
 
-  /** Returns whether it is the first one of this page. */
+  /** Returns whether this is the page's first presence. */
   onPresence(member: string, page: string, presence: Presence): boolean {
     const known = this.#of(member);
     const isFirst = known.page !== page;
@@ -111,7 +111,7 @@ export class Roster {
     return known.page === known.awayPage;
   }
 
-  /** Null: the member's tab has not told any, or runs an earlier release. */
+  /** The member's departure intent. Null: its tab has announced none, or runs an earlier release. */
   wishOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.presence?.wish ?? null;
   }
@@ -131,7 +131,7 @@ export class Roster {
     return closedAt === null ? null : this.clock.now() - closedAt;
   }
 
-  /** An open tab of the member's browser says that no tab runs it. */
+  /** Whether an open tab of the member's browser reports that no tab runs the member. */
   isSpareCopy(member: string): boolean {
     return [...this.#linked].some((id) => {
       const presence = this.#known.get(id)?.presence;
@@ -144,7 +144,9 @@ export class Roster {
     return this.clock.now() - backAt >= (PROBATION_MS[Math.min(returns, PROBATION_MS.length - 1)] ?? 0);
   }
 
-  /** Members are in one browser if a tab lists them together. A member that nobody lists counts as a browser of its own. */
+  /**
+   * Members are in one browser if a tab lists them together. A member that no tab lists counts as a browser of its own.
+   */
   browserOf(member: string): string {
     this.#browsers ??= this.#findBrowsers();
     return rootOf(this.#browsers, member);

@@ -15,7 +15,10 @@ import type { Roster } from './roster.ts';
 
 /** A voter that has been silent for this long gives its vote to a learner. */
 const SILENT_MS = 2000;
-/** After this long it counts as gone. This is also the limit for a while after a silent page has answered again. */
+/**
+ * After this long, a silent voter counts as gone. For a while after a silent page has responded again, this also
+ * replaces `SILENT_MS`.
+ */
 const GONE_MS = 8000;
 const FLAKY_MS = 60_000;
 /** A member with a longer round trip gets a vote only after the others. */
@@ -24,7 +27,7 @@ const SLOW_MS = 300;
 const ARRIVAL_MS = 1500;
 /** A closed tab keeps its member for this long, so that a reload finds it. */
 const RELOAD_MS = 15_000;
-/** Without news, the leader checks the placement at most this often. */
+/** Without a new hint, the leader checks the placement at most this often. */
 const REVIEW_MS = 100;
 const STEP_TIMEOUT_MS = 2000;
 const RETRY_MS = 300;
@@ -46,7 +49,7 @@ export class VotePlacer {
 
   constructor(private readonly deps: PlacerDeps) {}
 
-  /** A hint has arrived. */
+  /** Call this when a hint has arrived. */
   review(): void {
     this.#reviewAt = 0;
     this.onTurn();
@@ -105,7 +108,7 @@ export class VotePlacer {
     const presence = this.#presenceOf(id, leadership);
     const isCurrent = placesVotes(raft, id);
     const wish = isCurrent ? roster.wishOf(id) : null;
-    // Without its presence, a second tab of some browser would pass for another browser.
+    // Without its presence, a second tab of some browser would be mistaken for another browser.
     const isKnown = wish !== null || !isCurrent;
     const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
     return {
@@ -149,7 +152,7 @@ export class VotePlacer {
   }
 }
 
-/** Whether a member runs a release that tells its presence, and places votes when it leads. */
+/** Whether a member runs a release that announces its presence, and places votes when it leads. */
 export function placesVotes(raft: Raft, id: MemberId): boolean {
   return id === raft.id || versionOf(raft, id) >= VOTING_VERSION;
 }

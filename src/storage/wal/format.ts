@@ -16,8 +16,8 @@ import type { StoreIdentity } from '../storage.ts';
 
 /**
  * Increases whenever the layout changes. The frame of the head never changes, so every version can reject every other.
- * Version 2 has the same layout, and entries or a snapshot of a later cluster version than the first. Release 0.0.1
- * would call them damaged. Version 3 has a snapshot in chunks, or has had one.
+ * Version 2 has the same layout, and entries or a snapshot of a cluster version above the first. Release 0.0.1 would
+ * report them as corrupt. Version 3 has a snapshot in chunks, or has had one.
  */
 export const LOG_VERSION = 1;
 export const UPGRADED_FORMAT_VERSION = 2;
@@ -30,7 +30,7 @@ export interface Head {
   readonly identity: StoreIdentity;
 }
 
-/** Bytes to read from anywhere. Callers must stay within `size`. */
+/** Bytes with random access. Callers must stay within `size`. */
 export interface Source {
   readonly size: number;
   read(at: number, length: number): Uint8Array;
@@ -108,8 +108,8 @@ export function frameRecord(record: Uint8Array, generation: number, at: number):
 }
 
 /**
- * Passes the payload of each record from `from` on to `onRecord`. Returns the end of the last complete record.
- * Anything after it is a torn write. Throws if a damaged record has others after it.
+ * Passes the payload of each record from `from` on to `onRecord`. Returns the end of the last complete record. Anything
+ * after it is a torn write. Throws if a corrupt record has others after it.
  */
 export function readRecords(
   source: Source,
@@ -153,8 +153,8 @@ function readFrame(source: Source, at: number, generation: number): Frame | null
 }
 
 /**
- * The checksum also covers the record's position and the file's generation. So no bytes inside a value can pass for a
- * record.
+ * The checksum also covers the record's position and the file's generation. So no bytes inside a value can be mistaken
+ * for a record.
  */
 function frameChecksum({ length, checksum }: Frame, generation: number, at: number): number {
   const covered = new DataView(new ArrayBuffer(24));

@@ -25,7 +25,7 @@ export interface LiveRun {
 export interface LiveSnapshot {
   readonly index: number;
   readonly metadata: FilePlace;
-  /** Null: it is in `pieces`. */
+  /** Null: the data is in `chunks`. */
   readonly data: FilePlace | null;
   readonly chunks: readonly StoredChunk[];
 }

@@ -32,13 +32,13 @@ export interface LogOptions {
   readonly mustExist: boolean;
   /** The log is rewritten once it has more outdated bytes than this, and more than valid ones. */
   readonly maxDeadBytes: number;
-  /** How much of large snapshots each call copies meanwhile, besides as much as it writes. */
+  /** How many bytes of large snapshots each call copies during a rewrite, in addition to as many as it writes. */
   readonly copiedBytes?: number;
 }
 
 export type LogFiles = readonly [LogFile, LogFile];
 
-/** Takes some milliseconds. */
+/** Copying this much takes a few milliseconds. */
 const COPIED_BYTES = 262_144;
 
 /**
@@ -57,7 +57,7 @@ export class Log {
   readonly #chunks = new StoredChunks();
   /** The log is moving to the other file. */
   #rewriting: Rewriting | null = null;
-  /** The log is not rewritten before it ends here, because there was no room the last time. */
+  /** The log is not rewritten until it reaches this position, because the last rewrite found no space. */
   #rewriteFrom = 0;
   /** The chunks at the end of the file, with the positions of their records. */
   #lastChunks: { readonly id: number; readonly at: number }[] = [];
@@ -103,9 +103,9 @@ export class Log {
       applyTo(this.#live, payload, at);
     });
     if (this.#end < source.size) current.truncate(this.#end);
-    // The worker that wrote the last record may have ended before it was flushed. The node counts on what it reads.
+    // The worker that wrote the last record may have ended before it was flushed. The node relies on what it reads.
     current.flush();
-    // It holds an incomplete rewrite, or the log that a rewrite has replaced.
+    // The spare file holds an incomplete rewrite, or the log that a rewrite has replaced.
     if (spare.getSize() > 0) empty(spare);
     const { snapshot, chunks } = this.#live;
     const named = snapshot?.chunks ?? [];
@@ -149,7 +149,7 @@ export class Log {
     this.#tidy(written);
   }
 
-  /** As `StagingStorage.stage`. The chunk is durable when this returns. */
+  /** See `StagingStorage.stage`. The chunk is durable when this returns. */
   stage(index: number, offset: number, data: Uint8Array, digest: string): number {
     if (!this.#chunks.mayStage(index, offset)) throw noSpace();
     this.#upgradeTo(CHUNKED_FORMAT_VERSION);
@@ -161,7 +161,7 @@ export class Log {
     return chunk.checksum;
   }
 
-  /** As `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite. */
+  /** See `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite. */
   discard(isChosen: (index: number) => boolean): void {
     this.#live.removeChunks(this.#chunks.discard(isChosen));
     const kept = this.#lastChunks.findLastIndex(({ id }) => this.#live.chunks.has(id));
@@ -172,7 +172,7 @@ export class Log {
     this.current.flush();
   }
 
-  /** As `StagingStorage.read`. */
+  /** See `StagingStorage.read`. */
   read(index: number, offset: number, length: number): Uint8Array | null {
     const ranges = this.#chunks.find(index, offset, length);
     return (
@@ -188,7 +188,7 @@ export class Log {
     return data;
   }
 
-  /** Writes to the log. Null: there was no room, and nothing has changed. */
+  /** Writes to the log. Null: there was no space, and nothing has changed. */
   withSpace<T>(write: () => T): T | null {
     const end = this.#end;
     try {

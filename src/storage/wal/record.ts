@@ -46,7 +46,7 @@ export const NO_CONTENT: RecordContent = {
   registers: [],
 };
 
-/** `pieces`: those of the batch's snapshot, if it has no data. */
+/** `chunks`: the chunks of the batch's snapshot, if it has no data. */
 export function contentOf(batch: WriteBatch, chunks: readonly StoredChunk[]): RecordContent {
   const { hardState, snapshot, truncateFrom, compactTo, entries, registers = [], replica = null } = batch;
   const [first] = entries;
@@ -96,7 +96,7 @@ type Part = keyof typeof PARTS;
 /** Encodes a record: free space for the frame, then the payload. */
 export function encodeRecord(content: RecordContent): Uint8Array<ArrayBuffer> {
   const { hardState, replica, truncateFrom, run, snapshot, chunk, chunked, compactTo, registers } = content;
-  // Reserve room for a large snapshot, so that the writer does not copy it again and again.
+  // Reserve space for a large snapshot, so that the writer does not copy it again and again.
   const writer = new Writer(SMALL_PARTS_BYTES + (snapshot?.data.length ?? chunk?.data.length ?? 0));
   for (let free = 0; free < FRAME_BYTES; free += 1) writer.byte(0);
   const parts = Object.keys(PARTS) as Part[];

@@ -10,7 +10,7 @@ import { encodeHead, FRAME_BYTES, frameRecord, LOG_VERSION } from './format.ts';
 import { Live, type LiveRun, type FilePlace } from './live.ts';
 import { decodeRecord, encodeRecord, NO_CONTENT, type RecordContent } from './record.ts';
 
-/** Short runs and registers are joined to records of about this size. */
+/** Short runs and registers are merged into records of about this size. */
 const REWRITTEN_BYTES = 262_144;
 
 /**

@@ -18,7 +18,7 @@ export interface LogHost {
   /** The storage was closed, or has failed. */
   readonly onEnd: () => void;
   readonly freeSpace: FreeSpace;
-  /** Why the files are no longer the storage's, or null. Asked when a call fails: a file that is gone reads as damaged. */
+  /** Why the storage has lost its files, or null. Called after a failure, because a deleted file reads as corrupt. */
   readonly findLoss: () => Promise<StorageError | null>;
 }
 
@@ -73,7 +73,7 @@ export class LogStorage implements Storage {
       this.#inOrder(() =>
         stageWithSpace(index, false, this.#space, () =>
           stageInTurn(offset, chunks, (...chunk) => {
-            if (this.#failure !== null) throw this.#failure; // the files were taken away between two chunks
+            if (this.#failure !== null) throw this.#failure; // the files were lost between two chunks
             return this.log.withSpace(() => this.log.stage(index, ...chunk));
           }),
         ),
@@ -105,8 +105,8 @@ export class LogStorage implements Storage {
   }
 
   /**
-   * Ends the storage after its files were taken away. It does not close them: in Chromium, closing such a file never
-   * returns. The files end with the worker.
+   * Ends the storage after its files were lost. It does not close them: in Chromium, closing such a file never returns.
+   * The files end with the worker.
    */
   lose(error: StorageError): void {
     this.#end(error, []);
@@ -133,8 +133,8 @@ export class LogStorage implements Storage {
   }
 
   /**
-   * The browser has closed the files: they reject even a question that needs no disk. Files that still answer are on a
-   * disk that fails, and opening them again would not mend it.
+   * Whether the browser has closed the files. Then they reject even a call that needs no disk. Files that still respond
+   * are on a failing disk, and opening them again would not help.
    */
   #hasLostFiles(): boolean {
     try {
