@@ -55,11 +55,6 @@ export class NewerVersionError extends Error {
   }
 }
 
-/** Whether a node has stopped because its cluster or its storage is newer than its page. */
-export function isNewerVersion(reason: string): boolean {
-  return reason.includes('newer version');
-}
-
 /** A part of the data has a kind that this release does not know, or that the cluster version does not have. */
 export class UnknownKindError extends DecodeError {}
 

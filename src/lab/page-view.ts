@@ -82,13 +82,14 @@ function peersOf(member: LabHandle | null, snapshot: LabStatus | null): PeerStat
   });
 }
 
-function phaseAndDetail(member: LabHandle | null): Pick<PageView, 'phase' | 'phaseDetail'> {
+function phaseAndDetail(member: LabHandle | null): Pick<PageView, 'phase' | 'phaseDetail' | 'stopCode'> {
   const stoppedReason = member?.stoppedReason ?? null;
   if (member?.hasCrashed === true) return { phase: 'crashed', phaseDetail: stoppedReason };
   const snapshot = member?.status ?? null;
   const isLinked = peersOf(member, snapshot).some(({ state }) => state === 'connected');
   const { phase, detail } = phaseOf(snapshot, stoppedReason, isLinked, member?.isRestarting);
-  return { phase, phaseDetail: detail };
+  const stopCode = member?.stopCode ?? null;
+  return { phase, phaseDetail: detail, ...(stopCode !== null && { stopCode }) };
 }
 
 function signalingView(member: LabHandle | null, url: string): PageView['signaling'] {

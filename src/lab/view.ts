@@ -1,3 +1,4 @@
+import type { StopCode } from '../runtime/stop-code.ts';
 import type { FaultRule, LinkCounters, LogEntryView, Status, Tabraft, TestReport, Algorithm } from './api.ts';
 import { whyNotStartAnew, type Pairing } from '../cluster/extend.ts';
 import type { CheckResult } from '../check/linearizability.ts';
@@ -198,6 +199,8 @@ export interface PageView {
   phase: Phase;
   /** The reason for the phase, in a sentence for people. Null: the phase says it all. */
   phaseDetail: string | null;
+  /** The code of the reason why the node has stopped. Absent: it runs, or the reason has no code. */
+  stopCode?: StopCode;
   paused: boolean;
   /** The leader does not add this tab. `phaseDetail` says why. */
   isRefused: boolean;

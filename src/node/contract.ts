@@ -9,6 +9,7 @@ import type { Presence } from '../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
 import type { ItemView } from './item-view.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
+import type { StopCode } from '../runtime/stop-code.ts';
 import type { QuotaState } from './space.ts';
 import type { LockMessage, Wish } from '../runtime/held-locks.ts';
 import type { LeaseTerm } from '../runtime/lease.ts';
@@ -58,7 +59,12 @@ export type StartResult =
   /** `storage`: where the member is stored, which may differ from the configuration. */
   | { readonly outcome: 'started'; readonly storage: StorageKind }
   /** The node cannot run. `reason` is shown to the user. */
-  | { readonly outcome: 'stopped'; readonly reason: string; readonly canRestart: boolean }
+  | {
+      readonly outcome: 'stopped';
+      readonly reason: string;
+      readonly canRestart: boolean;
+      readonly code?: StopCode;
+    }
   /** The backup cannot be restored. Nothing was stored. */
   | { readonly outcome: 'bad-backup'; readonly reason: string };
 
@@ -112,6 +118,8 @@ export interface NodeStatus {
   /** The node from which an observer gets the log. Null: this node is not an observer. */
   readonly parent: string | null;
   readonly stoppedReason: string | null;
+  /** Absent: the node runs, or its reason to stop has no code. */
+  readonly stopCode?: StopCode;
   /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */

@@ -214,6 +214,7 @@ export class NetworkedReplica<S = never> {
       isFull: isFull(raft),
       parent: raft.observers.parent?.id ?? null,
       stoppedReason: driver.stoppedReason ?? (raft.membership.isRemoved ? REMOVED : null),
+      ...(driver.stopCode !== null && { stopCode: driver.stopCode }),
       canRestart: driver.canRestart && !raft.membership.isRemoved,
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),

@@ -26,7 +26,7 @@ export interface StoreHandlers {
   /** Reports the kind of storage that the member uses. */
   onKind?(kind: StorageKind): void;
   /** Tells the user about the choice of storage. */
-  onNotice(clusterVersion: 'info' | 'warning', text: string): void;
+  onNotice(level: 'info' | 'warning', text: string): void;
 }
 
 const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;

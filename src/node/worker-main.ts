@@ -1,6 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { assert } from '../core/assert.ts';
 import { sleep } from '../runtime/clock.ts';
+import { stopCodeOf } from '../runtime/stop-code.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 import { BackupError } from './backup.ts';
 import { claimMember, memberLock, type Claim } from './claim.ts';
@@ -170,9 +171,14 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       return { outcome: 'started', storage: await this.#start(options) };
     } catch (error) {
       if (error instanceof BackupError) return { outcome: 'bad-backup', reason: error.message };
-      if (error instanceof StorageError)
-        return { outcome: 'stopped', reason: error.message, canRestart: error.isTransient };
-      throw error;
+      if (!(error instanceof StorageError)) throw error;
+      const code = stopCodeOf(error);
+      return {
+        outcome: 'stopped',
+        reason: error.message,
+        canRestart: error.isTransient,
+        ...(code !== null && { code }),
+      };
     }
   }
 
@@ -196,7 +202,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       this.platform.openMember(identity, claim.isNew, config.storage.kind, {
         onLost: (error) => this.#node?.fail(error),
         onKind: (kind) => (storageKind = kind),
-        onNotice: (clusterVersion, text) => this.#notify({ level: clusterVersion, text }),
+        onNotice: (level, text) => this.#notify({ level, text }),
         freeSpace: async () => space?.freeSpace(),
       });
     const storage = await open().catch(async (error: unknown) => {

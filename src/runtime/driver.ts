@@ -16,6 +16,7 @@ import { PendingRequests, type OnLost } from './pending-requests.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotTaker } from './snapshot-taker.ts';
 import { applyEntry, type StateMachine } from './state-machine.ts';
+import { stopCodeOf, type StopCode } from './stop-code.ts';
 import { Ticker } from './ticker.ts';
 
 export interface DriverOptions {
@@ -66,6 +67,7 @@ export class Driver {
   #isPaused = false;
   #stopped: string | null = null;
   #canRestart = false;
+  #stopCode: StopCode | null = null;
   /** The core learns of a change only in its next turn. */
   #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
@@ -234,9 +236,16 @@ export class Driver {
     return this.#canRestart;
   }
 
-  /** Stops because of an error of the storage. */
+  /** Null: the node runs, or its reason to stop has no code. */
+  get stopCode(): StopCode | null {
+    return this.#stopCode;
+  }
+
+  /** Stops because of an error of the storage or the core. */
   fail(error: unknown): void {
-    if (this.#stopped === null) this.#canRestart = error instanceof StorageError && error.isTransient;
+    if (this.#stopped !== null) return;
+    this.#canRestart = error instanceof StorageError && error.isTransient;
+    this.#stopCode = stopCodeOf(error);
     this.stop(messageOf(error));
   }
 
@@ -309,7 +318,7 @@ export class Driver {
         if (this.raft.snapshots.incoming === null) this.#receiver.forget();
       } while (this.#inputs.length > 0 && this.stoppedReason === null);
     } catch (error) {
-      this.stop(messageOf(error));
+      this.fail(error);
     }
     this.#ticker.scheduleWake();
     if (this.stoppedReason === null && !this.isPaused) this.#commitIndexWriter.onTurn();

@@ -115,7 +115,7 @@ const api = {
       const storage = await openMember(identity, isNew, kind, {
         onLost: unexpected,
         freeSpace: () => Promise.resolve(),
-        onNotice: (clusterVersion, text) => notices.push(`${clusterVersion}: ${text}`),
+        onNotice: (level, text) => notices.push(`${level}: ${text}`),
       });
       await storage.load();
       return { number: stores.push(storage) - 1, notices };

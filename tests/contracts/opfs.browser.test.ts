@@ -231,7 +231,7 @@ describe('the storage of a member', () => {
     const storage = await openMember(identity, true, 'opfs', {
       onLost: () => undefined,
       freeSpace: () => Promise.resolve(),
-      onNotice: (clusterVersion, text) => notices.push(`${clusterVersion}: ${text}`),
+      onNotice: (level, text) => notices.push(`${level}: ${text}`),
     });
     await storage.load();
     await storage.write(NEXT_OF_NOTHING);

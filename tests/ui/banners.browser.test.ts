@@ -36,7 +36,7 @@ const STATES: Readonly<Record<string, Partial<PageView>>> = {
   paused: { paused: true },
   crashed: { phase: 'crashed' },
   stopped: { phase: 'stopped' },
-  outdated: { phase: 'stopped', phaseDetail: new NewerVersionError().message },
+  outdated: { phase: 'stopped', stopCode: 'newer-version', phaseDetail: new NewerVersionError().message },
   removed: { phase: 'removed' },
   replaced: { isReplaced: true },
   discarded: { wasDiscarded: true },

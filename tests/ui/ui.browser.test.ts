@@ -124,7 +124,7 @@ describe('what the page says', () => {
     ],
     [
       'too old for its cluster',
-      { phase: 'stopped', phaseDetail: new NewerVersionError().message },
+      { phase: 'stopped', stopCode: 'newer-version', phaseDetail: new NewerVersionError().message },
       'This tab is too old',
       /This cluster uses a newer version\. Reload the page\. What it has stored stays/,
     ],

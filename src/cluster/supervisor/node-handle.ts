@@ -11,6 +11,7 @@ import type {
   StartOptions,
 } from '../../node/contract.ts';
 import type { BootstrapState } from '../../node/bootstrap-state.ts';
+import type { StopCode } from '../../runtime/stop-code.ts';
 import { relay as relayChannel } from '../../transport/port.ts';
 import type { IceServers } from '../mesh/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
@@ -128,6 +129,8 @@ export class NodeHandle<
   signaling: SignalingState = { state: 'connecting', detail: null };
   #lastSignaling: Exclude<SignalingState['state'], 'connecting'> = 'none';
   stoppedReason: string | null = null;
+  /** Null: the node runs, or its reason to stop has no code. */
+  stopCode: StopCode | null = null;
   /** The node has stopped, and another run begins by itself. */
   isRestarting = false;
   /** The node could not start, because the backup for its cluster cannot be restored. */
@@ -236,6 +239,7 @@ export class NodeHandle<
       return memberId;
     }
     this.hasBadBackup = started.outcome === 'bad-backup';
+    if (started.outcome === 'stopped') this.stopCode = started.code ?? null;
     this.#onNodeStopped(started.reason, 'canRestart' in started && started.canRestart);
     return null;
   }
@@ -394,6 +398,7 @@ export class NodeHandle<
     }
     if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {
+      this.stopCode = status.stopCode ?? null;
       if (wasOutOfSpace && status.room !== 'short') this.#startWithSpace();
       else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
     }

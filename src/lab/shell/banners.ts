@@ -1,5 +1,4 @@
 import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/extend.ts';
-import { isNewerVersion } from '../../core/cluster-version.ts';
 import { openTab } from '../common/texts/actions.ts';
 import { hasEnded, type PageView } from '../view.ts';
 import type { Banner, Offer } from './banner.ts';
@@ -92,9 +91,9 @@ function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Ba
   return info('joining', isDoubtful ? text.doubtfulLink(phaseDetail) : text.joining(phaseDetail));
 }
 
-function stopped({ status, phaseDetail }: PageView): Banner {
+function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
   const reason = status.stoppedReason ?? phaseDetail ?? text.unknownReason;
-  if (isNewerVersion(reason)) return warning('outdated', text.outdated(reason), RELOAD);
+  if (stopCode === 'newer-version') return warning('outdated', text.outdated(reason), RELOAD);
   // Wiping loses nothing only if a majority of the voters has the data without this one.
   const voters = status.members.filter(({ kind }) => kind === 'voter');
   const { length: left } = voters.filter(({ id, reachable }) => reachable && id !== status.memberId);

@@ -257,6 +257,15 @@ describe('pause and stop', () => {
     expect(driver.canRestart).toBe(false);
     await storage.fail(new StorageError(kind, 'The write failed.'));
     expect(driver.canRestart).toBe(canRestart);
+    expect(driver.stopCode).toBe(kind === 'newer-version' ? kind : null);
+  });
+
+  it('an entry of a later cluster version stops the node with a code', () => {
+    const { driver, clock } = rig();
+    const entries = [{ index: 2, term: 1, payload: { kind: 'level', level: 99 } }];
+    driver.receive({ ...append(2), entries } as RaftMessage);
+    clock.advance(0);
+    expect([driver.stopCode, driver.canRestart]).toEqual(['newer-version', false]);
   });
 
   it('a broken invariant stops the node instead of the page', () => {

@@ -146,6 +146,7 @@ describe('the start of a run', () => {
   it.each([
     [{ outcome: 'stopped', reason: 'why', canRestart: true }, true, 'Reload the page.'],
     [{ outcome: 'stopped', reason: 'why', canRestart: false }, false, ''],
+    [{ outcome: 'stopped', reason: 'why', canRestart: false, code: 'newer-version' }, false, ''],
     [{ outcome: 'bad-backup', reason: 'why' }, false, ''],
   ])('that ends with %j stops the run', async (result, canRestart, advice) => {
     const { handle, worker, stops, events } = new Rig();
@@ -154,6 +155,7 @@ describe('the start of a run', () => {
     expect([stops, events]).toEqual([[{ reason: 'why', canRestart, advice }], ['close the mesh']]);
     expect([handle.stoppedReason, handle.isRestarting, handle.mesh]).toEqual(['1: why', canRestart, null]);
     expect(handle.hasBadBackup).toBe(result.outcome === 'bad-backup');
+    expect(handle.stopCode).toBe('code' in result ? result.code : null);
   });
 
   it('that throws stops the run for good', async () => {
