@@ -35,7 +35,7 @@ export type ClusterProviderProps = {
   readonly children?: ReactNode;
 } & (
   | {
-      /** As for `openCluster`. Another `app`, `signaling` or `invitation` opens another cluster. */
+      /** The options of `openCluster`. A different `app`, `signaling` or `invitation` opens another cluster. */
       readonly options: ClusterOptions<unknown, Schemas>;
       readonly cluster?: undefined;
     }
@@ -90,7 +90,7 @@ function useOpening(options: AnyOptions | undefined): OpeningState {
   const identity = options && identityOf(options);
   const [stored, setState] = useState<OpeningState>(OPENING);
   const state = stored.identity === identity ? stored : OPENING;
-  // The cluster of former options closes, so a return to them must not find it.
+  // The cluster of the previous options closes, so a return to those options must not reuse it.
   if (state !== stored) setState(OPENING);
   const isShown = useRef(false);
   // A hidden provider forgets a cluster that the app has closed, and opens it again when it is shown.
@@ -128,7 +128,7 @@ function useOpening(options: AnyOptions | undefined): OpeningState {
   return state;
 }
 
-/** The cluster of the nearest provider. The type arguments say what its codec and schemas give. */
+/** The cluster of the nearest provider. The type arguments describe its codec and schemas. */
 export function useCluster<V = Json, S extends Schemas = NoSchemas>(): Cluster<V, S> {
   const cluster = useContext(ClusterContext);
   if (cluster === null) throw new Error('The hooks of tabraft/react need a ClusterProvider above them.');
@@ -160,7 +160,7 @@ export function useKey<V = Json>(key: string): KeyState<V> {
   return useMemo(() => ({ loaded, value: entries[0]?.value, error }), [loaded, entries, error]);
 }
 
-/** Who is there. With a `value`, this tab is among them while the component is mounted. */
+/** The tabs that are present. With a `value`, this tab is among them while the component is mounted. */
 export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
   const cluster = useCluster<V>();
   const [, fail] = useState();

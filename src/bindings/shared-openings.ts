@@ -37,7 +37,7 @@ export function acquire(
   const open = (): Opening => {
     const opened = (openCluster as (given: AnyOptions) => Promise<Cluster<unknown>>)(options);
     opened.then((cluster) => {
-      // An app that opens its own cluster often puts the invitation into its address next.
+      // An app that opens its own cluster often puts the invitation into its URL next.
       const named = identityOf({ ...options, invitation: cluster.invitation });
       if (openings.get(identity) === opening && !openings.has(named)) openings.set(named, opening);
       cluster.addEventListener('change', ({ status }) => status.phase === 'closed' && forget());

@@ -20,7 +20,7 @@ export interface ViteServer {
   };
 }
 
-/** The options by which Vite judges the host name of a request. */
+/** The options by which Vite checks the host name of a request. */
 export interface ViteHosts {
   readonly allowedHosts?: true | readonly string[] | undefined;
   readonly https?: unknown;

@@ -32,10 +32,10 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   onCreated?(cluster: Cluster<V>, tab: ClusterTab<AppHandle, NodeConfig, V>): void;
 }
 
-/** A tab that has just started may take so long to find the others. Until then, users need not be told. */
+/** A tab that has just started may take this long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
 
-/** A page is unloaded or frozen within this time after it was told so. */
+/** A page is unloaded or frozen within this time after the browser's event. */
 const DEPARTURE_MS = 3000;
 
 const NOT_HANDED_OVER =
@@ -46,7 +46,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #status: ClusterStatus;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
-  /** Looks at the status again once the tab has had time to settle. */
+  /** Checks the status again once the tab has had time to settle. */
   #settling: (() => void) | null = null;
   readonly #tab: ClusterTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
@@ -262,7 +262,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  /** Something of the member has changed. */
+  /** Called when the member's state has changed. */
   #onChange(): void {
     if (this.#status.phase === 'closed') return;
     const { run, keys, isClosed } = this.#tab.supervisor;
@@ -288,7 +288,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #report = (error: unknown): void =>
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
-  /** False for some seconds after a start. The status is looked at again then. */
+  /** False for some seconds after a start. The status is checked again then. */
   #isSettled(): boolean {
     const { clock } = this.#tab.setup.platform;
     const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
@@ -334,7 +334,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
   }
 
-  /** Throws where no node runs. */
+  /** Throws if no node runs. */
   #run(): AppHandle {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();

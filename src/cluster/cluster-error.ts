@@ -22,7 +22,7 @@ export type ErrorCode =
 /** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
 export type Outcome = 'failed' | 'unknown';
 
-/** Why a call of a cluster, or the opening of one, has not done what it was asked for. */
+/** Why a call of a cluster, or the opening of one, has not succeeded. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
 
@@ -36,7 +36,7 @@ export class ClusterError extends Error {
   }
 }
 
-/** For arguments that make no sense. */
+/** The error for invalid arguments. */
 export function invalid(problem: string, options?: ErrorOptions): ClusterError {
   return new ClusterError('invalid', 'failed', problem, options);
 }

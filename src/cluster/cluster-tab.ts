@@ -44,7 +44,7 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
   onNamed?(secret: string): void;
   /** After `restored`, the page's connections are closed, and another tab may run its member. */
   onPageEvent?(event: PageEvent): void;
-  /** What keeps the cluster from working, for the message of a timeout. */
+  /** The current problem of the cluster, for the message of a timeout. */
   trouble?(): string | null;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
@@ -152,7 +152,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     for (const listener of this.listeners) listener();
   }
 
-  /** Why no node will run. Null: one runs, or starts. */
+  /** Why no node will run. Null: a node is running or starting. */
   #stop(): Failure | null {
     const { run, isClosed, isChanging } = this.supervisor;
     if (isClosed) return CLOSED;
@@ -168,7 +168,10 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   }
 }
 
-/** A tab that opens one cluster several times runs as many members. Each finds its own member again after a reload. */
+/**
+ * A tab that opens one cluster several times runs one member for each opening. Each finds its own member again after a
+ * reload.
+ */
 function freeKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
   for (let number = 1; ; number += 1) {
     const key = `tabraft/${clusterId}/${number}`;

@@ -23,7 +23,7 @@ export interface NodeDiagnosis {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
-  /** The cluster version. It rises once all tabs run a tabraft that has the next one. */
+  /** The cluster version. It rises once all tabs run a release that supports the next version. */
   readonly level: number;
   /** How many inputs this tab has rejected or lost since its node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
@@ -41,7 +41,7 @@ export interface LinkDiagnosis {
   readonly channel: LinkChannel | null;
   /** What the last attempt at WebRTC found, and why it failed. Null: none has run for long enough. */
   readonly ice: (IceReport & { readonly problem: IceProblem | null }) | null;
-  /** The last measured round trip. Null: no ping was answered over this link. */
+  /** The last measured round trip. Null: no ping has had a response over this link. */
   readonly roundTripMs: number | null;
 }
 
@@ -59,7 +59,7 @@ export interface StorageDiagnosis {
 
 const TIMEOUT_MS = 1000;
 
-/** Asks the node and the browser, and waits a second at most. `statusOf` is called after that. */
+/** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
 export async function diagnose(
   run: NodeHandle | null,
   { platform, config }: { readonly platform: Platform; readonly config: NodeConfig },

@@ -1,6 +1,8 @@
 import type { Clock } from '../runtime/clock.ts';
 
-/** An election that takes this many of the shortest election timeouts has stalled. That is at least three attempts. */
+/**
+ * An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts.
+ */
 const OVERDUE_TIMEOUTS = 6;
 
 /** Measures for how long enough voters have been present without a leader. */

@@ -1,4 +1,4 @@
-/** The library's public face: docs/library-reference.md. */
+/** The library's public interface: docs/library-reference.md. */
 
 import type { Codec, Json } from './data/codec.ts';
 import type { NoSchemas, Schemas } from './data/schemas.ts';
@@ -8,8 +8,8 @@ import { deleteRoom, listRooms } from './rooms.ts';
 import type { Cluster, KnownCluster } from './types.ts';
 
 /**
- * Opens this tab's place in a cluster. Resolves once the tab's node runs: `status` says whether others can be reached.
- * Throws a `TypeError` for options that make no sense, and a `ClusterError` where no node can run.
+ * Opens this tab's place in a cluster. Resolves once the tab's node runs. `status` says whether other tabs can be
+ * reached. Throws a `TypeError` for invalid options, and a `ClusterError` if no node can run.
  */
 export function openCluster<S extends Schemas = NoSchemas>(
   options: ClusterOptions<string, S> & { readonly codec?: undefined },

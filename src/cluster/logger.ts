@@ -7,7 +7,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type LogFields =
   /** The term, the leader or this tab's role has changed. */
   | { readonly type: 'election'; readonly term: number; readonly leader: string | null; readonly role: Role }
-  /** A member has come or gone, or has got or lost its vote. */
+  /** A member has joined or left, or has gained or lost its vote. */
   | { readonly type: 'membership'; readonly members: readonly Pick<MemberView, 'name' | 'kind'>[] }
   /** `peer` is the id of another tab's page. `name` is null until that tab is known as a member. */
   | {
@@ -42,7 +42,7 @@ export type Log = (level: LogLevel, message: string, fields: LogFields) => void;
 
 const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
-/** Throws a `TypeError` if the option is no logger. */
+/** Throws a `TypeError` if the option is not a logger. */
 export function parseLogger(given: unknown): Log {
   const logger = given as Logger;
   if (typeof logger !== 'function' && LEVELS.some((level) => typeof logger[level] !== 'function'))
@@ -52,7 +52,7 @@ export function parseLogger(given: unknown): Log {
     level in logger
       ? await (logger as Exclude<Logger, CallableFunction>)[level](`tabraft: ${message}`, fields)
       : await (logger as (event: LogEvent) => unknown)({ ...fields, level, message });
-  // A logger's failure has nowhere to go, and must not disturb the cluster.
+  // A logger's failure cannot be reported, and must not disturb the cluster.
   return (level, message, fields) => void write(level, redact(message), fields).catch(() => undefined);
 }
 

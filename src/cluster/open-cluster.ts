@@ -29,7 +29,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   return AppCluster.open(hook?.adjust(setup, options) ?? setup);
 }
 
-/** Throws where no cluster can be opened, and for options that make no sense. */
+/** Throws if no cluster can be opened, or if the options are invalid. */
 export async function prepare<V>(
   options: unknown,
   call: Parameters<typeof parseOptions>[2],
@@ -42,7 +42,7 @@ export async function prepare<V>(
   return [parsed, browserPlatform(workerStarter(parsed.worker))];
 }
 
-/** What a developer should know goes to the console. What users should know is in the cluster's status. */
+/** Notices for developers go to the console. Messages for users are in the cluster's status. */
 function tell({ level, text }: NodeNotice): void {
   // eslint-disable-next-line no-console
   if (level !== 'info') console.warn(`tabraft: ${text}`);

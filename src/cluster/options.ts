@@ -15,8 +15,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
   readonly signaling?: string | URL | undefined;
   /**
-   * Another cluster's `invitation`, a link that ends with it, or `location.hash`. Where it names no cluster, this
-   * browser's own cluster of the app is opened, or else founded.
+   * Another cluster's `invitation`, a link that ends with it, or `location.hash`. If it names no cluster, this
+   * browser's own cluster of the app is opened, or founded if there is none.
    */
   readonly invitation?: string | undefined;
   /**
@@ -24,23 +24,26 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * again before further connections, at most every 30 seconds, because the credentials of TURN servers may expire.
    */
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
-  /** Whether tabs that find no WebRTC path talk through the signaling server, which cannot read that. Default: true. */
+  /**
+   * Whether tabs that find no WebRTC path talk through the signaling server, which cannot read their traffic. Default:
+   * true.
+   */
   readonly relay?: boolean | undefined;
-  /** Where the node's worker is, if the bundler does not put it in its place. */
+  /** The location of the node's worker, if the bundler does not put it beside the library. */
   readonly worker?: WorkerSource | undefined;
   /**
    * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster. A
    * stored member stays where it was created. Browsers without OPFS use IndexedDB.
    */
   readonly storage?: 'indexeddb' | 'opfs' | undefined;
-  /** What turns values into texts and back. Absent: values are texts. */
+  /** Converts values to strings and back. Absent: values are strings. */
   readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
   /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
   readonly schemas?: S | undefined;
   /**
-   * `fixed`, the default: once three browsers have voted, any two of them can write, also tomorrow. `dynamic`: the voters
-   * follow who is present, down to one; after all have left, the last one must come back first. The tab that founds a
-   * cluster chooses this, and other tabs follow it.
+   * `fixed`, the default: once three browsers have voted, any two of them can write, even after all tabs were closed.
+   * `dynamic`: the voters follow the tabs that are present, down to one; after all have left, the last one must come
+   * back first. The tab that founds a cluster chooses this, and other tabs follow it.
    */
   readonly quorum?: Quorum | undefined;
   /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
@@ -56,7 +59,7 @@ export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extend
   ClusterOptions<V, S>,
   'invitation'
 > {
-  /** What `export` returned, or a file with it. The new cluster starts with its keys. */
+  /** The result of `export`, or a file that holds it. The new cluster starts with its keys. */
   readonly from?: Blob | undefined;
 }
 
@@ -86,7 +89,10 @@ const NAMES = {
 export type OpeningCall = keyof typeof NAMES;
 const MAX_APP_LENGTH = 100;
 
-/** Throws a `TypeError` that names the option, or a `ClusterError` for an invitation that is none. `base`: relative addresses start from there. */
+/**
+ * Throws a `TypeError` that names the option, or a `ClusterError` for an invalid invitation. `base`: the base of
+ * relative URLs.
+ */
 export function parseOptions<V>(
   options: unknown,
   base: string,
@@ -100,7 +106,7 @@ export function parseOptions<V>(
   const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
   const { codec, quorum, voters, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
-  // A null may be a file input without a file. An empty cluster in its place would pass for a restored one.
+  // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
   if (from !== undefined && !isFile)
     throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
   return {
@@ -149,7 +155,7 @@ function parseInvitation(invitation: unknown): string | null {
   const fragment = parseFragment(start === -1 ? text : text.slice(start));
   if (fragment.kind === 'secret') return fragment.secret;
   if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
-  // The fragment of a page's address may say something else. A text that was pasted may not: it lacks its end.
+  // The fragment of a page's URL may hold something else. A pasted text without an invitation is truncated.
   if (start === 0) return null;
   throw badInvitation('This is no invitation: it has to end with #c= and 22 characters.');
 }

@@ -18,14 +18,14 @@ export interface Outage {
   readonly needed: number;
 }
 
-/** What the page knows of the other tabs, beyond what its node says. */
+/** What the page knows about the other tabs, beyond its node's status. */
 export interface Surroundings {
   readonly signaling: SignalingState;
-  /** The members of the pages that the signaling server lists. Null: a page that has not said which one it runs. */
+  /** The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs. */
   readonly listed: readonly (string | null)[];
   /** The members that this tab runs in place of closed tabs. */
   readonly standIns: readonly string[];
-  /** The closed members whose stand-ins keep failing. A reload may cure those that are not corrupt. */
+  /** The closed members whose stand-ins keep failing. A reload may fix those that are not corrupt. */
   readonly broken?: ReadonlyMap<string, 'reload' | 'corrupt'>;
   /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
   readonly newestLog?: LogView | null;
@@ -61,8 +61,8 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
 }
 
 /**
- * Finds absent voters of which any `needed` give each electorate a majority. While the configuration is joint, a voter of
- * both electorates counts twice. The list then has only as many of the others as keep `needed` lowest.
+ * Finds absent voters such that any `needed` of them give each electorate a majority. While the configuration is joint,
+ * a voter of both electorates counts twice. The list then has only as many of the others as keep `needed` lowest.
  */
 function whoMustReturn(
   ballot: LogView['ballot'],

@@ -15,7 +15,7 @@ export interface Platform {
   random(): number;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;
-  /** What the browser says of this site's storage. Absent: this platform does not say. */
+  /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Survives a reload of this tab. */
   readonly tabStorage: HintStorage;
@@ -26,7 +26,7 @@ export interface Platform {
   announceDeletion(clusterId: string): void;
   /** Returns a function that removes the listener. */
   onDeletion(listener: (clusterId: string) => void): () => void;
-  /** Waits some seconds for the cluster's nodes to end. Then deletes its members, and its keys in both hint storages. */
+  /** Waits a few seconds for the cluster's nodes to end. Then deletes its members, and its keys in both hint storages. */
   erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
@@ -45,7 +45,7 @@ export interface UsedKeys {
  */
 export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored';
 
-/** Storage for hints. It never throws, and may forget. */
+/** Storage for hints. It never throws, and may lose data. */
 export type HintStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
 
 /** The connections of a page to the other pages of its cluster. */

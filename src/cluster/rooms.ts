@@ -28,6 +28,7 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
     all.push(await platform.deriveKeys(each, app));
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
   for (const { clusterId } of all) await platform.erase(clusterId);
-  // The entries go last, so that a page which is closed before can list the cluster and delete it again.
+  // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
+  // it again.
   for (const keys of all) await catalog.forget(keys.secret);
 }

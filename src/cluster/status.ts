@@ -6,19 +6,20 @@ import { describeOutage, isEssential, outageOf, type Outage, type Surroundings }
 import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
 /**
- * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added. `ready`: a
- * leader is known, and writes can be done. `no-quorum`: too few tabs are there for that. `removed`: the cluster goes on
- * without this tab. `stopped`: this tab's node cannot go on. `closed`: the cluster was closed, left or deleted.
+ * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added.
+ * `ready`: a leader is known, and writes are possible. `no-quorum`: too few tabs are there for that. `removed`: the
+ * cluster continues without this tab. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
+ * left or deleted.
  */
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
 export interface ClusterStatus {
   readonly phase: Phase;
-  /** What a user should be told. Null: all is well. */
+  /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
   /** A leader can commit writes now. */
   readonly hasQuorum: boolean;
-  /** Why writes cannot be done, and who must come back. Null unless the phase is `no-quorum`. */
+  /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
   readonly outage: Outage | null;
   /** Closing this tab would stop the other browsers, so the app may warn its user. */
   readonly isEssential: boolean;
@@ -36,7 +37,7 @@ export interface ClusterStatus {
   readonly members: readonly MemberView[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
-  /** How many tabs have wanted to connect for ten seconds, in vain, also through the signaling server. */
+  /** How many tabs have failed to connect for ten seconds, even through the signaling server. */
   readonly failedConnections: number;
 }
 
@@ -47,7 +48,7 @@ export interface StatusSources extends Surroundings {
   readonly stoppedReason: string | null;
   /** The node has stopped, and starts again by itself. */
   readonly isRestarting: boolean;
-  /** A tab has said that it has started anew from this cluster. */
+  /** A tab has announced that it has started anew from this cluster. */
   readonly knowsSuccessor: boolean;
   /** The successor began with a log that is shorter than the newest one here. */
   readonly isSuccessorOlder?: boolean;
@@ -55,7 +56,7 @@ export interface StatusSources extends Surroundings {
   readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
-  /** The browser's permission for the local network keeps this tab from another one. */
+  /** The browser's permission for the local network keeps this tab from reaching another one. */
   readonly permission?: 'prompt' | 'denied' | null;
 }
 

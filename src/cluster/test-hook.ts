@@ -8,7 +8,7 @@ import type { Platform } from './platform.ts';
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
 
 export interface TestHook {
-  /** Replaces the browser. Relative addresses start from `baseUrl`. */
+  /** Replaces the browser. Relative URLs are resolved against `baseUrl`. */
   readonly simulated?: { readonly platform: Platform; readonly baseUrl: string };
   /** Returns the setup with which a cluster is opened. `options` are those of the app. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;

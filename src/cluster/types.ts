@@ -10,9 +10,9 @@ export interface Entry<V> {
   readonly value: V;
   /** The revision of the newest change. */
   readonly revision: number;
-  /** The revision at which the key began to exist. */
+  /** The revision at which the key was created. */
   readonly createdRevision: number;
-  /** How often the key was set since then. */
+  /** How often the key was set since its creation. */
   readonly version: number;
 }
 
@@ -21,7 +21,7 @@ export type Condition<V> =
   | { readonly key: string; readonly value: V | null }
   /** Holds if this was the key's newest change. 0: if the key does not exist. */
   | { readonly key: string; readonly revision: number }
-  /** Holds if the key was set so often. 0: if it does not exist. */
+  /** Holds if the key was set exactly this many times. 0: if it does not exist. */
   | { readonly key: string; readonly version: number }
   /** Holds as long as the lock is held with this token. */
   | { readonly lock: string; readonly token: number };
@@ -35,7 +35,7 @@ export type Change<V> =
 export interface Transaction<V> {
   readonly if?: readonly Condition<V>[];
   readonly then?: readonly Change<V>[];
-  /** What is done instead if a condition does not hold. */
+  /** The changes that are made instead if a condition does not hold. */
   readonly else?: readonly Change<V>[];
 }
 
@@ -45,26 +45,26 @@ export interface Written {
 }
 
 export interface TransactionResult extends Written {
-  /** False: a condition did not hold. Then nothing was changed but what `else` has. */
+  /** False: a condition did not hold. Then only the changes in `else` were made. */
   readonly applied: boolean;
 }
 
-/** What has become of a key. A null value: it does not exist. */
+/** A change of a key. A null value means that the key does not exist. */
 export interface KeyChange<V> {
   readonly key: string;
   readonly value: V | null;
   readonly revision: number;
-  /** The value before, if the watch was asked for it. */
+  /** The previous value, if the watch has the option `previous`. */
   readonly previous?: V | null;
 }
 
-/** Which keys, in the order in which `sort` puts them. */
+/** A range of keys, in the order in which `sort` puts them. */
 export interface Range<P extends string = string> {
   /** All keys that start with this. */
   readonly prefix?: P;
-  /** The first key, itself included. */
+  /** The first key, inclusive. */
   readonly from?: string;
-  /** The end, itself not included. */
+  /** The end, exclusive. */
   readonly to?: string;
   readonly limit?: number;
   /** Begins with the last key. */
@@ -72,24 +72,24 @@ export interface Range<P extends string = string> {
 }
 
 export interface CallOptions {
-  /** How long the call may take; 5000 unless set. */
+  /** How long the call may take. Default: 5000. */
   readonly timeoutMs?: number;
 }
 
 export interface ReadOptions extends CallOptions {
   /**
-   * `linearizable`, the default: a majority confirms that the value is the newest. `local`: this tab's own copy, at once
-   * and also without a majority; it may be old.
+   * `linearizable`, the default: a majority confirms that the value is the newest. `local`: this tab's own copy, at
+   * once and even without a majority. It may be stale.
    */
   readonly consistency?: Consistency;
 }
 
 export interface PutOptions extends CallOptions {
-  /** The key goes soon after this tab does. */
+  /** The key is deleted soon after this tab is gone. */
   readonly ephemeral?: boolean;
 }
 
-/** The keys to watch. `from`: the revision of the first change to tell, in place of the state. */
+/** The keys to watch. `from`: the revision of the first change to report, in place of the state. */
 export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
 
 /** One key, or all keys that start with `prefix`. */
@@ -98,11 +98,11 @@ export type LiveScope<P extends string = string> = { readonly key: P } | { reado
 export interface WatchOptions {
   /** Ends the watch when it aborts. */
   readonly signal?: AbortSignal;
-  /** Tells the value before each change as well. */
+  /** Also reports the value before each change. */
   readonly previous?: boolean;
   /**
-   * The reader was too slow, or asked for changes that the cluster no longer has. What follows is the state at `revision`,
-   * as far as it differs from what was told. `keys` are the watched keys that exist then: all others are gone.
+   * Called if the reader was too slow, or asked for changes that the cluster no longer has. The next changes lead to
+   * the state at `revision`. `keys` are the watched keys that exist at that revision. All others are gone.
    */
   readonly onMissed?: (revision: number, keys: readonly string[]) => void;
 }
@@ -110,8 +110,8 @@ export interface WatchOptions {
 /** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
 export interface WatchBatch<V> {
   /**
-   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has what one
-   * transaction did to them.
+   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has the
+   * changes of one transaction.
    */
   readonly type: 'state' | 'changes';
   readonly revision: number;
@@ -132,7 +132,7 @@ export interface Lock {
 }
 
 export interface LockOptions {
-  /** `exclusive`, the default: nobody else has the lock. `shared`: others may share it. */
+  /** `exclusive`, the default: the lock has no other holder. `shared`: others may share it. */
   readonly mode?: LockMode;
   /** The callback gets null if the lock is not free. */
   readonly ifAvailable?: boolean;
@@ -145,7 +145,7 @@ export interface LockOptions {
 export interface LockInfo {
   readonly name: string;
   readonly mode: LockMode;
-  /** The same for all locks of one tab. */
+  /** An id that all locks of one tab share. */
   readonly clientId: string;
 }
 
@@ -162,7 +162,7 @@ export interface LockManager {
 }
 
 export interface RetryOptions {
-  /** How long all attempts together may take; 30,000 unless set. */
+  /** How long all attempts together may take. Default: 30,000. */
   readonly timeoutMs?: number;
   /** Ends the call with the signal's reason, unless its commit is already in flight. */
   readonly signal?: AbortSignal;
@@ -189,7 +189,7 @@ export interface Snapshot<V> {
   /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
   readonly loaded: boolean;
   readonly revision: number;
-  /** In the order of their keys. An entry that has not changed is the same object as in the snapshot before. */
+  /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
   readonly entries: readonly Entry<V>[];
   /** An entry is left out because it is `undecodable`, or the view has ended because the node has stopped. */
   readonly error: ClusterError | null;
@@ -199,7 +199,7 @@ export interface Snapshot<V> {
 export interface LiveView<V> {
   /** Returns the same object until a key changes. */
   readonly getSnapshot: () => Snapshot<V>;
-  /** Calls the listener now and after each change. Returns a function that ends this. */
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;
   /** Stops the updates. They also stop when the cluster closes. */
   readonly close: () => void;
@@ -222,15 +222,15 @@ export interface Presence<V> extends LiveView<V> {
 export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /** Null: there is no such key. */
   get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
-  /** The keys of a range that exist, with their values, all at one revision. */
+  /** The existing keys in a range, with their values, all at one revision. */
   entries<P extends string = ''>(
     range?: Range<P>,
     options?: ReadOptions,
   ): Promise<Entry<ValueUnder<V, S, P>>[]>;
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
-  /** Deletes one key, or atomically all keys with a prefix. Succeeds also if there is none. */
+  /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
   delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
-  /** Makes all changes if all conditions hold, else none. Nobody else's change comes in between. */
+  /** Makes all changes if all conditions hold, else none. The transaction is atomic. */
   transact(
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,
     options?: CallOptions,
@@ -241,8 +241,8 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
     options: WatchOptions & { readonly batch: true },
   ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>>>;
   /**
-   * What happens to one key, or to all keys that start with `prefix`, as this tab learns of it: first how they are, then
-   * each change in the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
+   * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
+   * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
    */
   watch<P extends string>(
     scope: Watched<P>,
@@ -276,18 +276,23 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
     change: (value: ValueAt<V, S, K> | undefined) => MaybePromise<Writable<ValueAt<V, S, K>> | null>,
     options?: RetryOptions,
   ): Promise<Updated<ValueAt<V, S, K>>>;
-  /** The same over several keys, serializable. Resolves with what the callback returns. If it throws, nothing is written. */
+  /**
+   * Like `update`, for several keys. It is serializable. Resolves with what the callback returns. If it throws, nothing
+   * is written.
+   */
   runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
   /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
   live<P extends string>(scope: LiveScope<P>): LiveView<ValueUnder<V, S, P>>;
   /**
-   * Who is there. The entries are ephemeral keys under `name/`. Each call with one name returns the same object, which
-   * stays open until each caller has closed it.
+   * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
+   * object, which stays open until each caller has closed it.
    */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
   /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
   export(options?: ReadOptions): Promise<Blob>;
-  /** Resolves once writes can be done. Rejects if the cluster is closed or stopped before, or with the signal's reason. */
+  /**
+   * Resolves once writes are possible. Rejects if the cluster is closed or stopped first, or with the signal's reason.
+   */
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
   addEventListener<K extends keyof ClusterEventMap>(
     type: K,
@@ -301,16 +306,19 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
     options?: boolean | EventListenerOptions,
   ): void;
   removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
-  /** The end of a link that lets other browsers into this cluster: `#c=…`. Everybody with the link can read and write all. */
+  /**
+   * The end of a link that lets other browsers into this cluster: `#c=…`. Anyone with the link can read and write all
+   * keys.
+   */
   readonly invitation: string;
   readonly status: ClusterStatus;
-  /** This tab's state for a bug report. It takes a second at most and never rejects, also after `close`. */
+  /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
   diagnose(): Promise<Diagnosis>;
   /**
    * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
    * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
-   * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab keeps its
-   * copy. It founds no cluster while a majority can be reached, and waits some seconds to be sure.
+   * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab
+   * keeps its copy. It founds no cluster while a majority can be reached, and waits a few seconds to be sure.
    */
   startAnew(options?: StartAnewOptions): Promise<void>;
   /**
@@ -319,11 +327,11 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    */
   close(): Promise<void>;
   /**
-   * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the others
-   * cannot take over in time, it closes all the same, keeps the copy, and throws `not-handed-over`.
+   * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the
+   * others cannot take over in time, it still closes, keeps the copy, and throws `not-handed-over`.
    */
   leave(): Promise<void>;
-  /** As `close`: for `await using`. Browsers that lack the symbol have no such method. */
+  /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 

@@ -1,11 +1,11 @@
 import type { VotingPolicy } from '../core/session/voting.ts';
 
 /**
- * What a node goes by, with its defaults: plain values, so that an app's bundle has no schema in it.
+ * A node's configuration and its defaults. They are plain values, so that an app's bundle contains no schema.
  * docs/configuration.md explains each.
  */
 export interface NodeConfig {
-  /** As many voters as there are servers. Their names are given out in this order. */
+  /** The cluster has one voter for each server. Their names are assigned in this order. */
   readonly servers: readonly { readonly name: string }[];
   /**
    * The votes follow the tabs as they come and go. A cluster that this node founds gets this policy. Absent: members are
@@ -15,7 +15,7 @@ export interface NodeConfig {
   readonly timing: {
     readonly tickMs: number;
     readonly heartbeatMs: number;
-    /** The same for a leader that has nothing to do. Absent: twice as long, as in the lab. */
+    /** The heartbeat period of an idle leader. Absent: twice that of a busy one, as in the lab. */
     readonly idleHeartbeatMs?: number;
     readonly electionTimeoutMs: readonly [min: number, max: number];
     readonly requestTimeoutMs: number;

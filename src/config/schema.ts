@@ -60,7 +60,7 @@ const List = <Item extends v.GenericSchema>(item: Item, min: number, max: number
     v.maxLength(max, `expected a list of ${min} to ${max}`),
   );
 
-/** An object that rejects keys it does not know. A key with the value `undefined` is as good as absent. */
+/** An object that rejects keys it does not know. A key with the value `undefined` counts as absent. */
 const Keys = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(
     v.custom<v.InferInput<v.StrictObjectSchema<Entries, undefined>>>(
@@ -150,7 +150,7 @@ const Rules = v.pipe(
 );
 
 const ConfigSchema = Keys({
-  /** As many voters as there are servers here; their names are given out in this order. */
+  /** The cluster has one voter for each server. Their names are assigned in this order. */
   servers: v.optional(Servers, [...SERVERS]),
   timing: v.optional(
     Keys({
@@ -171,13 +171,13 @@ const ConfigSchema = Keys({
       /** Null: the server that the page came from. */
       url: v.optional(v.nullable(SocketUrl), null),
       reconnectMs: v.optional(Range(50, HOUR_MS), [...SIGNALING_RECONNECT_MS]),
-      /** For the server only: whose pages may use it, besides its own. */
+      /** For the server only: the origins whose pages may use it, besides its own. */
       origins: v.optional(List(PageOrigin, 0, 100), []),
       /** For the server only. */
       connectionsPerAddress: v.optional(Integer(1, 1_000_000), 1000),
-      /** For the server only: what it shares with the TURN servers, to make credentials that expire. */
+      /** For the server only: the secret that it shares with the TURN servers, to make credentials that expire. */
       turnSecret: v.optional(v.nullable(Text('a text', (text) => text !== '')), null),
-      /** For the server only: where several servers share their rooms. */
+      /** For the server only: the Redis server through which several servers share their rooms. */
       redis: v.optional(v.nullable(Text('a redis:// or rediss:// address', isRedisUrl)), null),
       /** For the server only, like its three rates: whether it carries the traffic of tabs without a direct path. */
       relay: v.optional(Switch, true),
@@ -192,9 +192,9 @@ const ConfigSchema = Keys({
   trace: v.optional(
     Keys({
       enabled: v.optional(Switch, true),
-      /** What a node keeps of its events, over reloads too; the oldest go first. */
+      /** How many bytes of events a node keeps, across reloads too. The oldest are dropped first. */
       bytes: v.optional(Integer(65_536, 1_073_741_824), 16_777_216),
-      /** What a node keeps, in memory, of its inputs for a replay; 0: none. */
+      /** How many bytes of inputs a node keeps in memory for a replay. 0: none. */
       inputBytes: v.optional(Integer(0, 1_073_741_824), 16_777_216),
     }),
     {},
@@ -219,7 +219,7 @@ const ConfigSchema = Keys({
 
 export type Config = v.InferOutput<typeof ConfigSchema>;
 
-/** What the page runs with: the server's configuration and what the page's address overrides. */
+/** The page's configuration: the server's, with the overrides from the page's URL. */
 export type PageConfig = Config & {
   /** `relay`: consensus traffic crosses the page even where its channel could be transferred. */
   channel: 'auto' | 'relay';
@@ -257,7 +257,7 @@ function missingCredentials({ iceServers }: Pick<Config, 'iceServers'>, secretOp
   );
 }
 
-/** One rule, wherever it comes from: the configuration, the page's user, or another tab. */
+/** Parses one fault rule, from the configuration, the page's user, or another tab. */
 export function parseFaultRule(
   value: unknown,
 ): { ok: true; rule: FaultRule } | { ok: false; problems: string[] } {
@@ -266,10 +266,7 @@ export function parseFaultRule(
   return { ok: false, problems: result.issues.map((i) => describe(i, 'rule')) };
 }
 
-/**
- * The few options that the page's address may set (docs/configuration.md). Other parameters are
- * somebody else's and are left alone.
- */
+/** The few options that the page's URL may set (docs/configuration.md). Other parameters are ignored. */
 export function applyUrlOverrides(config: Config, search: URLSearchParams): Checked<PageConfig> {
   const problems: string[] = [];
   const override = <Schema extends v.GenericSchema>(
@@ -313,7 +310,10 @@ export function applyUrlOverrides(config: Config, search: URLSearchParams): Chec
   });
 }
 
-/** A follower must hear a heartbeat before its shortest election timeout, as the cores count both: in ticks. */
+/**
+ * A follower must hear a heartbeat before its shortest election timeout. Both are compared in ticks, as the cores count
+ * them.
+ */
 function withTimingChecked<C extends Config>(config: C): Checked<C> {
   const { tickMs, heartbeatMs, electionTimeoutMs } = config.timing;
   const problems: string[] = [];
@@ -337,7 +337,7 @@ function withTimingChecked<C extends Config>(config: C): Checked<C> {
 
 function describe(issue: v.BaseIssue<unknown>, root: string): string {
   const path = v.getDotPath(issue) ?? root;
-  // The problems are shown to everybody who opens the page: a credential is not.
+  // Everyone who opens the page sees the problems, so they must not quote a credential.
   const mayHoldCredential =
     /^(iceServers(?!\.\d+\.urls)|signaling\.(turnSecret|redis))/.test(path) || issue.expected === 'never';
   return mayHoldCredential
@@ -352,7 +352,7 @@ function shown({ input, received }: v.BaseIssue<unknown>): string {
     const json: unknown = JSON.stringify(input); // undefined for a function, whatever its type says
     if (typeof json === 'string') text = json;
   } catch {
-    // A rule can come from a script, with values that JSON cannot say: their kind must do.
+    // A rule can come from a script, with values that JSON cannot express, so the message names their type.
   }
   return text.length <= 80 ? text : `${text.slice(0, 80)}…`;
 }

@@ -1,4 +1,4 @@
-/** A time of `config.json` in the unit of the cores: at least one tick. */
+/** Converts a time of `config.json` to ticks, the unit of the cores. The result is at least 1. */
 export function ticksOf(ms: number, tickMs: number): number {
   return Math.max(1, Math.round(ms / tickMs));
 }

@@ -8,8 +8,8 @@ interface CatalogSchema extends DBSchema {
 const VERSION = 1;
 
 /**
- * The clusters of one app that this browser knows. Their members have databases of their own. The lab has the catalogue
- * without a name, as it had before there were apps.
+ * The clusters of one app that this browser knows. Their members have databases of their own. The lab uses the
+ * catalogue without a name.
  */
 export class ClusterCatalog implements Catalog {
   readonly #database: string;

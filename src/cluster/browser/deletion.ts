@@ -2,7 +2,9 @@ import { deleteDB } from 'idb';
 import { deleteOpfsCluster } from '../../storage/opfs.ts';
 
 const CHANNEL = 'tabraft/deleted';
-/** An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database goes. */
+/**
+ * An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database is deleted.
+ */
 const CLOSING_MS = 8000;
 const POLL_MS = 50;
 
@@ -29,7 +31,7 @@ export async function erase(clusterId: string): Promise<void> {
     try {
       for (const key of Object.keys(open()).filter(isOwn)) open().removeItem(key);
     } catch {
-      // A storage that is blocked holds nothing.
+      // A blocked storage holds nothing to delete.
     }
   }
   for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);

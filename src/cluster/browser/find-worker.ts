@@ -7,7 +7,7 @@ export type WorkerSource = string | URL | (() => Worker);
 
 const OPTIONS = { type: 'module', name: 'tabraft' } as const;
 
-/** The dev server of Vite 6 and 7 moves the library there, without its worker. */
+/** The dev server of Vite 6 and 7 moves the library into this folder, without its worker. */
 const ADVICE = import.meta.url.includes('/.vite/deps/')
   ? "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft']."
   : 'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
@@ -15,8 +15,9 @@ const ADVICE = import.meta.url.includes('/.vite/deps/')
     'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
 
 /**
- * Returns the function that starts the workers of one opening. A deploy may remove the worker's file. After a worker has
- * failed to load, the next one starts from the copy of the script that an earlier worker has sent, and so on in turn.
+ * Returns the function that starts the workers of one opening. A deploy may remove the worker's file. After a worker
+ * has failed to load, the next one starts from the copy of the script that an earlier worker has sent, and further
+ * attempts alternate between the two.
  */
 export function workerStarter(source: WorkerSource | null): () => NodeWorker {
   let script: Blob | null = null;
@@ -56,7 +57,8 @@ function workerFrom(source: WorkerSource): Worker {
 
 function ownWorker(): Worker {
   try {
-    // Bundlers find the file only in this very form. scripts/build-package.mjs puts the name of the built file there.
+    // Bundlers find the file only in exactly this form. scripts/build-package.mjs puts the name of the built file
+    // there.
     return new Worker(new URL('../../node/worker.ts', import.meta.url), { type: 'module', name: 'tabraft' });
   } catch (error) {
     if (!(error instanceof DOMException && error.name === 'SecurityError')) throw error;
@@ -64,7 +66,7 @@ function ownWorker(): Worker {
   }
 }
 
-/** Browsers start no worker from another server. A worker of the page's own may import one. */
+/** Browsers start no worker from another origin. A worker of the page's own origin may import one. */
 function workerOfAnotherOrigin(library: string): Worker {
   importing ??= URL.createObjectURL(
     new Blob([`import ${JSON.stringify(new URL('worker.js', library).href)};`], { type: 'text/javascript' }),

@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/error-text.ts';
 
-/** What a node needs, and this page is not given by its browser. */
+/** A requirement of a node that this page's browser does not meet. */
 export interface MissingNeed {
   readonly kind: 'page' | 'secure-address' | 'feature' | 'storage';
   readonly reason: string;
@@ -13,12 +13,12 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
   ['crypto.subtle', () => 'subtle' in crypto],
   ['navigator.locks', () => 'locks' in navigator],
   ['indexedDB', () => typeof indexedDB !== 'undefined'],
-  // The newest of what the library needs. They set the minimum versions in the README.
+  // The newest features that the library needs. They set the minimum versions in the README.
   ['indexedDB.databases', () => typeof indexedDB === 'undefined' || 'databases' in indexedDB],
   ['Array.toSorted', () => 'toSorted' in []],
 ];
 
-/** Asked once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
+/** Called once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
   if (!isBrowserPage())
     return {
@@ -50,12 +50,12 @@ function isBrowserPage(): boolean {
   return isSecureContext && FEATURES.every(([, isThere]) => isThere());
 }
 
-/** Without it, a page reaches other browsers only through the signaling server. */
+/** Without WebRTC, a page reaches other browsers only through the signaling server. */
 export function hasWebRtc(): boolean {
   return typeof RTCPeerConnection !== 'undefined';
 }
 
-/** Where site data are blocked, browsers reject all of it, but each with another error. */
+/** If site data is blocked, browsers reject all storage, but each browser with a different error. */
 async function storageRejection(): Promise<string | null> {
   try {
     await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);

@@ -1,6 +1,6 @@
 import { RELOAD, type NodeWorker, type WorkerFailure } from '../platform.ts';
 
-/** `whenMissing`: the advice if the script cannot be loaded. The browser itself says nothing of the reason. */
+/** `whenMissing`: the advice if the script cannot be loaded. The browser itself gives no reason. */
 export function watchWorker(worker: Worker, whenMissing = RELOAD): NodeWorker {
   const failure = new Promise<WorkerFailure>((resolve) => {
     worker.addEventListener('error', ({ message }) =>

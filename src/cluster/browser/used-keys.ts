@@ -1,8 +1,8 @@
 import type { UsedKeys } from '../platform.ts';
 
 /**
- * The frames of one origin in a tab share its `sessionStorage`, so they must agree on who uses which key. Each of their
- * windows keeps a table from keys to the documents that use them.
+ * The frames of one origin in a tab share its `sessionStorage`, so they must agree on which frame uses which key. Each
+ * of their windows keeps a table from keys to the documents that use them.
  */
 const TABLE = Symbol.for('tabraft/used-keys');
 
@@ -18,7 +18,7 @@ export const usedKeys: UsedKeys = {
 function tables(): Table[] {
   const windows = new Set<Window>([window]);
   for (const each of windows) {
-    const parent = each.parent as Window | null; // A removed frame has none.
+    const parent = each.parent as Window | null; // A removed frame has no parent.
     if (parent !== null) windows.add(parent);
     // A window of another origin has a length and indexes, but no iterator.
     for (const at of Array.from({ length: each.length }).keys()) windows.add(each[at] ?? each);

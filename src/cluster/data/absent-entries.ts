@@ -5,15 +5,16 @@ import type { Entry } from '../types.ts';
 /** A cluster that has regained its quorum deletes the keys of absent tabs within this time. */
 const CLEAN_UP_MS = LEASE_TTL_MS + 5000;
 
-/** `unknown`: the tab's node starts, or the tabs choose a leader. */
+/** `unknown`: the tab's node is starting, or an election is in progress. */
 export type QuorumState = 'present' | 'lost' | 'unknown';
 
 /**
- * Finds the entries of a presence whose tabs are absent. Only a quorum can delete them, so a tab without one goes by the
- * tabs that it reaches. It hides such an entry until its tab returns, or until the cluster has had time to delete it.
+ * Finds the entries of a presence whose tabs are absent. Only a quorum can delete them, so a tab without one relies on
+ * the tabs that it reaches. It hides such an entry until its tab returns, or until the cluster has had time to delete
+ * it.
  */
 export class AbsentEntries {
-  /** The revision of each hidden key. A newer one shows that its tab is there. */
+  /** The revision of each hidden key. A newer one shows that its tab is present. */
   #revisions = new Map<string, number>();
   #cancelTimer: (() => void) | null = null;
 

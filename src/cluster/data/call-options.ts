@@ -5,7 +5,7 @@ import type { CallOptions, ReadOptions } from '../types.ts';
 
 const MAX_TIMEOUT_MS = 3_600_000;
 
-/** Makes the error for a bad option. The lab's calls throw another class than an app's. */
+/** Makes the error for a bad option. The lab's calls throw a different class from an app's. */
 type Reject = (problem: string) => Error;
 
 export function timeoutOf(

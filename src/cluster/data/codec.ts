@@ -1,7 +1,7 @@
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 import { toJson } from './to-json.ts';
 
-/** Turns an app's values into the texts that a cluster stores, and back. */
+/** Turns an app's values into the strings that a cluster stores, and back. */
 export interface Codec<V> {
   encode(value: V): string;
   decode(text: string): V;

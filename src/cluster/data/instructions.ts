@@ -7,10 +7,13 @@ import type { Change, Condition, Transaction } from '../types.ts';
 import { validate, type Schemas } from './schemas.ts';
 import { parseLockName, storedName } from './lock-arguments.ts';
 
-/** Stands for the session of this tab until the node has opened it. */
+/** A placeholder for the session of this tab, until the node has opened it. */
 const OWNER_TO_COME = 0;
 
-/** Checks a transaction, and says it in the words of the state machine. Throws a `ClusterError` for what makes no sense. */
+/**
+ * Validates a transaction, and translates it into instructions for the state machine. Throws a `ClusterError` if it is
+ * invalid.
+ */
 export function instructionsOf<V>(
   transaction: Transaction<V>,
   codec: Codec<V>,
@@ -31,7 +34,7 @@ export function instructionsOf<V>(
   return withinLimits(instructions, limits);
 }
 
-/** The same for a single change, without the lists of a transaction. */
+/** Like `instructionsOf`, for a single change. It creates none of a transaction's lists. */
 export function instructionsOfChange<V>(
   change: Change<V>,
   codec: Codec<V>,
@@ -64,7 +67,7 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
       'transact: expected each condition to be { key, value }, { key, revision }, { key, version } or { lock, token }',
     );
   if (isLock && typeof given.lock !== 'string') throw invalid('lock: expected the name of a lock');
-  // `checkWrite` rejects a key that is no string.
+  // `checkWrite` rejects a key that is not a string.
   const key = isLock ? storedName(parseLockName(given.lock)) : (given.key as string);
   if (name === 'value') {
     const val = textOf(key, given.value as V | null, codec);
@@ -118,7 +121,7 @@ function checked<V>(schemas: Schemas | undefined, key: unknown, value: V): V {
 }
 
 function textOf<V>(key: string, value: V | null | undefined, codec: Codec<V>): string | null {
-  // What a program has lost by accident must neither delete anything nor pass for a key that does not exist.
+  // `undefined` is an error, so a bug cannot delete a key, or be mistaken for a missing key.
   if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
   return value === null ? null : encode(key, value, codec);
 }

@@ -5,7 +5,7 @@ import type { Range } from '../types.ts';
 
 const NAMES = ['prefix', 'from', 'to', 'limit', 'reverse'];
 
-/** Throws a `ClusterError` for a range that makes no sense. */
+/** Throws a `ClusterError` for an invalid range. */
 export function keyRangeOf(range: Range): KeyRange {
   const problem = checkNames(range, NAMES);
   if (problem !== null) throw invalid(problem);

@@ -3,7 +3,7 @@ import type { LeaseTerm } from '../../runtime/lease.ts';
 
 /** The page gives up this much earlier than its node, because timers of a hidden page fire up to a second late. */
 const MARGIN_MS = 1000;
-/** Timers may stand still while the device sleeps, so only polling notices the sleep soon. */
+/** Timers may stop while the device sleeps, so only polling notices the sleep soon. */
 const POLL_MS = 200;
 
 /**
@@ -20,13 +20,16 @@ export class LeaseGuard {
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() < this.#endsOnDate;
   }
 
-  /** The date shows how long the message was in flight. The monotonic clock holds if the date is set back. */
+  /** The date shows how long the message was in flight. The monotonic clock stays correct if the date is set back. */
   extend({ leftMs, endsAt }: LeaseTerm): void {
     this.#endsAt = this.clock.now() + leftMs - MARGIN_MS;
     this.#endsOnDate = endsAt - MARGIN_MS;
   }
 
-  /** Calls `lose` when the lease runs out, and at the latest when the holder looks at `signal`. Returns how to stop. */
+  /**
+   * Calls `lose` when the lease runs out, and at the latest when the holder reads `signal`. Returns a function that
+   * stops the guard.
+   */
   guard(signal: AbortSignal, lose: () => void): () => void {
     let isGuarding = true;
     const isAborted = (): boolean => {

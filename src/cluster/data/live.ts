@@ -6,7 +6,7 @@ import type { Entry, LiveScope, LiveView } from '../types.ts';
 import type { SharedData } from './shared-data.ts';
 import { createViewStore } from './view-store.ts';
 
-/** A node that has answered a write has applied it. Only a node that has ended since takes longer to say so. */
+/** A node that has responded to a write has applied it. The view lags behind only if that node has ended since. */
 const SHOWN_WITHIN_MS = 5000;
 
 interface Known<V> {
@@ -101,7 +101,7 @@ function applied<V>(
   return known;
 }
 
-/** Freezes arrays and plain objects with all that they hold. Instances of classes may need to change. */
+/** Freezes arrays and plain objects deeply. Instances of classes may need to change. */
 function frozen<T>(value: T): T {
   const isPlain = Array.isArray(value) || (value instanceof Object && value.constructor === Object);
   if (isPlain && !Object.isFrozen(value)) Object.values(Object.freeze(value) as object).forEach(frozen);

@@ -4,7 +4,10 @@ import { invalid } from '../cluster-error.ts';
 import type { Lock, LockOptions } from '../types.ts';
 
 const MAX_NAME_LENGTH = 65_536;
-/** Starts a stored name that is in JSON. It is a noncharacter, so no text has it. */
+/**
+ * The prefix of a stored name that is encoded as JSON. It is a Unicode noncharacter, so normal text does not contain
+ * it.
+ */
 const ESCAPE = '\uffff"';
 
 export interface LockArguments {
@@ -28,7 +31,7 @@ export function parseLockArguments(name: unknown, second: unknown, third: unknow
     throw invalid('steal: expected an exclusive lock, and no ifAvailable');
   if (given.signal !== undefined && (steal || ifAvailable))
     throw invalid('signal: expected neither steal nor ifAvailable, which do not wait');
-  // A signal of another frame is no instance of this frame's class.
+  // A signal of another frame is not an instance of this frame's class.
   const signal = (given.signal ?? null) as AbortSignal | null;
   if (signal !== null && typeof signal.throwIfAborted !== 'function')
     throw new TypeError('signal: expected an AbortSignal');

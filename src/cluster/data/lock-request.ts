@@ -7,7 +7,7 @@ import type { LockArguments } from './lock-arguments.ts';
 export interface LockRequestDeps {
   readonly clock: DeviceClock;
   readonly lease: LeaseGuard;
-  /** Takes the request out of the cluster. Resolves once that is confirmed, or cannot be. */
+  /** Removes the request from the cluster. Resolves once that is confirmed, or cannot be. */
   release(request: LockRequest): Promise<void>;
 }
 

@@ -20,11 +20,11 @@ interface Attempt {
   readonly id: number;
   readonly request: LockRequest;
   readonly withdraw: () => boolean;
-  /** The node has granted the lock with this token. The callback starts once the page knows the lease to be valid. */
+  /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
   token: number | null;
 }
 
-/** Keeps the lock requests of a page in the cluster's queues, in their order, from one node and lease to the next. */
+/** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
 export class ClusterLocks implements LockManager {
   /** In the order of the calls. */
   readonly #attempts = new Map<LockRequest, Attempt>();

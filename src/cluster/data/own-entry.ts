@@ -11,7 +11,7 @@ interface OwnEntryDeps<V> {
   keyOf(): string | null;
   /** All stored entries of the presence. */
   stored(): Snapshot<V>;
-  /** Nothing is left to write. */
+  /** Called when nothing is left to write. */
   onIdle(): void;
 }
 
@@ -52,7 +52,7 @@ export class OwnEntry<V> {
     });
   }
 
-  /** Writes the entry again if it is lost, or if the tab runs another member. */
+  /** Writes the entry again if it is lost, or if the tab now runs a different member. */
   review(): void {
     const key = this.deps.keyOf() ?? this.key;
     if (key !== this.key && (this.isSet || this.#isWriting)) {
@@ -81,7 +81,7 @@ export class OwnEntry<V> {
         for (const resolve of this.#waiting.splice(0, served)) resolve();
         this.#isDirty ||= this.#isMissing;
       } catch {
-        // `set` has checked the value, so the cause is one that may pass.
+        // `set` has checked the value, so the cause is transient.
         this.#isDirty = true;
         await sleep(data.deps.platform.clock, RETRY_MS);
       }

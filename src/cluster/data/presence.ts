@@ -21,12 +21,14 @@ export interface PresenceDeps<V> {
  */
 export class Presences<V> {
   readonly #held = new Map<string, HeldPresence<V>>();
-  /** An entry outlives its presence until it is removed. So the writes of the next presence cannot overtake that. */
+  /**
+   * An entry outlives its presence until it is removed. So the writes of the next presence cannot overtake the removal.
+   */
   readonly #entries = new Map<string, OwnEntry<V>>();
 
   constructor(private readonly deps: PresenceDeps<V>) {}
 
-  /** Each call adds a holder, and each `close` takes one away. */
+  /** Each call adds a holder, and each `close` removes one. */
   hold(name: string): Presence<V> {
     const entry = this.#entries.get(name) ?? this.#createEntry(name);
     const onClosed = (): void => {

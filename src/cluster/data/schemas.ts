@@ -16,7 +16,7 @@ export type SchemaResult<T> =
       }[];
     };
 
-/** A schema for each key prefix. The longest prefix of a key counts. */
+/** A schema for each key prefix. The longest prefix of a key applies. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
 /** The schemas of a cluster that has none. */
@@ -42,7 +42,7 @@ export type LongestPrefix<P extends string, All extends string = P> = P extends 
     : never
   : never;
 
-/** The type of the value of the key `K`: that of its schema, or else `V`. */
+/** The type of the value of the key `K`: the type of its schema, or else `V`. */
 export type ValueAt<V, S extends Schemas, K extends string> = [keyof S] extends [never]
   ? V
   : string extends K
@@ -58,7 +58,10 @@ export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] exten
   ? V
   : ValueAt<V, S, P> | SchemaValue<S, Extract<keyof S, `${P}${string}`>>;
 
-/** What may be written as a `V`. TypeScript takes no interface for `Json`, so the codec checks objects when it runs. */
+/**
+ * The types that may be written as a `V`. TypeScript does not accept an interface as `Json`, so the codec checks
+ * objects at run time.
+ */
 export type Writable<V> = V | (Json extends V ? object : never);
 
 /** Returns the value as its schema parses it. Throws a `TypeError` with the first issue. */

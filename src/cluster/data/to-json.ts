@@ -17,7 +17,7 @@ export function toJson(root: unknown): string {
     return value;
   }
   const json = JSON.stringify(root, check) as string | undefined;
-  // A reader would take null for a deleted key.
+  // A reader would mistake null for a deleted key.
   if (json === undefined || json === 'null') throw new TypeError(`its toJSON returns ${String(json)}`);
   return json;
 }
@@ -31,7 +31,7 @@ function nameIfLost(value: unknown): string | null {
   return value.constructor.name || 'object';
 }
 
-/** The content of these is not in their fields, even if they have some. */
+/** The content of these classes is not in their fields, even if they have some. */
 const CONTAINERS = new Set(['Map', 'Set', 'Error', 'Blob', 'File', 'FileList', 'ArrayBuffer', 'Promise']);
 
 /** Whether the object's enumerable fields are its content. It may come from another realm, such as an iframe. */

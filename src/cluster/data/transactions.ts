@@ -102,7 +102,7 @@ export class Transactions<V> {
     if (problem !== null) throw invalid(problem);
     const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     const deadline = platform.clock.now() + timeoutOf({ timeoutMs }, config);
-    // By default, a missing leader ends the call as soon as it ends any other.
+    // By default, a missing leader ends this call after the same timeout as any other call.
     const mostMs = timeoutOf(options, config);
     const expired = (): ClusterError =>
       conflicts() > 0
@@ -145,7 +145,7 @@ class Attempt<V> implements TransactionScope<V> {
     return [...this.#reads.keys()][0] ?? '';
   }
 
-  /** Null: another write came in between. */
+  /** Null: the commit conflicted with another write. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
     const { data, limit } = this;
     limit.options();

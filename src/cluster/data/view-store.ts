@@ -30,7 +30,7 @@ export function createViewStore<V>(clock: Clock): ViewStore<V> {
         try {
           if (listeners.has(listener)) listener(snapshot);
         } catch (error) {
-          // The page reports it, as it does for an event listener.
+          // The page reports the error, as it does for an event listener.
           clock.soon(() => {
             throw error;
           });

@@ -8,10 +8,10 @@ import type { Unpack } from './watch.ts';
 type Decode<V> = (change: StoredChange) => KeyChange<V>;
 type State = WatchMessage & { type: 'state' };
 
-/** Single changes. A state becomes its differences from what the reader has got. */
+/** Yields single changes. A state is turned into its differences from what the reader has already received. */
 export function asChanges<V>(scope: WatchScope, decode: Decode<V>): Unpack<KeyChange<V>> {
   const known = new Map<string, string>();
-  // The reader of one key learns also that it does not exist.
+  // The reader of a single key is also told if that key does not exist.
   let unreported = 'key' in scope ? [scope.key] : [];
   function differences({ revision, items }: State): StoredChange[] {
     const existing = new Set(items.map(({ key }) => key));

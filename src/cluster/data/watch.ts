@@ -3,7 +3,7 @@ import type { WatchResponse, WatchMessage, WatchScope } from '../../node/contrac
 /** Asks a node to feed `port`. */
 export type Follow = (scope: WatchScope, port: MessagePort, isResumed: boolean) => void;
 
-/** Turns a message into what the reader gets. It runs as the reader advances. An error ends the watch. */
+/** Turns a message into the reader's values. It runs as the reader advances. An error ends the watch. */
 export type Unpack<T> = (message: WatchMessage) => Generator<T, void>;
 
 type Result<T> = IteratorResult<T, undefined>;
@@ -18,7 +18,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   #isResumed = false;
   /** The node waits until it is asked for more. */
   #hasPaused = false;
-  /** Null: the watch runs. Otherwise the errors that are still to be thrown. */
+  /** Null: the watch runs. Otherwise these are the errors that are still to be thrown. */
   #errors: unknown[] | null = null;
 
   constructor(
@@ -27,7 +27,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     private readonly onEnd: () => void,
   ) {}
 
-  /** Takes another node as the source. */
+  /** Switches to another node as the source. */
   follow({ port1, port2 }: MessageChannel, node: Follow): void {
     if (this.#errors !== null) return;
     this.#disconnect();
@@ -36,7 +36,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     node(this.scope, port2, this.#isResumed);
   }
 
-  /** The next node starts with the state. The current one is no longer heard. */
+  /** The next node starts with the state. Messages of the current node are ignored from now on. */
   forgetRevision(): void {
     this.#disconnect();
     this.scope = 'key' in this.scope ? { key: this.scope.key } : { prefix: this.scope.prefix };
@@ -63,7 +63,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     return this;
   }
 
-  /** What has arrived can still be read. Then the loop ends, or throws `error`. */
+  /** Ends the watch. Messages that have arrived can still be read. Then the loop ends, or throws `error`. */
   end(error: Error | null): void {
     if (this.#errors !== null) return;
     this.#errors = error === null ? [] : [error];

@@ -3,7 +3,7 @@ import { MAX_PAGES, type ControlMessage } from './messages.ts';
 import type { Remote } from './remote.ts';
 import { FEW_TABS } from './topology.ts';
 
-/** In a large cluster, news about several tabs go out together. */
+/** In a large cluster, announcements about several tabs are sent together. */
 const GATHERING_MS = 1000;
 
 export type PagesMessage = Extract<ControlMessage, { type: 'pages' }>;
@@ -15,15 +15,17 @@ export interface AnnouncerDeps {
   hears(memberId: string | null): boolean;
 }
 
-/** Tells each connected page of the others, so that pages find and reach each other without the server. */
+/** Tells each connected page about the others, so that pages find and reach each other without the server. */
 export class Announcer {
-  /** What each page was last told. */
+  /** The last announcement to each page. */
   readonly #told = new Map<string, string>();
   #timer: ReturnType<typeof setTimeout> | null = null;
 
   constructor(private readonly deps: AnnouncerDeps) {}
 
-  /** The connections, or who is heard, may have changed. A new page learns of the others at once. */
+  /**
+   * Call this when the connections or the reachable members may have changed. A new page learns of the others at once.
+   */
   announce(newPage?: string): void {
     const connected = this.deps.connected();
     if (connected.length <= FEW_TABS) {
@@ -37,7 +39,7 @@ export class Announcer {
     }, GATHERING_MS);
   }
 
-  /** The connection to the page is closed, or is a new one. */
+  /** Call this when the connection to the page has closed or was replaced. */
   forget(page: string): void {
     this.#told.delete(page);
   }
@@ -64,7 +66,7 @@ export class Announcer {
   }
 }
 
-/** What such a message tells. */
+/** The pages that a `pages` message announces. */
 export function introducedBy({ pages, members, unheard }: PagesMessage): Introduced[] {
   return pages.map((page, position) => {
     const memberId = members?.[position] ?? null;

@@ -57,7 +57,7 @@ export class Circuit extends Path {
   bufferedBytes = 0;
 
   readonly #nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
-  /** The keys for sending and for receiving. Null: the other page has not answered yet. */
+  /** The keys for sending and for receiving. Null: the other page has not responded yet. */
   #keys: Promise<[CryptoKey, CryptoKey]> | null = null;
   #sent = 0;
   #received = 0;
@@ -80,7 +80,9 @@ export class Circuit extends Path {
     if (opening !== null) this.#begin([opening.subarray(1), this.#nonce]);
   }
 
-  /** Takes what the server has passed on. An empty payload closes the circuit after those that came before it. */
+  /**
+   * Handles a payload that the server has relayed. An empty payload closes the circuit after those that came before it.
+   */
   receive(payload: Bytes): void {
     const type = payload[0];
     const body = payload.subarray(1);
@@ -119,7 +121,7 @@ export class Circuit extends Path {
     this.#sending = this.#sending.then(async () => void (this.#lastPayload = await payload));
   }
 
-  /** Sends the last words within this task, and closes the circuit. */
+  /** Sends the prepared last message within this task, and closes the circuit. */
   sayLastWords(): void {
     if (this.#lastPayload !== null && this.isOpen) this.options.send(this.#lastPayload);
     this.close();

@@ -18,13 +18,13 @@ export const CONNECT_TIMEOUT_MS = 15_000;
 const CANDIDATE_TIMEOUT_MS = 2500;
 /** ICE begins at once when it gets a candidate, unless the browser holds it back. */
 const HELD_BACK_MS = 1000;
-/** The person at the page may not see the browser's question. Another attempt makes the browser ask again. */
+/** The user may not see the browser's permission prompt. Another attempt makes the browser ask again. */
 const ANSWER_TIMEOUT_MS = 120_000;
 /** Limits the time until the connection opens after the answer. */
 const ANSWERED_MS = 5000;
-/** How long a single signal waits for more candidates after the first one: a server may not answer. */
+/** How long a single signal waits for more candidates after the first one: a server may not respond. */
 const GATHER_TIMEOUT_MS = 2000;
-/** What every browser takes as one message, if it does not say how much it takes. */
+/** The message size that every browser accepts. It applies if a browser announces no limit. */
 const MESSAGE_BYTES = 64 * 1024;
 
 /**
@@ -40,12 +40,13 @@ export interface ConnectionOptions {
   readonly iceServers: RTCIceServer[];
   readonly addChannel: AddChannel;
   /**
-   * People carry the signals: there is only one, with all candidates, and the connection must open within this time.
+   * The user carries the signals by hand. There is only one signal, with all candidates, and the connection must open
+   * within this time.
    */
   readonly carriedWithinMs?: number;
 }
 
-/** A greeting, and what a page may say right after it. */
+/** Enough for a greeting and the messages that a page may send right after it. */
 const MAX_EARLY = 64;
 
 /**
@@ -54,13 +55,13 @@ const MAX_EARLY = 64;
  */
 export class Connection extends Path {
   onSignal: (data: SignalData) => void = () => undefined;
-  /** ICE gets no answers on the path, or gets them again. */
+  /** Called when ICE gets no responses on the path, or gets them again. */
   onDisturbed: (isDisturbed: boolean) => void = () => undefined;
-  /** Whether the browser lets the page connect in the local network. Only told if ICE does not begin. */
+  /** Reports whether the browser lets the page connect in the local network. Called only if ICE does not start. */
   onPermission: (state: PermissionState) => void = () => undefined;
   /** The browser refuses to create a connection, or a TURN server rejects the credentials. */
   onRejected: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
-  /** `kind` has changed. */
+  /** Called when `kind` has changed. */
   onKind: () => void = () => undefined;
 
   readonly link: string;
@@ -74,7 +75,7 @@ export class Connection extends Path {
   #timer: ReturnType<typeof setTimeout>;
   #candidateTimer: ReturnType<typeof setTimeout> | undefined;
   #permissionTimer: ReturnType<typeof setTimeout> | undefined;
-  /** What came before anybody listened. The other side may be open earlier, and greets at once. */
+  /** Messages that arrived before `onControl` was set. The other side may be open earlier, and greets at once. */
   #early: string[] = [];
   #isOpen = false;
   #isDisturbed = false;
@@ -110,7 +111,7 @@ export class Connection extends Path {
       clearTimeout(this.#timer);
       // Bypasses simple-peer's stream, which sets two timers for each message.
       withFields(this.#peer)._channel.onmessage = ({ data }) => this.#onData(data);
-      // ICE may go on to a better pair of candidates. Not every browser tells that.
+      // ICE may switch to a better pair of candidates. Not every browser reports that.
       const ice = connection?.sctp?.transport.iceTransport;
       if (ice) ice.onselectedcandidatepairchange = () => void this.#findKind();
       void this.#findKind();
@@ -126,7 +127,10 @@ export class Connection extends Path {
     this.#timer = setTimeout(() => this.close(), carriedWithinMs ?? CONNECT_TIMEOUT_MS);
   }
 
-  /** Passes the messages on that came before `onControl` was set. Its owner may not be ready before this task has ended. */
+  /**
+   * Delivers the messages that arrived before `onControl` was set. Its owner may not be ready before this task has
+   * ended.
+   */
   deliverEarly(): void {
     queueMicrotask(() => {
       for (const text of this.#early.splice(0)) this.onControl?.(text);
@@ -207,7 +211,7 @@ export class Connection extends Path {
     this.onDisturbed(isDisturbed);
   }
 
-  /** While the browser asks its user, time does not run out. */
+  /** The timeout is suspended while the browser prompts its user. */
   async #checkPermission(): Promise<void> {
     if (!this.#isHeldBack()) return;
     const permission = await queryNetworkPermission();

@@ -10,7 +10,7 @@ import { PartJoiner } from './parts.ts';
 import type { Path } from './path.ts';
 import type { RemoteContext } from './remote-context.ts';
 
-/** A page that is not heard yet may send so many messages. Further ones are lost. */
+/** How many messages are held for a path that is not delivered yet. Further ones are lost. */
 const MAX_HELD = 1000;
 
 /**
@@ -21,7 +21,7 @@ export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
   readonly #sender: ControlSender;
-  /** The path whose messages are delivered. Null: that of the next message. */
+  /** The path whose messages are delivered. Null: the path of the next message. */
   #heard: Path | null = null;
   readonly #held: (readonly [Path, string])[] = [];
   #joiner = new PartJoiner();

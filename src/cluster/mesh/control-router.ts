@@ -25,11 +25,14 @@ export interface ControlRouterDeps {
   onMessage(from: string, message: object): void;
 }
 
-/** Reaches pages that are connected only through a third one: the pages tell each other who they are connected to. */
+/**
+ * Reaches pages that are connected only through a third one: the pages tell each other which pages they are connected
+ * to.
+ */
 export class ControlRouter {
   readonly introductions = new Introductions();
   readonly #announcer: Announcer;
-  /** Null: they may have changed. */
+  /** Null: the cache is outdated. */
   #knownPeers: readonly KnownPeer[] | null = null;
 
   constructor(
@@ -46,7 +49,10 @@ export class ControlRouter {
     this.#announcer.close();
   }
 
-  /** The connections, or the members that this tab's node hears, may have changed. A new page is told at once. */
+  /**
+   * Call this when the connections, or the members that this tab's node hears, may have changed. A new page is told at
+   * once.
+   */
   update(newPage?: string): void {
     this.#knownPeers = null;
     this.#announcer.announce(newPage);
@@ -66,11 +72,11 @@ export class ControlRouter {
 
   /** The page has greeted over a new connection. */
   onGreeted(page: string): void {
-    this.#announcer.forget(page); // it has forgotten what came over an earlier connection
+    this.#announcer.forget(page); // the page has forgotten what came over an earlier connection
     this.update(page);
   }
 
-  /** Returns the pages of which `by` had not told before. */
+  /** Returns the pages that `by` had not announced before. */
   onPages(by: string, message: PagesMessage): string[] {
     this.#knownPeers = null;
     return this.introductions.hear(by, introducedBy(message));
@@ -93,13 +99,13 @@ export class ControlRouter {
     return this.introductions.hearersOf(memberId).some(isHeard);
   }
 
-  /** False: no page passes it on. */
+  /** False: no page can forward the message. */
   forward(page: string, message: object): boolean {
     const [by] = this.#forwarders(page);
     return by?.send({ type: 'forward', from: this.self, to: page, message }) === true;
   }
 
-  /** Passes messages on over one hop only: this one is for this page, or comes from its original sender. */
+  /** Forwards over one hop only. The message is for this page, or comes from its original sender. */
   onForward(by: string, { from, to, message }: ForwardMessage): void {
     if (to === this.self) {
       if (this.introductions.introducersOf(from).includes(by)) this.deps.onMessage(from, message);
@@ -121,8 +127,8 @@ export class ControlRouter {
   }
 
   /**
-   * The pages that pass messages on to one to which this page needs no connection. A frozen tab passes on nothing, and
-   * does not know who is gone.
+   * The pages that forward messages to a page to which this one needs no connection. A frozen tab forwards nothing, and
+   * does not know which pages are gone.
    */
   #forwarders(page: string): Remote[] {
     if (this.deps.needs(page)) return [];

@@ -3,20 +3,20 @@ import { PART_CHARS, type Readable } from './messages.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
 import type { Path } from './path.ts';
 
-/** What it needs of a path. */
+/** The members of a path that the sender uses. */
 export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedBytes' | 'sendControl'>;
 
 /** How many large messages may wait for the other page's greeting. */
 const MAX_WAITING = 8;
 
 /**
- * Sends control messages to one page, in a form that the page reads. A message that it cannot take is rejected and the
- * person is told, because a browser closes the channel of a message that is too large.
+ * Sends control messages to one page, in a form that the page reads. A message that the page cannot accept is rejected
+ * and the user is told, because a browser closes the channel of a message that is too large.
  */
 export class ControlSender {
-  /** What the page has said it reads. Null: it has not greeted yet. */
+  /** The message types that the page has announced. Null: it has not greeted yet. */
   #reads: readonly string[] | null = null;
-  /** Large messages of which it is not known yet whether the page reads them in parts. */
+  /** Large messages that wait until it is known whether the page reads messages in parts. */
   #waiting: string[] = [];
 
   constructor(private readonly onRejected: (reason: string) => void) {}

@@ -1,4 +1,4 @@
-/** The sender asks for an ack after so many bytes. That is less than the smallest window, so credit always returns. */
+/** The sender asks for an ack after this many bytes. That is less than the smallest window, so credit always returns. */
 const ACK_BYTES = 16 * 1024;
 const MIN_BYTES = 32 * 1024;
 const MAX_BYTES = 512 * 1024;
@@ -6,8 +6,9 @@ const MAX_BYTES = 512 * 1024;
 const QUEUED_MS = 100;
 
 /**
- * Limits the bytes that a circuit has in flight. All circuits of a page share one socket, so what one has in flight delays
- * the heartbeats of the others. The window therefore doubles with each round trip, and halves once the path queues.
+ * Limits the bytes that a circuit has in flight. All circuits of a page share one socket, so the bytes of one circuit
+ * delay the heartbeats of the others. The window therefore doubles with each round trip, and halves once the path
+ * queues.
  */
 export class CreditWindow {
   #limit = MIN_BYTES;
@@ -28,7 +29,7 @@ export class CreditWindow {
     return this.#unmarked >= ACK_BYTES;
   }
 
-  /** The sender asks for an ack of all that it has sent. */
+  /** The sender asks for an ack of all bytes sent so far. */
   mark(atMs: number): void {
     this.#marks.push({ bytes: this.#unmarked, atMs });
     this.#unmarked = 0;

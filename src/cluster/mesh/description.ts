@@ -2,8 +2,8 @@ import { DecodeError, type Reader, type Writer } from '../../core/bytes.ts';
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 
 /**
- * What one side of a WebRTC connection must know of the other. A session description says it in some 500 characters,
- * most of which are the same for every connection with data channels. The rest fits in about 80 bytes.
+ * What one side of a WebRTC connection must know of the other. A session description needs about 500 characters, most
+ * of which are the same for every connection with data channels. The rest fits in about 80 bytes.
  */
 export interface Description {
   readonly fragment: string;
@@ -53,7 +53,7 @@ export function parseDescription(sdp: string): Description | null {
   };
 }
 
-/** TCP candidates are left out: between two browsers they find nothing that UDP does not. */
+/** TCP candidates are left out: between two browsers they find no path that UDP does not. */
 function candidateOf(line: string): Candidate[] {
   const [, , protocol = '', , address = '', port, , kind] = line.trim().split(/\s+/);
   const known = KINDS.find((each) => each === kind);

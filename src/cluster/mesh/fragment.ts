@@ -2,9 +2,9 @@ import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 import { SECRET_BYTES } from './secret.ts';
 
 /**
- * Join links. A cluster's secret stands in the fragment of the page's address, `#c=…`, which browsers send to no server.
- * Programs that pass links on may change them. Where the secret is still there, it is found; otherwise the link is
- * damaged, and must not lead to another cluster. The app's router or login may use the same fragment, also for a `c` of its own.
+ * Parses join links. A cluster's secret is in the fragment of the page's URL, `#c=…`, which browsers send to no server.
+ * Programs that pass links on may change them. If the secret is intact, it is found. Otherwise the link is damaged, and
+ * must not lead to another cluster. The app's router or login may use the same fragment, even for a `c` of its own.
  */
 
 /** What a fragment contains. `absent`: nothing. `foreign`: something that does not come from a join link. */
@@ -36,7 +36,7 @@ export function parseFragment(hash: string, name = 'c'): Fragment {
 
 /**
  * Whether all letters of the secret have the same case. That is so for one random secret in 50,000, and for each link
- * that a program has written in small or capital letters.
+ * that a program has converted to lower or upper case.
  */
 export function mayHaveLostItsCase(secret: string): boolean {
   return secret === secret.toLowerCase() || secret === secret.toUpperCase();
@@ -61,18 +61,18 @@ export function offerIn(hash: string): string | null {
   );
 }
 
-/** A secret is written in one way only: its last letter has four bits to spare, which are zero. */
+/** A secret has only one valid encoding: its last letter has four spare bits, which are zero. */
 function isSecret(text: string): boolean {
   const bytes = fromBase64Url(text);
   return bytes?.length === SECRET_BYTES && toBase64Url(bytes) === text;
 }
 
-/** About as long as a secret, and with more capital letters than a name or a slug has. */
+/** Whether a value is about as long as a secret, and has more capital letters than a name or a slug has. */
 function resemblesSecret(value: string): boolean {
   return /^[\w-]{16,24}(?![\w-])/.test(value) && /(?:[A-Z][^A-Z]*){5}/.test(value);
 }
 
-/** The fragment without what programs put around it: percent-encoding, more than once too, `&amp;`, and spaces. */
+/** The fragment without the escapes that programs add: percent-encoding (also repeated), `&amp;`, and spaces. */
 function plain(hash: string): string {
   let text = hash;
   for (let left = 3; left > 0 && text.includes('%'); left -= 1)

@@ -2,9 +2,9 @@
 export interface IceReport {
   /** The types of this tab's candidates: `host`, `srflx` from a STUN server, `relay` from a TURN server. */
   readonly own: readonly string[];
-  /** The same for the other tab. */
+  /** The types of the other tab's candidates. */
   readonly other: readonly string[];
-  /** What went wrong with each STUN and TURN server. Not every browser tells that. */
+  /** What went wrong with each STUN and TURN server. Not every browser reports that. */
   readonly errors: readonly { readonly url: string; readonly code: number; readonly text: string }[];
 }
 
@@ -33,7 +33,9 @@ export function iceProblemOf(
   return servers.some(({ urls }) => /(^|,)turns?:/.test(String(urls))) ? 'turn-unreachable' : 'no-path';
 }
 
-/** The fields of all kinds of statistics that tell the selected pair of candidates. Firefox marks it as `selected`. */
+/**
+ * The fields of all kinds of statistics that identify the selected pair of candidates. Firefox marks it as `selected`.
+ */
 type Statistic = Partial<RTCTransportStats & RTCIceCandidatePairStats> & {
   readonly selected?: boolean;
   readonly candidateType?: string;

@@ -4,7 +4,7 @@ import { hasWebRtc } from '../browser/needs.ts';
 /** Returns the newest STUN and TURN servers. */
 export type AskForIceServers = () => readonly RTCIceServer[] | Promise<readonly RTCIceServer[]>;
 
-/** Servers that were asked for less than this ago are used again. */
+/** Servers that were fetched less than this long ago are reused. */
 const FRESH_MS = 30_000;
 /** Shorter than the time in which a connection must open, because the other tab may already be connecting. */
 const RESPONSE_TIMEOUT_MS = 5000;
@@ -20,7 +20,7 @@ export class IceServers {
   #renewal: Promise<void> | null = null;
   #hasFailed = false;
 
-  /** `own` null: the page has none of its own, and takes those of the signaling server. `ask` null: it never asks. */
+  /** `own` null: the page has none of its own, and uses those of the signaling server. `ask` null: it never asks. */
   constructor(
     private readonly own: readonly RTCIceServer[] | null,
     private readonly ask: AskForIceServers | null,
@@ -30,7 +30,7 @@ export class IceServers {
     this.#askedAt = this.list.length === 0 ? -Infinity : Date.now();
   }
 
-  /** Takes the servers of the signaling server, unless the page has its own. Throws a `TypeError` for invalid ones. */
+  /** Uses the servers of the signaling server, unless the page has its own. Throws a `TypeError` for invalid ones. */
   offer(servers: RTCIceServer[]): void {
     if (this.own === null) this.#replace(servers);
   }
@@ -40,13 +40,13 @@ export class IceServers {
     this.list.splice(0, this.list.length, ...servers);
   }
 
-  /** The servers never change, or they are new enough. */
+  /** Whether the servers never change, or are new enough. */
   get isFresh(): boolean {
     // The clock may have been set back.
     return this.ask === null || Math.abs(Date.now() - this.#askedAt) < FRESH_MS;
   }
 
-  /** Resolves once the servers are fresh. If there is no valid answer, the former ones stay. */
+  /** Resolves once the servers are fresh. If there is no valid response, the previous servers stay. */
   async renew(): Promise<void> {
     if (this.ask === null || this.isFresh) return;
     this.#renewal ??= this.#renew(this.ask);
@@ -67,7 +67,7 @@ export class IceServers {
   }
 }
 
-/** Throws a `TypeError` if the value is no list of servers. */
+/** Throws a `TypeError` if the value is not a list of servers. */
 export function readIceServers(servers: unknown): RTCIceServer[] {
   const isServer = (server: unknown): boolean =>
     typeof server === 'object' && server !== null && 'urls' in server;
@@ -75,7 +75,7 @@ export function readIceServers(servers: unknown): RTCIceServer[] {
   throw new TypeError('iceServers: expected a list such as [{ urls: "stun:stun.example.org" }]');
 }
 
-/** Only the browser knows which servers it takes. Asked later, it would reject each connection. */
+/** Only the browser knows which servers it accepts. Without this check, it would reject each later connection. */
 export function checkIceServers(iceServers: RTCIceServer[]): void {
   if (iceServers.length === 0 || !hasWebRtc()) return;
   try {

@@ -3,17 +3,17 @@ export interface Introduced {
   readonly page: string;
   /** Null: not known. */
   readonly memberId: string | null;
-  /** The node of the page that tells of it hears this member. */
+  /** The node of the announcing page hears this member. */
   readonly isHeard: boolean;
 }
 
-/** Which other pages the connected pages are connected to, as they say themselves. */
+/** The connections of each connected page, as that page has announced them. */
 export class Introductions {
   readonly #told = new Map<string, ReadonlyMap<string, Introduced>>();
 
   /**
-   * `by` is connected to exactly these pages. Returns those of which it had not told before. A page that this one has
-   * forgotten since does not come back with a list that is merely repeated.
+   * Records that `by` is connected to exactly these pages. Returns those that it had not announced before. A repeated
+   * list does not bring back a page that this one has forgotten since.
    */
   hear(by: string, introduced: readonly Introduced[]): string[] {
     const before = this.#told.get(by);
@@ -31,7 +31,7 @@ export class Introductions {
     return [...this.#told].filter(([, pages]) => pages.has(page)).map(([by]) => by);
   }
 
-  /** The member that a page runs, as others say. Null: they do not know it. */
+  /** The member that a page runs, as other pages report. Null: they do not know it. */
   memberOf(page: string): string | null {
     for (const pages of this.#told.values()) {
       const memberId = pages.get(page)?.memberId ?? null;

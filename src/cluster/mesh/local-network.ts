@@ -74,7 +74,7 @@ export class LocalNetwork {
   }
 
   #onMessage(data: unknown): void {
-    // Each tab of this browser hears all that any two of them say to each other.
+    // Each tab of this browser receives the messages between any two of them.
     if (isForOther(data, this.self)) return;
     const message = parseLocal(data);
     if (message === null) {

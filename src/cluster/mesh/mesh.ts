@@ -24,7 +24,7 @@ export interface MeshOptions {
   readonly keys: ClusterKeys;
   readonly memberId: string;
   readonly iceServers: RTCIceServer[];
-  /** Replaces what `iceServers` holds before it expires. Absent: it never does. */
+  /** Renews `iceServers` before they expire. Absent: they never expire. */
   readonly renewer?: Pick<IceServers, 'isFresh' | 'renew' | 'offer'>;
   /** Null: only tabs of this browser find each other. */
   readonly signalingUrl: string | null;
@@ -42,11 +42,11 @@ export interface MeshHandlers {
   onSignaling(state: SignalingState): void;
   /** A control channel has opened. The handler sends what the other page should know. */
   onConnected(page: string): void;
-  /** The page has said which member it runs. This is the first message on every connection. */
+  /** The page has announced which member it runs. This is the first message on every connection. */
   onGreeted?(page: string, memberId: string): void;
   /**
    * A message that is not about connections. `link` belongs to the connection that carried it. Null: a third page has
-   * passed it on. False: this page does not know such messages.
+   * forwarded it. False: this page does not know such messages.
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
   /** Input from outside was rejected. `what` is the name of a counter. */
@@ -68,7 +68,10 @@ export interface PeerView {
   readonly ice?: Remote['ice'];
 }
 
-/** So many connections are set up at once. The others wait, so that a class that comes in does not stop the tab. */
+/**
+ * At most this many connections are set up at once. The others wait, so that many tabs that arrive together do not
+ * stall this one.
+ */
 const MAX_TRYING = 8;
 
 /**
@@ -87,7 +90,7 @@ export class Mesh {
   readonly #dismissed = new Set<string>();
   readonly #router: ControlRouter;
   readonly #neighbourhood: Neighbourhood;
-  /** Connections whose signals people carry. The page at the other end is not connected yet. */
+  /** Connections whose signals the user carries by hand. The page at the other end is not connected yet. */
   readonly #carried = new Set<Connection>();
   /** Null: this mesh has no signaling server. */
   readonly #signaling: SignalingClient | null;
@@ -99,7 +102,7 @@ export class Mesh {
   #unsealing = Promise.resolve();
   /** The control message that ends each circuit in `leaveRoom`. */
   #lastWords: string | null = null;
-  /** Set while pages that the server no longer lists may still be on their way back to it. */
+  /** Set while pages that the server no longer lists may still be reconnecting to it. */
   #rejoining: ReturnType<typeof setTimeout> | undefined;
   #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
@@ -218,7 +221,7 @@ export class Mesh {
     for (const { circuit } of this.#remotes.values()) circuit?.setLastWords(this.#lastWords);
   }
 
-  /** For tests of apps: this page does without WebRTC towards the pages for which the function returns true now. */
+  /** For tests of apps: this page uses no WebRTC with the pages for which the function returns true now. */
   blockDirect(isBlocked: (page: string) => boolean): void {
     this.#isDirectBlocked = isBlocked;
     for (const remote of [...this.#remotes.values()]) remote.review();
@@ -235,7 +238,10 @@ export class Mesh {
     if (!this.#isClosed) this.#local.onGone(page, callback);
   }
 
-  /** The members of the pages that the signaling server lists. Null: a page that has not said which one it runs, or may be about to rejoin. */
+  /**
+   * The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs, or
+   * may be about to rejoin.
+   */
   listedMembers(): (string | null)[] {
     const members = [...this.#listed]
       .filter((page) => this.#remotes.has(page))
@@ -257,7 +263,7 @@ export class Mesh {
     return this.#router.knownPeers();
   }
 
-  /** What this tab's node says of the members. */
+  /** Sets the members, as this tab's node reports them. */
   setMembers(members: readonly KnownMember[], place: ObserverPlace): void {
     if (this.#neighbourhood.setMembers(members, place)) this.#router.update();
   }
@@ -293,8 +299,8 @@ export class Mesh {
   // ── Connections without signaling ─────────────────────────────────────────────────────────────
 
   /**
-   * Creates a connection whose signals people carry to another device. Once it is open, `adopt` makes it one of this
-   * mesh. If it closes before, `giveUp` releases its link.
+   * Creates a connection whose signals the user carries to another device. Once it is open, `adopt` makes it one of
+   * this mesh. If it closes before, `giveUp` releases its link.
    */
   createCarried(initiator: boolean, carriedWithinMs: number): Connection {
     if (this.#isClosed) throw new Error('This tab has left its cluster.');
@@ -359,7 +365,7 @@ export class Mesh {
     if (known !== undefined) return known;
     if (page === this.self || this.#isClosed || this.#dismissed.has(page)) return null;
     if (this.options.isWanted?.(page) === false) return null;
-    // A page that connects to all others takes fewer.
+    // A page that connects to all others accepts fewer.
     const limit = this.options.isWanted === undefined ? MAX_KNOWN_PAGES : MAX_PAGES;
     if (this.#remotes.size >= limit) {
       this.handlers.onRejected('signaling', `more than ${limit} tabs`);
@@ -468,7 +474,7 @@ export class Mesh {
     return this.connectedPages().filter((page) => this.#remotes.get(page)?.isDoubted === false);
   }
 
-  /** Tabs that may pass a signal on to `page`: if possible those that are connected to it. */
+  /** Tabs that may relay a signal to `page`: if possible those that are connected to it. */
   #relays(page: string): string[] {
     const heard = this.#heardPages().filter((other) => other !== page);
     const introducers = this.#router.introductions
@@ -496,8 +502,8 @@ export class Mesh {
     this.#sealing = this.#next(this.#sealing, async () => {
       const payload = await seal(this.options.keys, envelope, message);
       if (this.#listed.has(page) && this.#signaling?.relay(page, payload) === true) return;
-      // An old release does not tell its connections. If this one has none to `page`, the next attempt probably picks
-      // another relay.
+      // An old release does not announce its connections. If this one has none to `page`, the next attempt probably
+      // picks another relay.
       const relays = this.#relays(page);
       const relay = relays[Math.floor(Math.random() * relays.length)];
       if (relay !== undefined) this.send(relay, { type: 'relay', ...envelope, payload });

@@ -16,9 +16,9 @@ const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 
 /** The most characters of a message that one `part` carries. */
 export const PART_CHARS = 16 * 1024;
-/** Other tabs that a page knows: as many as a signaling server lets into a room. */
+/** The most tabs that a page knows. It is as many as a signaling server lets into a room. */
 export const MAX_KNOWN_PAGES = 500;
-/** Other tabs that a page tells of: all members, and as many that observe, want to join or have just left. */
+/** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
 export const MAX_PAGES = 256;
 
 /**
@@ -28,8 +28,8 @@ export const MAX_PAGES = 256;
 const ControlSchema = v.variant('type', [
   /**
    * The first message on every connection. It names the member that this page runs. `reads` lists the types of later
-   * releases that the page understands. Nobody may send it others, because it would report them as damaged. `node`
-   * says what its node reads (`Capabilities`).
+   * releases that the page understands. No page may send it other types, because it would report them as invalid.
+   * `node` has its node's `Capabilities`.
    */
   v.object({
     type: v.literal('hello'),
@@ -68,7 +68,7 @@ const ControlSchema = v.variant('type', [
   v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
   /** The last message over a path that another one has replaced. */
   v.object({ type: v.literal('moved') }),
-  /** Whether the sender does without this connection. It is closed once both pages do. */
+  /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
 ]);
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
@@ -76,7 +76,7 @@ export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
 /** A type of message, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
 export type Readable = ControlMessage['type'] | 'departures' | 'fork';
-/** What release 0.0.1 does not understand. */
+/** The message types that this release reads and release 0.0.1 does not. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
   'pages',
@@ -93,7 +93,7 @@ export const FIRST_CAPABILITIES: Capabilities = {
   level: FIRST_CLUSTER_VERSION,
   frames: FRAME_VERSIONS.oldest,
 };
-/** What this page's node reads. */
+/** The capabilities of this page's node. */
 export const OWN_CAPABILITIES: Capabilities = {
   level: CLUSTER_VERSION,
   frames: FRAME_VERSIONS.newest,

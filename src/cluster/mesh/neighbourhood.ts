@@ -2,10 +2,10 @@ import type { Remote } from './remote.ts';
 import { SpareLinks } from './spare-links.ts';
 import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
 
-/** A browser sets no more than one timer a second in a hidden page. */
+/** A browser fires no more than one timer a second in a hidden page. */
 const MIN_REVIEW_MS = 1000;
 
-/** What it needs of another page. */
+/** The members of a `Remote` that the neighbourhood uses. */
 export type Neighbour = Pick<
   Remote,
   'page' | 'isConnected' | 'isIdle' | 'reach' | 'reads' | 'send' | 'hangUp'
@@ -16,7 +16,7 @@ export interface NeighbourhoodDeps {
   remotes(): Iterable<Neighbour>;
   /** The member that a page runs. Null: not known yet. */
   memberOf(page: string): string | null;
-  /** The signaling server tells others of this page. */
+  /** Whether the signaling server announces this page to others. */
   isAnnounced(): boolean;
 }
 
@@ -41,7 +41,7 @@ export class Neighbourhood {
     clearTimeout(this.#timer);
   }
 
-  /** Returns whether the members, those that the node hears, or its own place are others than before. */
+  /** Returns whether the members, the members that the node hears, or its own place have changed. */
   setMembers(members: readonly KnownMember[], place?: ObserverPlace): boolean {
     const isNews = this.#topology.setMembers(members, place);
     if (isNews) this.review();
@@ -65,7 +65,7 @@ export class Neighbourhood {
     else this.#plan(performance.now());
   }
 
-  /** The members, or the pages that are there, may be others than before. */
+  /** Call this when the members or the known pages may have changed. */
   review(): void {
     if (this.#isClosed) return;
     this.#observe();
@@ -83,14 +83,14 @@ export class Neighbourhood {
     this.#plan(now);
   }
 
-  /** The other page has said whether it does without the connection. */
+  /** The other page has announced whether it needs the connection. */
   onSpare(page: string, isSpare: boolean): void {
     const now = performance.now();
     this.#spare.onSpare(page, isSpare, now);
     this.#plan(now);
   }
 
-  /** The connection to the page is closed, or is a new one. */
+  /** Call this when the connection to the page has closed or was replaced. */
   forget(page: string): void {
     this.#spare.forget(page);
   }

@@ -1,4 +1,4 @@
-/** Chromium's names of one permission. A browser refuses to tell about names that it does not know. */
+/** Chromium's names of one permission. A browser rejects a query for names that it does not know. */
 const NAMES = ['local-network', 'local-network-access'];
 
 /**
@@ -14,7 +14,7 @@ export async function queryNetworkPermission(): Promise<PermissionStatus | null>
   return null;
 }
 
-/** Whether the permission keeps this page from a tab to which it has no other path. */
+/** Whether the permission keeps this page from reaching a tab to which it has no other path. */
 export function missingPermission(
   peers: readonly { readonly state: string; readonly permission: PermissionState | null }[],
 ): 'prompt' | 'denied' | null {

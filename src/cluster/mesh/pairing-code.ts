@@ -5,7 +5,7 @@ import { sealBytes, unsealBytes, type ClusterKeys } from './secret.ts';
 
 /**
  * The codes by which two devices connect without a signaling server. One shows an offer, and the other answers with a
- * code of its own. People type and scan them, so they have only capital letters and digits: a QR code needs less room
+ * code of its own. Users type and scan them, so they have only capital letters and digits: a QR code needs less space
  * for these, and none looks like another (Crockford's base 32).
  */
 export type PairingMessage =
@@ -24,7 +24,7 @@ export type PairingMessage =
     };
 
 /**
- * `damaged`: it is no code, or a character is wrong. `foreign`: it is whole, but sealed with the secret of another
+ * `damaged`: it is not a code, or a character is wrong. `foreign`: it is intact, but sealed with the secret of another
  * cluster.
  */
 export type ReadCode = PairingMessage | { readonly kind: 'damaged' } | { readonly kind: 'foreign' };
@@ -38,7 +38,7 @@ const ANSWER = 2;
 /** Separates these codes from the signals between pages, which the same key seals. */
 const ENVELOPE = { from: 'pairing', to: 'pairing' };
 
-/** Tells offers apart. Each connection has a certificate of its own. */
+/** Identifies an offer. Each connection has a certificate of its own. */
 export function markOf({ fingerprint }: Description): string {
   return toBase64Url(fingerprint.subarray(0, MARK_BYTES));
 }
@@ -92,7 +92,7 @@ function bytesOf(id: string): Uint8Array {
   return bytes;
 }
 
-/** Tells a mistyped code from one of another cluster: neither can be unsealed. */
+/** Distinguishes a mistyped code from one of another cluster. Neither can be unsealed. */
 async function checkOf(sealed: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(await crypto.subtle.digest('SHA-256', sealed)).subarray(0, CHECK_BYTES);
 }
@@ -109,7 +109,7 @@ function toBase32(bytes: Uint8Array): string {
   return bits === 0 ? text : text + ALPHABET.charAt((rest << (5 - bits)) & 31);
 }
 
-/** Takes the letters that people write for digits, small letters, and any grouping. Other characters end the code. */
+/** Accepts letters that look like digits, lower case, and any grouping. Other characters end the code. */
 function fromBase32(text: string): Uint8Array<ArrayBuffer> {
   const bytes: number[] = [];
   let bits = 0;

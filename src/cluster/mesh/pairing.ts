@@ -5,7 +5,7 @@ import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code
 import { fragmentWithOffer, offerIn, parseFragment } from './fragment.ts';
 import type { ClusterKeys } from './secret.ts';
 
-/** Connections whose signals people carry. `Mesh` has them. */
+/** Creates the connections whose signals the user carries. `Mesh` implements it. */
 export interface PairingHost {
   /** This page's id. */
   readonly self: string;
@@ -14,7 +14,7 @@ export interface PairingHost {
   giveUp(connection: Connection): void;
 }
 
-/** A code that the person must take to the other device. */
+/** A code that the user must take to the other device. */
 export interface ShownCode {
   readonly text: string;
   readonly endsAtMs: number;
@@ -23,7 +23,7 @@ export interface ShownCode {
 }
 
 export type CodeProblem =
-  /** It is no code, or a character is wrong. */
+  /** It is not a code, or a character is wrong. */
   | 'damaged'
   /** It belongs to another cluster. */
   | 'foreign'
@@ -45,7 +45,7 @@ export type Entered =
   | { readonly kind: 'elsewhere'; readonly fragment: string }
   | { readonly kind: 'refused'; readonly problem: CodeProblem };
 
-/** People carry codes between two devices. Each takes a minute, and somebody may look for a camera first. */
+/** A user carries codes between two devices. Each code takes a minute, and the user may have to find a camera first. */
 const LIFETIME_MS = 10 * 60_000;
 /** How far the clocks of two devices may be apart. */
 const CLOCK_ERROR_MS = 2 * 60_000;
@@ -87,7 +87,7 @@ export class Pairing {
     return offer?.code ?? null;
   }
 
-  /** Takes what the other device shows: the link with its offer, or the answer to this page's offer. */
+  /** Accepts the code that the other device shows: the link with its offer, or the answer to this page's offer. */
   async enter(text: string): Promise<Entered> {
     const hash = text.slice(text.indexOf('#') + 1).trim();
     const link = parseFragment(hash);
@@ -165,7 +165,7 @@ function rejected(problem: CodeProblem): Entered {
   return { kind: 'refused', problem };
 }
 
-/** Null: the browser finds no way into a network. */
+/** Null: the browser finds no network. */
 async function describe({ connection, connected }: Handshake): Promise<Description | null> {
   const described = new Promise<Description | null>((resolve) => {
     connection.onSignal = (data) => {

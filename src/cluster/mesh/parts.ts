@@ -2,7 +2,7 @@ import { PART_CHARS, type ControlMessage } from './messages.ts';
 
 type Part = Extract<ControlMessage, { type: 'part' }>;
 
-/** The longest control message. It limits what another page can make this one keep. */
+/** The longest control message. It limits what another page can make this one buffer. */
 export const MAX_MESSAGE_CHARS = 4 * 1024 * 1024;
 
 /**

@@ -8,8 +8,8 @@ export type PathKind = 'direct' | 'turn' | 'server' | 'local';
 export type LinkChannel = 'worker' | 'relay' | 'local';
 
 /**
- * One way to another page. It carries that page's control messages, and the link between the two nodes. Each of the two is
- * reliable and ordered until the path closes. The owner sets the handlers in the task that creates the path.
+ * A path to another page. It carries that page's control messages, and the link between the two nodes. Each of the two
+ * is reliable and ordered until the path closes. The owner sets the handlers in the task that creates the path.
  */
 export abstract class Path {
   onOpen: () => void = () => undefined;
@@ -24,12 +24,12 @@ export abstract class Path {
   /** Null: there is no worker. */
   abstract readonly channel: LinkChannel | null;
   abstract readonly isOpen: boolean;
-  /** The most bytes that the other page takes as one message. */
+  /** The most bytes that the other page accepts as one message. */
   abstract readonly maxMessageBytes: number;
   /** Bytes that wait to be sent. */
   abstract readonly bufferedBytes: number;
 
-  /** The caller keeps to `maxMessageBytes`. False: the message was not sent. */
+  /** The caller must respect `maxMessageBytes`. False: the message was not sent. */
   abstract sendControl(text: string): boolean;
   abstract close(): void;
 }

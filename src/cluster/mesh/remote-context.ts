@@ -11,9 +11,9 @@ export interface LinkHost {
   addPort(link: string): MessagePort | null;
   addLocal(link: string, self: string, page: string): void;
   removeLink(link: string): void;
-  /** The page at the other end has said what its node reads. */
+  /** The page at the other end has announced its node's capabilities. */
   setCapabilities(link: string, reads: Capabilities): void;
-  /** Asks the member at the other end for a response. If nothing comes soon, the worker reports the link as silent. */
+  /** Pings the member at the other end. If no message arrives soon, the worker reports the link as silent. */
   probeLink(link: string): void;
 }
 
@@ -35,7 +35,7 @@ export const WITHOUT_NODE: LinkHost = {
 /** What the worker reports about a link. */
 export type LinkState = 'taken' | 'closed' | 'silent';
 
-/** What a `Remote` needs of its mesh. */
+/** The functions of the mesh that a `Remote` uses. */
 export interface RemoteContext {
   /** This page's id. The page with the larger id dials the other one. */
   readonly self: string;
@@ -46,7 +46,7 @@ export interface RemoteContext {
   readonly local: LocalNetwork;
   /**
    * How a signal can reach `page`. `tabs`: through another tab, which may turn out to have no connection to `page`.
-   * `pending`: the signaling server has not answered yet, the STUN and TURN servers are being renewed, or this page is
+   * `pending`: the signaling server has not responded yet, the STUN and TURN servers are being renewed, or this page is
    * busy with other connections.
    */
   signalPath(page: string): 'server' | 'tabs' | 'pending' | 'none';

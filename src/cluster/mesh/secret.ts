@@ -1,8 +1,8 @@
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
 
 /**
- * A cluster's secret has 128 random bits, and stands in its join link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives
- * the rest from it: the public cluster id, which also names the signaling room, the AES-256-GCM key that seals signals
+ * A cluster's secret has 128 random bits, and is in its join link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives the
+ * rest from it: the public cluster id, which also names the signaling room, the AES-256-GCM key that seals signals
  * between tabs, and the keys of circuits.
  */
 
@@ -97,7 +97,7 @@ export async function sealBytes(
   return whole;
 }
 
-/** Null: the bytes are forged, damaged or for another receiver. */
+/** Null: the bytes are forged, corrupt or for another receiver. */
 export async function unsealBytes(
   keys: ClusterKeys,
   envelope: Envelope,

@@ -46,10 +46,10 @@ const JOIN_TIMEOUT_MS = 10_000;
 /** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
 const PONG_TIMEOUT_MS = 5000;
-/** The same after a sign that the network has changed. A reconnect costs little. */
+/** The timeout of a ping after a sign that the network has changed. A reconnect costs little. */
 const CHECK_TIMEOUT_MS = 1500;
 
-/** When a server stops, another one or its next process takes over. The page shows no loss before this time is over. */
+/** When a server stops, another one or its next process takes over. The page shows no loss within this time. */
 const HAND_OVER_MS = 10_000;
 
 /** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
@@ -164,7 +164,7 @@ export class SignalingClient {
     }
     const parsed = parseServerMessage(typeof data === 'string' ? data : '');
     if (parsed.ok) this.#onMessage(parsed.message);
-    // A newer server may say more than this page knows of.
+    // A newer server may send message types that this page does not know.
     else if (!parsed.isUnknown) this.handlers.onRejected('unparsable', parsed.reason);
   }
 

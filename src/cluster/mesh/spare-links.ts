@@ -1,18 +1,18 @@
-/** How long both tabs must do without a connection before it is closed: the voters may soon be others. */
+/** How long a connection must be spare for both tabs before it is closed. The voters may change again soon. */
 const SPARE_MS = 20_000;
 
 /**
- * Which connections can be closed. Both pages must say that they do without one. Pages of earlier releases never do, so
- * they keep theirs.
+ * Tracks which connections can be closed. Both pages must announce that they do not need it. Pages of earlier releases
+ * never do, so they keep their connections.
  */
 export class SpareLinks {
-  /** What this page has said of each connection. Absent: it needs it. */
+  /** The connections that this page has announced as spare. It needs all others. */
   readonly #own = new Set<string>();
-  /** The pages that have said that they do without the connection to this one. */
+  /** The pages that have announced their connection to this one as spare. */
   readonly #others = new Set<string>();
   readonly #spareSince = new Map<string, number>();
 
-  /** Returns whether the other page must be told, because it was told otherwise. */
+  /** Returns whether the other page must be told, because the last announcement was different. */
   setOwn(page: string, isSpare: boolean, now: number): boolean {
     if (this.#own.has(page) === isSpare) return false;
     if (isSpare) this.#own.add(page);
@@ -27,7 +27,7 @@ export class SpareLinks {
     this.#judge(page, now);
   }
 
-  /** The connection to the page has opened anew or is closed. */
+  /** Call this when the connection to the page has closed or was replaced. */
   forget(page: string): void {
     this.#own.delete(page);
     this.#others.delete(page);
@@ -41,7 +41,7 @@ export class SpareLinks {
     return due;
   }
 
-  /** How long until the next one is due. Null: none is spare. */
+  /** How long until the next connection is due. Null: none is spare. */
   nextMs(now: number): number | null {
     if (this.#spareSince.size === 0) return null;
     return Math.max(0, Math.min(...this.#spareSince.values()) + SPARE_MS - now);

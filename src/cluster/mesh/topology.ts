@@ -1,24 +1,27 @@
 import { mixSeed } from '../../core/random.ts';
 
-/** Up to so many other tabs, each tab is linked to all of them. A tab that finds no voter looks for as many others. */
+/**
+ * With at most this many other tabs, each tab is linked to all of them. A tab that finds no voter looks for this many
+ * others.
+ */
 export const FEW_TABS = 8;
-/** How long a tab waits for the voters to call it, if a signaling server tells them of it. */
+/** How long a tab waits for the voters to dial it, if a signaling server announces it to them. */
 const CALLED_WITHIN_MS = 3000;
 
-/** What the node says of a member. */
+/** A member, as the node reports it. */
 export interface KnownMember {
   readonly id: string;
   readonly kind: 'voter' | 'learner';
   readonly reachable: boolean;
 }
 
-/** What the node says of its own place. */
+/** The node's own place in the cluster, as it reports it. */
 export interface ObserverPlace {
-  /** The cluster has as many members as it can have. Those who come now become observers. */
+  /** The cluster has as many members as it can have. Tabs that join now become observers. */
   readonly isFull: boolean;
-  /** The member or observer from which this observer gets everything. Null: it is no observer. */
+  /** The member or observer from which this observer gets the log. Null: it is not an observer. */
   readonly parent: string | null;
-  /** Nobody among the connected pages has room for this tab. */
+  /** None of the connected pages can supply this tab. */
   readonly isRefused: boolean;
 }
 
@@ -33,14 +36,14 @@ export interface KnownPage {
   /** Null: not known yet. */
   readonly memberId: string | null;
   readonly isConnected: boolean;
-  /** It tells the others of this page, and connects them to it. Pages of release 0.0.1 do not. */
+  /** The page announces this one to the others, and connects them to it. Pages of release 0.0.1 do not. */
   readonly passesOn: boolean;
 }
 
 /**
- * Decides which tabs a tab needs to be linked to (docs/decisions/0039). In a large cluster only voters are linked to all
- * members. They call the others, who wait for that. An observer is linked to its parent and a few others
- * (docs/decisions/0041).
+ * Decides which tabs a tab needs to be linked to (docs/decisions/0039). In a large cluster only voters are linked to
+ * all members. The voters dial the other members, which wait for that. An observer is linked to its parent and a few
+ * others (docs/decisions/0041).
  */
 export class Topology {
   #voters: ReadonlySet<string> = new Set();
@@ -52,7 +55,7 @@ export class Topology {
   /** How many other tabs there are, and how many of them are connected. */
   #others = 0;
   #connected = 0;
-  /** No connected voter tells the others of this tab. */
+  /** No connected voter announces this tab to the others. */
   #isUntold = false;
   /** Since when no voter has been connected (`performance.now`). Null: one is. */
   #aloneSince: number | null = null;
@@ -63,7 +66,7 @@ export class Topology {
     private readonly isSmall: boolean,
   ) {}
 
-  /** Returns whether the members, those that the node hears, or its own place are others than before. */
+  /** Returns whether the members, the members that the node hears, or its own place have changed. */
   setMembers(members: readonly KnownMember[], place = WITH_ROOM): boolean {
     const { isFull, parent, isRefused } = this.#place;
     const hasMoved = isFull !== place.isFull || parent !== place.parent || isRefused !== place.isRefused;
@@ -77,17 +80,17 @@ export class Topology {
     return true;
   }
 
-  /** Whether this tab's node hears the member. It takes some seconds to notice that it does not. */
+  /** Whether this tab's node hears the member. It takes some seconds to notice a silent member. */
   hears(memberId: string | null): boolean {
     return memberId !== null && !this.#unheard.has(memberId);
   }
 
-  /** These are all other pages that are known now. */
+  /** Updates the list of all other known pages. */
   observe(pages: readonly KnownPage[], now: number): void {
     const connected = pages.filter(({ isConnected }) => isConnected);
     this.#others = pages.length;
     this.#connected = connected.length;
-    // A newcomer does not know the voters yet. The pages that it is connected to tell the voters of it.
+    // A newcomer does not know the voters yet. The pages that it is connected to announce it to the voters.
     const isServed = connected.some(({ memberId }) => this.#voters.size === 0 || this.#isVoter(memberId));
     if (isServed) this.#aloneSince = null;
     else this.#aloneSince ??= now;
@@ -96,12 +99,15 @@ export class Topology {
     this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
   }
 
-  /** The configuration has no room for this tab. */
+  /** Whether this tab is outside a full configuration. */
   get #isOutside(): boolean {
     return this.#place.parent !== null || this.#place.isRefused;
   }
 
-  /** Each tab finds others first, so that all pages get about as many observers. Voters have enough to do. */
+  /**
+   * Each tab ranks the candidates differently, so that all pages get about equally many observers. Voters come last,
+   * because they are busy.
+   */
   #findCandidates(pages: readonly KnownPage[]): ReadonlySet<string> {
     const seed = mixSeed(1, this.memberId);
     const others = pages.filter(({ memberId }) => !this.#isVoter(memberId));
@@ -113,7 +119,7 @@ export class Topology {
     return new Set(ranked.slice(0, count).map(({ page }) => page));
   }
 
-  /** This tab is linked to all others. */
+  /** Whether this tab is linked to all others. */
   get isFull(): boolean {
     return this.isSmall || this.#others <= FEW_TABS || this.#isUntold;
   }
@@ -124,7 +130,7 @@ export class Topology {
     return left > 0 ? left : null;
   }
 
-  /** `isAnnounced`: a signaling server tells the voters of this tab. */
+  /** `isAnnounced`: a signaling server announces this tab to the voters. */
   needs(
     { page, memberId, isConnected }: Omit<KnownPage, 'passesOn'>,
     isAnnounced: boolean,

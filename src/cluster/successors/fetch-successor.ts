@@ -14,7 +14,7 @@ const MAX_GENERATIONS = 8;
 
 export interface FetchDeps<V> {
   readonly tab: ClusterTab<AppHandle, NodeConfig, V>;
-  /** The run that is left. */
+  /** The run in the cluster that the tab leaves. */
   readonly run: AppHandle;
   /** Creates a run beside the tab's own. */
   createRun(options: RunOptions): AppHandle;
@@ -26,7 +26,7 @@ export interface FetchedCopy {
   readonly run: AppHandle;
 }
 
-/** Joins the successor without leaving the tab's cluster. Null: no leader of the successor answers. */
+/** Joins the successor without leaving the tab's cluster. Null: no leader of the successor responds. */
 export async function fetchSuccessor<V>(deps: FetchDeps<V>, first: string): Promise<FetchedCopy | null> {
   const { platform, app } = deps.tab.setup;
   let secret: string | undefined = first;

@@ -9,11 +9,11 @@ export interface Base extends LogEnd {
 /** A cluster that a tab has started anew from this one. */
 export interface Successor {
   readonly secret: string;
-  /** Null: its founder runs release 0.2.0, which does not tell the base. */
+  /** Null: its founder runs release 0.2.0, which does not send the base. */
   readonly base: Base | null;
 }
 
-/** For this long, a successor tells the tabs that return to its predecessor, and a tab reports a fork. */
+/** For this long, a successor redirects the tabs that return to its predecessor, and a tab reports a fork. */
 const LIFETIME_MS = 7 * 24 * 3_600_000;
 
 /** What a browser knows of the predecessor, the successor and the forks of one cluster. All of it is a hint. */
@@ -28,17 +28,17 @@ export class Lineage {
     return this.#successorOf(this.#get('successor'));
   }
 
-  /** A successor after which this cluster went on, or another successor of its predecessor. */
+  /** A successor after which this cluster continued, or another successor of its predecessor. */
   get fork(): Successor | null {
     return this.#successorOf(this.#get('outdated'));
   }
 
-  /** Another cluster with the same past has lately had a quorum. */
+  /** Another cluster with the same history has recently had a quorum. */
   get isForked(): boolean {
     return Number(this.#get('forked')) > this.platform.clock.deviceNow();
   }
 
-  /** The secret of the cluster from which this browser has lately moved here. */
+  /** The secret of the cluster from which this browser has recently moved here. */
   get predecessor(): string | null {
     const [, secret, until] = /^([\w-]{22}) (\d+)$/.exec(this.#get('predecessor') ?? '') ?? [];
     return Number(until) > this.platform.clock.deviceNow() ? (secret ?? null) : null;

@@ -3,7 +3,7 @@ import type { ClusterTab } from '../cluster-tab.ts';
 import type { AppHandle } from '../supervisor/app-handle.ts';
 import { Lineage } from './lineage.ts';
 
-/** Takes back a redirect of the catalog that would hide this browser's only copy of a write. */
+/** Undoes a redirect of the catalog that would hide this browser's only copy of a write. */
 export class Redirects<V> {
   #hadQuorum = false;
   #checked: AppHandle | null = null;
@@ -15,7 +15,7 @@ export class Redirects<V> {
     const { catalog, supervisor } = this.tab;
     const hadQuorum = this.#hadQuorum;
     this.#hadQuorum = run.status?.hasQuorum === true;
-    // Another tab of this browser may have moved on, and this one is about to write to the old cluster.
+    // Another tab of this browser may have moved to the successor, and this one is about to write to the old cluster.
     if (this.#hadQuorum && !hadQuorum && run.lineage.fork !== null)
       await catalog.undoRedirect(supervisor.keys.secret);
     if (!findsNoCopy || run === this.#checked) return;

@@ -13,8 +13,8 @@ import { fetchSuccessor, type FetchDeps, type FetchedCopy } from './fetch-succes
 import { Lineage, type Base, type Successor } from './lineage.ts';
 
 /**
- * A successor's log starts this far behind its base. The old cluster may have gone on after that copy, and no revision or
- * lock token of the successor may be lower than one of those.
+ * A successor's log starts this far after its base. The old cluster may have continued after that copy, and no revision
+ * or lock token of the successor may be lower than one of the old cluster's.
  */
 const REVISION_GAP = 2 ** 24;
 
@@ -27,7 +27,7 @@ const UNREACHABLE =
   'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
 
 export interface FreshStartDeps<V> extends FetchDeps<V> {
-  /** They are closed before the tab moves. */
+  /** The stand-ins are closed before the tab moves. */
   readonly standIns: StandIns;
 }
 
@@ -42,14 +42,16 @@ export function choiceOf(options: StartAnewOptions | undefined): Choice {
 }
 
 /**
- * A tab of release 0.2.0 passes on every successor without its base, also one whose log starts with the gap. A guess that
- * is too low only makes the joiner compare the keys.
+ * A tab of release 0.2.0 forwards every successor without its base, even one whose log starts with the gap. A guess
+ * that is too low only makes the joiner compare the keys.
  */
 function withoutGap(guess: Base): Base {
   return guess.lastIndex < REVISION_GAP ? guess : { ...guess, lastIndex: guess.lastIndex - REVISION_GAP };
 }
 
-/** One call of `startAnew`. The tab gives up its copy only for a whole one that has its writes (docs/decisions/0030). */
+/**
+ * One call of `startAnew`. The tab gives up its copy only for a complete one that has its writes (docs/decisions/0030).
+ */
 export class FreshStart<V> {
   readonly #former: ClusterKeys;
 
@@ -110,7 +112,10 @@ export class FreshStart<V> {
     }
   }
 
-  /** The tab may have written since its copies were checked. So its own is checked again, once it takes no more writes. */
+  /**
+   * The tab may have written since its copies were checked. So its own copy is checked again, once it accepts no more
+   * writes.
+   */
   async #stop(last: AppHandle, base: Base | null): Promise<void> {
     const end = await last.stopNode();
     if (base !== null && compareLogs(end, base) > 0)
@@ -121,7 +126,7 @@ export class FreshStart<V> {
   /** `status` is the last one of the old cluster. */
   async #leave(status: NodeStatus | null, copy: FetchedCopy): Promise<void> {
     const { tab, standIns } = this.deps;
-    // Another tab of this browser may go on writing to the old cluster. Its invitation must then still lead there.
+    // Another tab of this browser may keep writing to the old cluster. Its invitation must then still lead there.
     const hasQuorum = status?.hasQuorum === true;
     const isInUse = hasQuorum && siblingsOf(status, standIns.members).length > 0;
     if (hasQuorum && !isInUse && othersOf(status).length === 0) copy.run.survivors?.setForked(false);

@@ -5,9 +5,9 @@ import { parseDeparture, tell, type DepartureMessage } from '../supervisor/depar
 import type { NetworkOptions } from '../supervisor/node-handle.ts';
 import { Lineage } from './lineage.ts';
 
-/** A page that was told hangs up by itself. One of an earlier release does not. */
+/** A redirected page disconnects by itself. A page of an earlier release does not. */
 const HANG_UP_MS = 2000;
-/** A tab tells the tabs of so many predecessors. */
+/** A tab redirects the tabs of at most this many predecessors. */
 const MAX_PREDECESSORS = 3;
 
 const NOTHING = (): void => undefined;
@@ -19,11 +19,11 @@ interface SuccessorRedirectDeps {
 }
 
 interface Sign {
-  /** The secret of the cluster whose pages are told. */
+  /** The secret of the cluster whose pages are redirected. */
   readonly room: string;
   messageFor(room: ClusterKeys): DepartureMessage;
   onMessage?(message: DepartureMessage): void;
-  /** The sign for a further room, which is known only from this one. */
+  /** The redirect for a further room, which is known only from this one. */
   next?(room: ClusterKeys): Sign | null;
 }
 
@@ -41,7 +41,7 @@ export class SuccessorRedirects {
     this.#inFork = new SuccessorRedirect(deps);
   }
 
-  /** `keys` are those of this tab's cluster. Null: this tab tells nothing. */
+  /** `keys` are those of this tab's cluster. Null: this tab redirects no page. */
   update(keys: ClusterKeys | null): void {
     const lineage = keys && new Lineage(this.deps.platform, keys.clusterId);
     const predecessor = lineage?.predecessor;
@@ -54,7 +54,7 @@ export class SuccessorRedirects {
     );
   }
 
-  /** `chain` has the secrets of the clusters from the one that is told to this one. */
+  /** `chain` has the secrets of the clusters from the redirected one to this one. */
   #signTo(secret: string, chain: readonly [string, string, ...string[]]): Sign {
     const { platform } = this.deps;
     const [room, itsSuccessor] = chain;

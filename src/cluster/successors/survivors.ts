@@ -23,13 +23,13 @@ const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
 /** A join must not miss a copy of its browser, so it waits longer for them. */
 const OWN_COPIES_MS = 120_000;
-/** A tab that does not answer a survey within this time is left out. */
+/** A tab that does not respond to a survey within this time is left out. */
 const SURVEY_MS = 3000;
 /** How long to wait for the successor that another tab is founding, before asking again. */
 const FOUNDER_MS = 20_000;
-/** The first part of a large state takes a while to copy. */
+/** The first chunk of a large state takes a while to copy. */
 const PART_MS = 30_000;
-/** News that returns to a tab within this time is an echo. */
+/** A message that returns to a tab within this time is an echo. */
 const ECHO_MS = 10_000;
 
 const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
@@ -45,16 +45,18 @@ interface SurvivorsDeps {
 
 type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
-/** Lets the tabs that are left of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030). */
+/**
+ * Lets the remaining tabs of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030).
+ */
 export class Survivors {
   /** When this tab last reached a majority, or else when it started. */
   #majorityAt: number;
   #stage: 'idle' | 'asking' | 'founding' = 'idle';
-  /** Until then, another tab may be founding the successor. */
+  /** Another tab may be founding the successor until this time. */
   #foundingElsewhereUntil = 0;
-  /** What this tab has last told the others about a fork. */
+  /** What this tab last announced about a fork. */
   #toldFork: boolean | null = null;
-  /** When this tab passed on each recent message. */
+  /** When this tab forwarded each recent message. */
   readonly #passedOn = new Map<string, number>();
   readonly #responses = new Map<string, MessageOf<'survivor'>>();
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
@@ -105,7 +107,9 @@ export class Survivors {
     }
   }
 
-  /** Notes that another cluster with the same past has a quorum, or no longer has. Other tabs hear of a change. */
+  /**
+   * Records that another cluster with the same history has a quorum, or no longer has. Other tabs are told of a change.
+   */
   setForked(isForked: boolean, twin: string | null = null): void {
     const { run } = this.deps;
     const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
@@ -115,7 +119,7 @@ export class Survivors {
     if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });
   }
 
-  /** A successor that has a quorum now replaces one of which other tabs have only told. */
+  /** A successor that has a quorum now replaces one that other tabs have only reported. */
   #onSuccessor({ secret, base, isLive }: MessageOf<'successor'>): void {
     const { run } = this.deps;
     const { successor, fork } = run.lineage;
@@ -127,7 +131,7 @@ export class Survivors {
     }
   }
 
-  /** Two chunks of news that replace each other would circle among the tabs for ever, so a tab passes on no echo. */
+  /** Two messages that replace each other would circle among the tabs for ever, so a tab forwards no echo. */
   #passOn(message: MessageOf<'successor' | 'fork'>): void {
     for (const [text, at] of this.#passedOn) if (this.#now - at > ECHO_MS) this.#passedOn.delete(text);
     const text = JSON.stringify(message);
@@ -137,8 +141,9 @@ export class Survivors {
   }
 
   /**
-   * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one. Null:
-   * there is no copy. Throws if the cluster turns out to go on. `isSearching`: a closed copy has not been heard yet.
+   * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one.
+   * Null: there is no copy. Throws if the cluster turns out to be alive. `isSearching`: a closed copy has not been
+   * heard yet.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;

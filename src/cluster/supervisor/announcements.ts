@@ -10,17 +10,17 @@ interface AnnouncementsDeps {
   readonly mesh: PageMesh;
   readonly clusterId: string;
   readonly member: string;
-  /** Passes a hint on to this tab's node. */
+  /** Passes a hint to this tab's node. */
   hint(hint: DepartureHint): void;
 }
 
-/** The lease that a member had last, and the page that had it. It outlasts a crash of that page. */
+/** The lease that a member had last, and the page that had it. It survives a crash of that page. */
 interface StoredLease {
   readonly page: string;
   readonly lease: number;
 }
 
-/** Tells other tabs that this one is there or has left, and speaks for the tabs of this browser that cannot. */
+/** Tells other tabs that this one is present or has left. It also does so for tabs of this browser that no longer can. */
 export class Announcements {
   readonly #openedAt: number;
   #siblings: VotingStatus['siblings'] = null;
@@ -57,7 +57,7 @@ export class Announcements {
     );
   }
 
-  /** The members that have said that they have a quorum. */
+  /** The members that have announced a quorum. */
   get membersWithQuorum(): string[] {
     return [...this.#withQuorum.values()];
   }
@@ -103,13 +103,13 @@ export class Announcements {
   onPresence(page: string, { member, presence, log }: MessageOf<'presence'>): void {
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
-    // Release 0.2.0 never tells its log.
+    // Release 0.2.0 never announces its log.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
     if (member !== this.deps.member) this.deps.hint({ type: 'presence', member, page, presence });
   }
 
-  /** The node ignores a goodbye for a member to which it still has a link. So the link of that page goes first. */
+  /** The node ignores a goodbye for a member to which it still has a link. So the link of that page is removed first. */
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;

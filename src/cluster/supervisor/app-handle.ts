@@ -17,7 +17,7 @@ const QUORUM_MS = 3000;
 /** The page gives up on a silent worker this much later. */
 const GRACE_MS = 500;
 const STOP_MS = 5000;
-/** A page that gets a goodbye hangs up. Closing the connection before that could lose the goodbye. */
+/** A page that gets a goodbye disconnects. Closing the connection before that could lose the goodbye. */
 const HANG_UP_TIMEOUTS = 0.25;
 
 /** One run of an app's member. It hands its vote over when it ends, and says goodbye (docs/decisions/0049). */
@@ -39,7 +39,7 @@ export class AppHandle extends NodeHandle {
     this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
     if (this.#shownKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
-    // An empty copy must not pass for the data that this browser has of this cluster or of its predecessor.
+    // An empty copy must not be mistaken for the data that this browser has of this cluster or of its predecessor.
     const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
@@ -62,7 +62,7 @@ export class AppHandle extends NodeHandle {
     if (this.hasDeparted || this.messages === null) return;
     this.hasDeparted = true;
     this.abortLocks();
-    this.mesh?.leaveRoom(); // A frozen page would stay there. This also says goodbye over the circuits.
+    this.mesh?.leaveRoom(); // A frozen page would stay in the signaling room. This also says goodbye over the circuits.
     void this.#sayGoodbye();
     this.terminate();
   }
@@ -76,7 +76,7 @@ export class AppHandle extends NodeHandle {
     return logEndOf(report?.status ?? this.status);
   }
 
-  /** Stands for the base of a successor whose founder has not told it. This run is a member of that successor. */
+  /** Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. */
   async guessBase(): Promise<Base> {
     const state = await this.bootstrapState();
     const checksum = state === null ? -1 : await this.node.checksumOf(state);
@@ -124,7 +124,9 @@ export class AppHandle extends NodeHandle {
     super.onChange();
   }
 
-  /** Remembers how far this copy is, for the next run of this tab and for the next tab of this browser. */
+  /**
+   * Remembers the index that this copy has reached, for the next run of this tab and for the next tab of this browser.
+   */
   #noteCopy({ memberId, voting }: NodeStatus): void {
     const { platform, keys } = this.options;
     if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;

@@ -17,7 +17,7 @@ const Ballot = v.pipe(
 const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
 
-/** The messages with which the pages of an app tell each other of tabs that come and go. */
+/** The messages with which the pages of an app tell each other about tabs that come and go. */
 const DepartureSchema = v.variant('type', [
   /**
    * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log` while it
@@ -41,14 +41,14 @@ const DepartureSchema = v.variant('type', [
   v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
   /** The sender wants to start anew, and asks what the receiver holds. */
   v.object({ type: v.literal('survey') }),
-  /** The response to a survey. `isAhead`: the sender starts anew itself, and the asker must wait for it. */
+  /** The response to a survey. `isAhead`: the sender starts anew itself, and the receiver must wait for it. */
   v.object({
     type: v.literal('survivor'),
     ...LOG_END,
     hasQuorum: v.boolean(),
     isAhead: v.boolean(),
   }),
-  /** Asks for a part of the receiver's state. Offset 0 takes a new copy. */
+  /** Asks for a chunk of the receiver's state. Offset 0 takes a new copy. */
   v.object({ type: v.literal('copy-request'), offset: Count }),
   /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
   v.object({
@@ -71,8 +71,8 @@ const DepartureSchema = v.variant('type', [
     isLive: v.optional(v.boolean(), false),
   }),
   /**
-   * Another cluster with the same past has a quorum. `twin` is its secret if both are successors. `isOver`: its last tab has
-   * joined this one.
+   * Another cluster with the same history has a quorum. `twin` is its secret if both are successors. `isOver`: its last
+   * tab has joined this one.
    */
   v.object({ type: v.literal('fork'), isOver: v.boolean(), twin: v.nullable(Secret) }),
 ]);

@@ -35,7 +35,7 @@ export interface NetworkOptions {
   readonly channel: 'auto' | 'relay';
 }
 
-/** What the supervisor gives to each run of a node. */
+/** The options that the supervisor gives to each run of a node. */
 export interface RunOptions {
   readonly keys: ClusterKeys;
   /** The member that this tab ran before. */
@@ -48,13 +48,13 @@ export interface RunOptions {
   readonly isStandIn?: true;
   /** Found the cluster: this member is its first voter. */
   readonly bootstrap: boolean;
-  /** What a new cluster starts with. Null: nothing. */
+  /** The initial state of a new cluster. Null: it is empty. */
   readonly initialState: StartOptions['initialState'];
-  /** A leader is known for the first time in this run: the cluster is there. */
+  /** A leader is known for the first time in this run: the cluster exists. */
   onJoined(): void;
   /** The cluster removed the member before this run, or while its tab slept. */
   onObsolete(): void;
-  /** The node has stopped. Returns what becomes of it. */
+  /** The node has stopped. Returns whether it restarts, and the reason to show. */
   onStopped(stop: NodeStop): StopView;
 }
 
@@ -69,15 +69,15 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
 /** Why a node has stopped. */
 export interface NodeStop {
   readonly reason: string;
-  /** The reason may pass: starting the node again loses nothing, and may help. */
+  /** The reason is transient: starting the node again loses nothing, and may help. */
   readonly canRestart: boolean;
   /** The reason has passed, so earlier attempts to restart do not count. */
   readonly isResolved?: true;
-  /** What a person can do if the node does not start again by itself. Empty: `reason` says it. */
+  /** What the user can do if the node does not start again by itself. Empty: `reason` says it. */
   readonly advice: string;
 }
 
-/** What the page says of a node that has stopped. */
+/** What the page shows about a node that has stopped. */
 export interface StopView {
   readonly reason: string;
   /** Another run of the member begins by itself. */
@@ -90,7 +90,7 @@ export interface PageMessages {
   readonly gatesLinks: boolean;
   onOpen(mesh: PageMesh): void;
   onPeers(): void;
-  /** A connection to the page has opened: say what it should know. */
+  /** A connection to the page has opened: the handler sends what that page should know. */
   onConnected(page: string): void;
   onGreeted(page: string, memberId: string): void;
   /**
@@ -100,12 +100,12 @@ export interface PageMessages {
   onClose(): void;
 }
 
-/** A worker that is busy for longer leaves the page with its last report. */
+/** If the worker is busy for longer, the page keeps its last report. */
 const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
 const COPY_TIMEOUT_MS = 30_000;
-/** How long a node may take to give up its keys and locks. */
+/** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
 /**
@@ -135,10 +135,10 @@ export class NodeHandle<
   isRestarting = false;
   /** The node could not start, because the backup for its cluster cannot be restored. */
   hasBadBackup = false;
-  /** Things that this page rejected, by kind. */
+  /** How many inputs this page has rejected, by kind. */
   readonly counters = new Map<string, number>();
   readonly operations: OperationCalls;
-  /** As the worker has claimed it. */
+  /** The member that the worker has claimed. */
   memberId: string | null = null;
   /** Where the member is stored. Null: its node has not started. */
   storageKind: NodeConfig['storage']['kind'] | null = null;
@@ -157,7 +157,7 @@ export class NodeHandle<
   #hasFollowed = false;
   #hasLed = false;
   #isEnding = false;
-  /** The mesh must not be opened any more. */
+  /** The mesh must no longer be opened. */
   #isClosed = false;
   #mesh: PageMesh | null = null;
 
@@ -187,7 +187,7 @@ export class NodeHandle<
     return this.#calls.node as unknown as Remote<A>;
   }
 
-  /** The node takes calls. */
+  /** Whether the node accepts calls. */
   get isRunning(): boolean {
     return this.status !== null && this.stoppedReason === null && !this.#isEnding;
   }
@@ -203,7 +203,7 @@ export class NodeHandle<
       return await this.#startNode();
     } catch (error) {
       if (error instanceof NodeGone) return null;
-      // Expected failures come as values. This is a bug, and the person must hear of it.
+      // Expected failures come as values. This is a bug, and the user must be told.
       this.stop({ reason: `The node could not start: ${messageOf(error)}`, canRestart: false, advice: '' });
       return null;
     }
@@ -244,7 +244,7 @@ export class NodeHandle<
     return null;
   }
 
-  /** What this member holds, for a new cluster. Null: nothing, or its node does not respond. */
+  /** This member's data, for a new cluster. Null: it has none, or its node does not respond. */
   async bootstrapState(): Promise<BootstrapState | null> {
     return this.within(COPY_TIMEOUT_MS, this.#calls.node.bootstrapState().catch(nullIfGone));
   }
@@ -258,7 +258,7 @@ export class NodeHandle<
     return this.#mesh;
   }
 
-  /** Asks the node how it stands, without waiting for its next report. False: it has not answered. */
+  /** Requests the node's status, without waiting for its next report. False: the node has not responded. */
   async refresh(): Promise<boolean> {
     if (this.stoppedReason !== null) return false;
     const report = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.report().catch(nullIfGone));
@@ -266,7 +266,7 @@ export class NodeHandle<
     return report !== null;
   }
 
-  /** The node's response; null where none comes in time. */
+  /** The node's response, or null after a timeout. */
   async within<T>(timeoutMs: number, response: Promise<T>): Promise<T | null> {
     return new Promise((resolve, reject) => {
       const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
@@ -276,7 +276,7 @@ export class NodeHandle<
 
   /**
    * Ends the member's run; with `wipe`, its storage is deleted for good. Null: done. Otherwise, why its worker did not
-   * do it. A worker that hangs releases lock and database all the same, but wipes nothing.
+   * do it. A worker that hangs still releases its lock and its database, but wipes nothing.
    */
   async end(wipe: boolean): Promise<string | null> {
     await this.giveUpLease();
@@ -293,7 +293,7 @@ export class NodeHandle<
     }
   }
 
-  /** The node takes no more calls, and releases this tab's locks and ephemeral keys. */
+  /** The node accepts no more calls, and releases this tab's locks and ephemeral keys. */
   protected async giveUpLease(): Promise<void> {
     const { isRunning } = this;
     this.abortLocks();
@@ -308,7 +308,7 @@ export class NodeHandle<
     this.onChange();
   }
 
-  /** The node's process dies in the middle of what it does. Its lock and its database become free. */
+  /** Kills the node's worker, whatever it is doing. Its lock and its database become free. */
   terminate(): void {
     this.#worker.terminate();
     this.#reports.close();
@@ -317,7 +317,7 @@ export class NodeHandle<
     this.#links.close();
   }
 
-  /** The node cannot go on: says why, and leaves the other tabs. */
+  /** Call this when the node cannot continue. It records the reason, and disconnects from the other tabs. */
   stop(stop: NodeStop): void {
     if (this.stoppedReason !== null) return;
     const { reason, isRestarting } = this.options.onStopped(stop);
@@ -332,7 +332,7 @@ export class NodeHandle<
     this.stop({ reason, canRestart: canRestart && !isPaused, advice: canRestart ? RELOAD : '' });
   }
 
-  /** A node that stopped on a full disk begins again once there is room. */
+  /** A node that stopped on a full disk restarts once there is space. */
   #startWithSpace(): void {
     this.stoppedReason = null;
     this.stop({ reason: 'The browser has space again.', canRestart: true, isResolved: true, advice: RELOAD });
@@ -346,7 +346,7 @@ export class NodeHandle<
     this.#mesh = null;
   }
 
-  /** Counts what was rejected, and tells the person of the first of each kind. */
+  /** Counts a rejected input, and tells the user about the first of each kind. */
   onRejected(what: string, reason: string): void {
     const counter = `refused-${what}`;
     const count = (this.counters.get(counter) ?? 0) + 1;
@@ -360,7 +360,7 @@ export class NodeHandle<
     this.options.onChange();
   }
 
-  /** A member without a link to this one is there if a member that this one hears says so. */
+  /** A member without a link to this one counts as reachable if a reachable member hears it. */
   #noteReach(): void {
     const status = this.#reported;
     const mesh = this.#mesh;
@@ -381,7 +381,7 @@ export class NodeHandle<
   }
 
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
-    // The page has stopped the node itself, which is no news for the user.
+    // The page has stopped the node itself, so the user needs no message.
     if (this.#isEnding && status.stoppedReason !== null && !status.removed) return;
     const wasOutOfSpace = this.status?.room === 'short';
     this.#reported = status;
@@ -482,7 +482,7 @@ export class NodeHandle<
   #onSignaling(state: SignalingState): void {
     const before = this.#lastSignaling;
     this.signaling = state;
-    // Between two servers, a page is connecting.
+    // During a switch between two servers, the state is `connecting`.
     if (state.state !== 'connecting') this.#lastSignaling = state.state;
     if (state.state === 'lost' && before === 'connected') {
       this.options.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });

@@ -2,15 +2,16 @@ import type { NodeStatus } from '../../node/contract.ts';
 import { missingVotes, reachableOf } from './votes.ts';
 
 /**
- * How a tab's membership stands, worst first. `removed`: the cluster goes on without this member. `stopped`: the node
- * cannot go on. `starting`: its storage is being opened. `joining`: it looks for the cluster, or waits to be added.
- * `no-quorum`: it is a member, but no leader can commit. `alone`: it is a cluster of one. `ready`: a leader is known.
+ * The state of a tab's membership, worst first. `removed`: the cluster continues without this member. `stopped`: the
+ * node cannot continue. `starting`: its storage is being opened. `joining`: it looks for the cluster, or waits to be
+ * added. `no-quorum`: it is a member, but no leader can commit. `alone`: it is a cluster of one. `ready`: a leader is
+ * known.
  */
 export type MemberPhase = 'removed' | 'stopped' | 'starting' | 'joining' | 'no-quorum' | 'alone' | 'ready';
 
 export interface PhaseView {
   readonly phase: MemberPhase;
-  /** Why, in words for the person at the page. Null: the phase says it all. */
+  /** The reason, as a text for the user. Null: the phase needs no explanation. */
   readonly detail: string | null;
 }
 
@@ -41,7 +42,9 @@ export function phaseOf(
   return { phase: status.members.length === 1 ? 'alone' : 'ready', detail: null };
 }
 
-/** What a joining tab gets from its leader. That may take minutes. Null: it hears no leader. */
+/**
+ * Describes the data that a joining tab gets from its leader. The transfer may take minutes. Null: it hears no leader.
+ */
 export function describeArrival({ arriving }: NodeStatus): string | null {
   if (arriving === undefined) return null;
   const part =

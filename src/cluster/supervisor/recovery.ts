@@ -3,17 +3,17 @@ import type { Clock } from '../../runtime/clock.ts';
 /** The pauses before the attempts to start a stopped node again. After the last attempt it stays stopped. */
 const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];
 export const ATTEMPTS = PAUSES_MS.length;
-/** A node that ran for this long was healthy, so the next stop is a new matter. */
+/** A node that ran for this long was healthy, so the attempts are counted from zero again. */
 const HEALTHY_MS = 60_000;
 
-/** Decides when a node starts again by itself, and when it has been tried too often. */
+/** Decides when a node starts again by itself, and when to give up. */
 export class Recovery {
   #attempts = 0;
   #cancel: (() => void) | null = null;
 
   constructor(private readonly clock: Clock) {}
 
-  /** Calls `restart` after a pause. False: it does not, because all attempts were in vain. */
+  /** Calls `restart` after a pause. False: it does not, because all attempts have failed. */
   plan(ranForMs: number, restart: () => void): boolean {
     if (ranForMs >= HEALTHY_MS) this.#attempts = 0;
     const pauseMs = PAUSES_MS[this.#attempts];
@@ -23,7 +23,7 @@ export class Recovery {
     return true;
   }
 
-  /** Somebody else restarts or ends the node. */
+  /** Call this when another caller restarts or ends the node. */
   cancel(): void {
     this.#cancel?.();
     this.#attempts = 0;

@@ -9,7 +9,7 @@ import { electionTimeoutOf, logViewOf, missingVotes, reachableOf, votersOf, type
 const MAX_OTHERS = 4;
 /** Further copies take turns. A turn lasts this many election timeouts. */
 const TURN_TIMEOUTS = 3;
-/** A stand-in whose vote does not move ends after this time, if the others can do without it. */
+/** A stand-in whose vote does not move ends after this time, if the others do not need it. */
 const LINGER_MS = 10_000;
 /** The pause before a stand-in that has failed starts again. It doubles with each failure. */
 const RETRY_MS = { first: 250, most: 30_000 };
@@ -19,7 +19,7 @@ const BROKEN_FAILURES = 2;
 
 interface StandInsDeps {
   readonly clock: Clock;
-  /** `onChange` is called whenever something of the run has changed. */
+  /** `onChange` is called whenever the run's state has changed. */
   createRun(options: Omit<RunOptions, 'keys'>, onChange: () => void): AppHandle;
   /** A stand-in has failed. */
   onFailure(): void;
@@ -35,7 +35,7 @@ interface StandIn {
 interface Failures {
   readonly count: number;
   readonly retryAt: number;
-  /** The last failure may pass, as when a worker did not load. */
+  /** The last failure is transient, as when a worker did not load. */
   readonly canRestart: boolean;
 }
 
@@ -68,7 +68,7 @@ export class StandIns {
     return new Map(failing.map(([member, { canRestart }]) => [member, canRestart ? 'reload' : 'corrupt']));
   }
 
-  /** This browser has a copy of which the tab's own node has not heard during this outage. */
+  /** Whether this browser has a copy that the tab's own node has not heard from during this outage. */
   get isSearching(): boolean {
     const host = this.#host;
     if (host === null || host.hasQuorum) return false;
@@ -114,7 +114,7 @@ export class StandIns {
   }
 
   #review(): void {
-    // While the tab's own node does not run, a stand-in's view must do for ending them.
+    // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
     const host = this.#host ?? [...this.#running.values()][0]?.run.status ?? null;
     if (host === null || this.isClosed) return;
     for (const standIn of this.#running.values())
@@ -128,8 +128,8 @@ export class StandIns {
   }
 
   /**
-   * Any closed copy may have the newest log, or a vote of which no open tab knows. So all of them run once a leader has been
-   * missing for an election timeout. Voters start at once if the majority needs them.
+   * Any closed copy may have the newest log, or a vote that no open tab knows about. So all of them run once a leader
+   * has been missing for an election timeout. Voters start at once if the majority needs them.
    */
   #runCopies(host: NodeStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
@@ -191,7 +191,7 @@ export class StandIns {
     try {
       run = this.deps.createRun(options, () => this.#plan(0));
     } catch {
-      this.#noteFailure(member, true); // The browser rejects another worker.
+      this.#noteFailure(member, true); // The browser refuses to start another worker.
       return;
     }
     this.#running.set(member, { run, runsSince: clock.now(), isEnding: false });

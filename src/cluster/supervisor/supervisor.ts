@@ -27,7 +27,7 @@ export interface SupervisorDeps<R extends Supervised> {
 
 /**
  * Keeps this tab a member of one cluster, run after run: it restarts the member, wipes it, replaces a removed one, and
- * moves to another cluster. One such change follows the other. A node that has stopped for a reason that may pass starts
+ * moves to another cluster. These changes run one at a time. A node that has stopped for a transient reason starts
  * again by itself.
  */
 export class Supervisor<R extends Supervised> {
@@ -39,21 +39,21 @@ export class Supervisor<R extends Supervised> {
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
   readonly #recovery: Recovery;
-  /** The tab's member has run. Until then, whoever starts it learns why it cannot run. */
+  /** The tab's member has run. Until then, the caller of `start` learns why it cannot run. */
   #hasRun = false;
-  /** It has stopped, and all attempts to start it again were in vain. */
+  /** The run that has stopped, and that all attempts failed to restart. */
   #givenUp: R | null = null;
   #changing: Promise<void> = Promise.resolve();
   /** How many changes are in flight or wait. */
   #changes = 0;
   isClosed = false;
 
-  /** `bootstrap`: nobody has founded this cluster yet, and this tab's node is to. */
+  /** `bootstrap`: the cluster does not exist yet, and this tab's node founds it. */
   constructor(
     private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
     private bootstrap: boolean,
-    /** What the cluster that this tab founds starts with. */
+    /** The initial state of the cluster that this tab founds. */
     private initialState: RunOptions['initialState'] = null,
   ) {
     this.#recovery = new Recovery(deps.platform.clock);
@@ -61,7 +61,7 @@ export class Supervisor<R extends Supervised> {
 
   /**
    * Resolves once the node runs, or cannot run. A cluster is named and remembered once it has been founded: a tab that
-   * comes back to it earlier would look for others in vain.
+   * comes back to it earlier would find no other member.
    */
   async start(): Promise<void> {
     await this.#start(false);
@@ -104,7 +104,7 @@ export class Supervisor<R extends Supervised> {
     return true;
   }
 
-  /** One run ends and another one begins. */
+  /** Whether one run is ending and another one is beginning. */
   get isChanging(): boolean {
     return this.#changes > 0;
   }
@@ -136,9 +136,9 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and founds another one with `state`, or else with what this tab's member holds. The member stays
-   * stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the first one.
-   * `onFounded` is called as soon as the new member is stored.
+   * Leaves this cluster, and founds another one with `state`, or else with the data of this tab's member. The member
+   * stays stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the
+   * first one. `onFounded` is called as soon as the new member is stored.
    */
   async startAnew(
     state: BootstrapState | null = null,
@@ -243,7 +243,7 @@ export class Supervisor<R extends Supervised> {
 
   // ── Nodes that have stopped ───────────────────────────────────────────────────────────────────
 
-  /** The person has come back to this tab. A node that was given up gets new attempts. */
+  /** The user has come back to this tab. A node whose restarts had all failed gets new attempts. */
   onSeen(): void {
     if (this.#givenUp === null) return;
     this.#recovery.cancel();
@@ -265,10 +265,10 @@ export class Supervisor<R extends Supervised> {
     return { reason: text, isRestarting };
   }
 
-  /** Starts the same member again, and no other: it holds what this tab has stored. */
+  /** Starts the same member again, and no other: it holds this tab's data. */
   #recover(run: R): void {
     this.#change(async () => {
-      if (run !== this.run) return; // somebody else has restarted it
+      if (run !== this.run) return; // another caller has restarted it
       await run.end(false);
       if (await this.#start(true)) this.deps.onNotice({ level: 'info', text: 'This tab’s node runs again.' });
     }).catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
@@ -287,7 +287,7 @@ export class Supervisor<R extends Supervised> {
     );
   }
 
-  /** Once for each cluster. */
+  /** Adds the cluster to the catalog, once for each cluster. */
   async #remember(): Promise<void> {
     await (this.#remembering ??= this.deps.catalog.remember(this.keys.secret));
   }

@@ -1,7 +1,7 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import type { NodeStatus, VotingStatus } from '../../node/contract.ts';
 
-/** Counts votes in what a node reports. */
+/** Counts the votes in a node's status. */
 
 export type VoteStatus = Pick<NodeStatus, 'members' | 'voting'>;
 

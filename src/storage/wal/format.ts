@@ -11,7 +11,7 @@ import type { StoreIdentity } from '../storage.ts';
  *                                       payload (4)      this frame (4)
  *
  * Each record is flushed before the next one is written, so a crash can tear only the last record. If there are
- * records after an invalid one, that one was once complete. Then the file is damaged, and the log cannot be used.
+ * records after an invalid one, that one was once complete. Then the file is corrupt, and the log cannot be used.
  */
 
 /**
