@@ -34,7 +34,8 @@ export class UnknownOutcomes {
     for (const [operation, { f, outcome, input, call }] of operations.entries()) {
       if (outcome === 'ok') continue;
       this.#bits.set(operation, this.#bits.size);
-      const [expected = NONE, left = NONE] = [effects.expected[operation], effects.left[operation]];
+      const expected = effects.expected[operation] ?? NONE;
+      const left = effects.left[operation] ?? NONE;
       const kind = f === 'append' ? `append ${JSON.stringify(input)}` : `${f} ${expected} ${left}`;
       const twin = latest.get(kind);
       latest.set(kind, operation);

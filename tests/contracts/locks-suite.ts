@@ -240,7 +240,10 @@ export function locksSuite(subject: LockSubject): void {
   });
 
   claim('shared requests at the front are granted together', async ({ hold, queue }) => {
-    const [writer, first, second] = [hold(), hold(SHARED), hold(SHARED), hold()];
+    const writer = hold();
+    const first = hold(SHARED);
+    const second = hold(SHARED);
+    hold();
     await writer.release();
     await Promise.all([first.granted, second.granted]);
     expect(await queue()).toBe('shared,shared|exclusive');
@@ -330,7 +333,9 @@ export function locksSuite(subject: LockSubject): void {
   if (!subject.isNative)
     claim('an abort lets the requests behind it advance', async ({ hold, queue }) => {
       const abort = new AbortController();
-      const [, , last] = [hold(SHARED), hold({ signal: abort.signal }), hold(SHARED)];
+      hold(SHARED);
+      hold({ signal: abort.signal });
+      const last = hold(SHARED);
       await queue();
       abort.abort();
       await last.granted;

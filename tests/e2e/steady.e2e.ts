@@ -116,7 +116,8 @@ test('however fast data flow, the page is renewed ten times a second at most', a
   const renewals = await renewalsWhile(shown.page, async () => {
     for (let round = 0; round < 20; round += 1) await write(writer, round);
   });
-  const [first = 0, last = 0] = [renewals[0], renewals.at(-1)];
+  const first = renewals[0] ?? 0;
+  const last = renewals.at(-1) ?? 0;
   expect(last - first).toBeGreaterThan(1000);
   // The first may have come late, and the last in time.
   expect((renewals.length - 2) * 100).toBeLessThanOrEqual(last - first);

@@ -58,7 +58,7 @@ export function joinedChecksum(before: number, after: number, length: number): n
 /** The product of two polynomials, modulo that of the checksum. The highest bit is the coefficient of x^0. */
 function product(a: number, b: number): number {
   let result = 0;
-  for (let [bit, rest] = [31, b]; bit >= 0; bit -= 1) {
+  for (let bit = 31, rest = b; bit >= 0; bit -= 1) {
     if ((a >>> bit) & 1) result ^= rest;
     rest = rest & 1 ? (rest >>> 1) ^ POLYNOMIAL : rest >>> 1;
   }

@@ -19,7 +19,7 @@ interface Try {
   readonly to: number;
 }
 
-/** Tells what became of a write from its entry. If it has none, tells what kept those from storing it who were asked. */
+/** Tells what became of a write from its entry. If it has none, tells why the contacted nodes did not store it. */
 export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, telling: Telling): Story {
   const { tries, digest } = write;
   const { nameOf } = telling;

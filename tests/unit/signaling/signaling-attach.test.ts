@@ -105,7 +105,8 @@ describe('a signaling server attached to the server of an app', () => {
   });
 
   test('two can be closed in any order', async () => {
-    const [first] = [attach({ path: '/first' }), attach({ path: '/second' })];
+    const first = attach({ path: '/first' });
+    attach({ path: '/second' });
     await first.close();
     expect(await ask('/second', JOIN)).toBe(JOINED);
     await expect(ask('/first', JOIN)).rejects.toThrow('404');

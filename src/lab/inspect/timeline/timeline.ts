@@ -189,7 +189,10 @@ export class Timeline extends LitElement {
         }
         ${this.#jump('election')} ${this.#jump('error')}
       </div>
-      ${filters(lanes, this.#filter, (filter) => ([this.groups, this.leftOut] = [filter.groups, filter.leftOut]))}
+      ${filters(lanes, this.#filter, (filter) => {
+        this.groups = filter.groups;
+        this.leftOut = filter.leftOut;
+      })}
       <div class="picture" style="--lanes: ${Math.max(1, lanes.length - this.leftOut.size)}">
         <canvas
           tabindex="0"

@@ -42,7 +42,8 @@ function delayRelay(delayMs: number): void {
 describe('WebRTC comes first', () => {
   it('so pages that it connects send nothing through the server', async () => {
     web.hasPath = () => true;
-    const [a] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    web.open('b');
     await web.pass(20_000);
     expect([a.peers, web.payloads]).toEqual([{ b: 'direct' }, []]);
   });
@@ -155,7 +156,8 @@ describe('a circuit opens', () => {
 
   it('at once in browsers without WebRTC', async () => {
     vi.stubGlobal('RTCPeerConnection', undefined);
-    const [a] = [web.open('a'), web.open('b')];
+    const a = web.open('a');
+    web.open('b');
     await web.pass(200);
     expect([a.peers, a.refused]).toEqual([{ b: 'server' }, []]);
   });
@@ -225,14 +227,17 @@ describe('a circuit opens', () => {
   it('once, although the attempt at WebRTC fails meanwhile', async () => {
     web.hasInterface = false;
     delayRelay(1000);
-    const [, b] = [web.open('a'), web.open('b')];
+    web.open('a');
+    const b = web.open('b');
     await web.pass(3400);
     expect([b.peers, b.mesh.peers()[0]?.failures]).toEqual([{ a: 'server' }, 1]);
   });
 
   it('and still introduces other pages after an attempt at WebRTC has failed', async () => {
     web.hasPath = (from, to) => from !== 'a' && to !== 'a';
-    const [a, , c] = [web.open('a'), web.open('b'), web.open('c', { relay: false })];
+    const a = web.open('a');
+    web.open('b');
+    const c = web.open('c', { relay: false });
     await web.pass(1400);
     c.mesh.leaveRoom();
     await web.pass(16_000);
@@ -240,7 +245,8 @@ describe('a circuit opens', () => {
   });
 
   it('never between pages of one browser', async () => {
-    const [a] = [web.open('a'), web.open('b', { browser: 'a' })];
+    const a = web.open('a');
+    web.open('b', { browser: 'a' });
     await web.pass(1400);
     expect([a.peers, web.payloads]).toEqual([{ b: 'local' }, []]);
   });
@@ -557,7 +563,8 @@ describe('a page tells why WebRTC does not open', () => {
   ])('%s', async (problem, iceServers, types, codes) => {
     web.candidateTypes = types;
     web.iceErrors = codes.map(errorOf);
-    const [, b] = [web.open('a', { iceServers }), web.open('b', { iceServers })];
+    web.open('a', { iceServers });
+    const b = web.open('b', { iceServers });
     await web.pass(2000);
     expect(b.mesh.peers()[0]?.ice).toBeNull();
     const errors = [...new Set(codes)].map((code) => ({ url: 'turn:ice.test', code, text: 'text' }));
@@ -593,7 +600,8 @@ it.each([
   const pair = { type: 'candidate-pair', localCandidateId: 'own', remoteCandidateId: 'other' };
   const unused = { relay: { candidateType: 'relay' }, spare: { ...pair, localCandidateId: 'relay' } };
   web.stats = { own, other, ...unused, pair: { ...pair, selected: true } };
-  const [a] = [web.open('a'), web.open('b')];
+  const a = web.open('a');
+  web.open('b');
   await web.pass(200);
   expect(a.peers).toEqual({ b: path });
 });
