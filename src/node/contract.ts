@@ -11,7 +11,7 @@ import type { ItemView } from './item-view.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { StopCode } from '../runtime/stop-code.ts';
 import type { QuotaState } from './space.ts';
-import type { LockMessage, Wish } from '../runtime/held-locks.ts';
+import type { LockMessage, RequestOptions } from '../runtime/held-locks.ts';
 import type { LeaseTerm } from '../runtime/lease.ts';
 
 /**
@@ -321,7 +321,7 @@ export type PageRequest =
       readonly type: 'lock';
       readonly id: number;
       readonly name: string;
-      readonly wish: Wish;
+      readonly wish: RequestOptions;
       readonly timeoutMs: number;
     }
   /** The page sends this once for each `lock`, whatever its outcome was. */
@@ -370,7 +370,7 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
    * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
    * result.
    */
-  handOver(wish: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
+  handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
   /** Resolves once another worker waits for this member's lock. */
   untilWanted(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */

@@ -89,11 +89,11 @@ export class Departures {
   }
 
   /** The page has announced the same intent to the other tabs. */
-  async handOver(wish: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
+  async handOver(intent: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
     const { list } = this.#siblings;
-    const presence = { stored: [], closed: [], ...list, wish, ageMs: 0 };
+    const presence = { stored: [], closed: [], ...list, wish: intent, ageMs: 0 };
     this.onHint({ type: 'presence', member: this.deps.core.raft.id, page: '', presence });
-    if (wish === 'leave') return this.#handOver.leave(timeoutMs);
+    if (intent === 'leave') return this.#handOver.leave(timeoutMs);
     await this.#handOver.yield(timeoutMs);
     return null;
   }
@@ -113,7 +113,7 @@ export class Departures {
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),
       ending: allMembers(configuration).flatMap(({ id }) =>
-        (this.#roster.wishOf(id) ?? 'stay') === 'stay' ? [] : id,
+        (this.#roster.intentOf(id) ?? 'stay') === 'stay' ? [] : id,
       ),
     };
   }

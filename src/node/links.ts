@@ -14,7 +14,7 @@ export interface LinkTableHandlers<S> {
   /** The set of members with an open link has changed. */
   onLinks(linked: readonly MemberId[]): void;
   /** The member's page has announced its node's capabilities. */
-  onCapabilities(member: MemberId, reads: Capabilities): void;
+  onCapabilities(member: MemberId, capabilities: Capabilities): void;
   /** The member must be pinged now. */
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
@@ -46,7 +46,7 @@ export class LinkTable<S = never> {
   readonly #withheld = new Map<string, Received<S>[]>();
   readonly #byMember = new Map<MemberId, string>();
   /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
-  readonly #reads = new Map<string, Capabilities>();
+  readonly #capabilities = new Map<string, Capabilities>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
   readonly #probed = new Map<string, () => void>();
   #local: LocalLinks | null = null;
@@ -108,7 +108,7 @@ export class LinkTable<S = never> {
         this.#probe(command.link);
         return;
       case 'remove':
-        this.#reads.delete(command.link);
+        this.#capabilities.delete(command.link);
         this.#sessions.get(command.link)?.close();
         return;
       case 'presence':
@@ -139,8 +139,8 @@ export class LinkTable<S = never> {
       },
     );
     this.#sessions.set(link, session);
-    const reads = this.#reads.get(link);
-    if (reads !== undefined) session.setNewestVersion(reads.frames);
+    const capabilities = this.#capabilities.get(link);
+    if (capabilities !== undefined) session.setNewestVersion(capabilities.frames);
     this.#tell(link, 'taken');
   }
 
@@ -153,17 +153,17 @@ export class LinkTable<S = never> {
     for (const [message, stamp] of withheld) this.handlers.onMessage(message, stamp);
   }
 
-  #onCapabilities(link: string, reads: Capabilities): void {
-    this.#reads.set(link, reads);
+  #onCapabilities(link: string, capabilities: Capabilities): void {
+    this.#capabilities.set(link, capabilities);
     const session = this.#sessions.get(link);
-    session?.setNewestVersion(reads.frames);
+    session?.setNewestVersion(capabilities.frames);
     const member = session?.member ?? null;
-    if (member !== null) this.handlers.onCapabilities(member, reads);
+    if (member !== null) this.handlers.onCapabilities(member, capabilities);
   }
 
   #onOpen(link: string, member: MemberId): void {
-    const reads = this.#reads.get(link);
-    if (reads !== undefined) this.handlers.onCapabilities(member, reads);
+    const capabilities = this.#capabilities.get(link);
+    if (capabilities !== undefined) this.handlers.onCapabilities(member, capabilities);
     // The newest link to a member carries its messages. An older one is about to close.
     this.#byMember.set(member, link);
     this.#changed();
@@ -200,7 +200,7 @@ export class LinkTable<S = never> {
   #onClosed(link: string, { member }: MemberLink<S>): void {
     this.#sessions.delete(link);
     this.#withheld.delete(link);
-    this.#reads.delete(link);
+    this.#capabilities.delete(link);
     this.#endProbe(link);
     this.#tell(link, 'closed');
     if (member === null || this.#byMember.get(member) !== link) return;

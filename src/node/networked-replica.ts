@@ -317,13 +317,13 @@ export class NetworkedReplica<S = never> {
   }
 
   /** Adds this node's own handlers to the extension's hooks. */
-  #observe(observer: NodeHooks): NodeHooks {
+  #observe(hooks: NodeHooks): NodeHooks {
     return {
-      storage: (storage) => observer.storage?.(storage) ?? storage,
-      ...(observer.onStep && { onStep: (inputs, effects) => observer.onStep?.(inputs, effects) }),
-      ...(observer.onRegisterStep && { onRegisterStep: observer.onRegisterStep }),
+      storage: (storage) => hooks.storage?.(storage) ?? storage,
+      ...(hooks.onStep && { onStep: (inputs, effects) => hooks.onStep?.(inputs, effects) }),
+      ...(hooks.onRegisterStep && { onRegisterStep: hooks.onRegisterStep }),
       onEvent: (event) => {
-        observer.onEvent?.(event);
+        hooks.onEvent?.(event);
         this.#onEvent(event);
       },
       onTurn: () => {
@@ -331,7 +331,7 @@ export class NetworkedReplica<S = never> {
         this.parts.onChange();
       },
       onStop: (reason) => {
-        observer.onStop?.(reason);
+        hooks.onStop?.(reason);
         this.parts.onChange();
       },
     };

@@ -28,7 +28,7 @@ import type { Subscriptions } from './subscriptions.ts';
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
 const REPORT_PERIOD_MS = 100;
 /** How often the worker of a hidden page checks for changes that the page must know. */
-const UNSEEN_PERIOD_MS = 200;
+const HIDDEN_PERIOD_MS = 200;
 /** How often a stand-in checks whether a tab wants its member back. */
 const WANTED_PERIOD_MS = 50;
 
@@ -274,7 +274,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     const urgentStatusKey = this.#node?.urgentStatusKey ?? '';
     if (urgentStatusKey !== this.#urgentStatusKey) this.#reportIn(0);
     else if (this.#reporting === null)
-      this.#reportIn(this.isPageVisible ? REPORT_PERIOD_MS : UNSEEN_PERIOD_MS);
+      this.#reportIn(this.isPageVisible ? REPORT_PERIOD_MS : HIDDEN_PERIOD_MS);
     this.#urgentStatusKey = urgentStatusKey;
   }
 

@@ -11,7 +11,7 @@ const LIMIT_MS = 5000;
  * The core learns of the newest ticks only with its next input, so log time may be this much later than the core
  * reports.
  */
-const UNTOLD_MS = 500;
+const DEFERRED_MS = 500;
 const MIN_DELAY_MS = 100;
 /** A live tab renews its session before it has less time left than this. */
 const OVERDUE_MS = LEASE_TTL_MS - 1.5 * RENEW_MS;
@@ -48,7 +48,7 @@ export class Expiry {
     this.#isPlanned = false;
     const waitMs = this.#waitMs();
     // The session has been renewed meanwhile, or another node leads.
-    if (waitMs === null || waitMs > UNTOLD_MS) {
+    if (waitMs === null || waitMs > DEFERRED_MS) {
       this.onTurn();
       return;
     }

@@ -40,7 +40,7 @@ export type LockMessage =
   | { readonly type: 'failed'; readonly failure: Failure };
 
 /** The options of a lock request. */
-export type Wish = Omit<LockParameters, 'owner'>;
+export type RequestOptions = Omit<LockParameters, 'owner'>;
 
 /**
  * Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or the release has timed
@@ -50,7 +50,7 @@ export type Release = (done?: () => void) => void;
 
 interface Request {
   readonly name: string;
-  readonly wish: Wish;
+  readonly wish: RequestOptions;
   readonly notify: (message: LockMessage) => void;
   /** The index of the request's entry. Null: not known yet. */
   id: number | null;
@@ -86,7 +86,7 @@ export class HeldLocks {
   }
 
   /** `timeoutMs` applies only with `ifAvailable`, and after the release. Any other request waits for a leader. */
-  request(name: string, wish: Wish, timeoutMs: number, notify: Request['notify']): Release {
+  request(name: string, wish: RequestOptions, timeoutMs: number, notify: Request['notify']): Release {
     const { calls, clock } = this.deps;
     const request: Request = { name, wish, notify, id: null, stage: 'sent' };
     const write: WriteCall = {
@@ -121,7 +121,7 @@ export class HeldLocks {
   onLock(name: string | null): void {
     const tokens = name === null || !this.isUsed ? undefined : this.#tokensOf(name);
     for (const request of this.#requests)
-      if (name === null || request.name === name) this.#look(request, tokens);
+      if (name === null || request.name === name) this.#check(request, tokens);
     const { clock, values, lease } = this.deps;
     // The driver accepts no request while it applies entries.
     clock.soon(() => {
@@ -164,14 +164,14 @@ export class HeldLocks {
     if (response.applied) {
       request.id = result.revision ?? result.index;
       request.stage = 'accepted';
-      if (this.#requests.has(request)) this.#look(request);
+      if (this.#requests.has(request)) this.#check(request);
     } else if ('malformed' in response) fail('invalid', response.malformed);
     else if ('measure' in response && response.measure === 'session') this.#lose(request, OUT_OF_TOUCH);
     else fail('overloaded', 'Too many tabs wait for locks.');
   }
 
   /** Compares a request with the queue of its lock. */
-  #look(request: Request, tokens = this.#tokensOf(request.name)): void {
+  #check(request: Request, tokens = this.#tokensOf(request.name)): void {
     const { id, stage, wish } = request;
     // The leader's response can arrive before this node applies the entry.
     if (id === null || this.deps.values.revision < id) return;

@@ -10,7 +10,7 @@ export interface PingerOptions {
 }
 
 /** How many pings without a response are remembered for each member. Those that a caller waits for are kept as well. */
-const MAX_UNANSWERED = 8;
+const MAX_PINGS_IN_FLIGHT = 8;
 
 /** A member needs no ping if it sent another message within this fraction of a period. */
 const RECENT = 0.75;
@@ -186,7 +186,7 @@ export class Pinger {
     const { sentAt } = peer;
     peer.pingedAt = this.clock.now();
     sentAt.set(nonce, peer.pingedAt);
-    if (sentAt.size <= MAX_UNANSWERED) return;
+    if (sentAt.size <= MAX_PINGS_IN_FLIGHT) return;
     // Keep this ping itself: its caller starts to wait only after this.
     const oldest = [...sentAt.keys()].find((sent) => sent !== nonce && !this.#waiting.has(sent));
     if (oldest !== undefined) sentAt.delete(oldest);

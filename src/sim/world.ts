@@ -487,7 +487,7 @@ export class World {
       onAppend: (node, entry, prevTerm) => {
         invariants.onAppend(node, entry, prevTerm);
         invariants.time.onAppend(node, entry, this.scheduler.now);
-        if (entry.payload.kind === 'level') this.#onRaised(node, entry.payload.level);
+        if (entry.payload.kind === 'level') this.#onUpgraded(node, entry.payload.level);
       },
       onTruncated: (node, from) => invariants.onTruncated(node, from),
       onReset: (node, index) => invariants.onReset(node, index),
@@ -508,7 +508,7 @@ export class World {
     if (this.options.narrate !== null) this.narrate(`${nameOf(node.id)}: ${JSON.stringify(event)}`);
   }
 
-  #onRaised(node: SimNode, clusterVersion: number): void {
+  #onUpgraded(node: SimNode, clusterVersion: number): void {
     this.#count(this.coverage, 'level raised');
     const why =
       node.raft.role === 'leader' ? whyTooEarly(node, clusterVersion, (id) => this.#everyone.get(id)) : null;

@@ -43,7 +43,7 @@ export async function fillReserve(bytes: number): Promise<boolean> {
       const held = (await db.get('size', 'kept')) ?? 0;
       for (let at = held; at < bytes; at += PART_BYTES) {
         added.push(`from ${at}`);
-        await put(db, `from ${at}`, noise(Math.min(PART_BYTES, bytes - at)));
+        await put(db, `from ${at}`, randomBytes(Math.min(PART_BYTES, bytes - at)));
       }
       // A write without space may have released the reserve meanwhile, in any tab.
       const [first] = added;
@@ -80,7 +80,7 @@ async function put(db: IDBPDatabase<ReserveSchema>, key: string, value: Uint8Arr
 }
 
 /** Random bytes. Browsers compress what they store, so repetitive data would reserve no space. */
-function noise(bytes: number): Uint8Array {
+function randomBytes(bytes: number): Uint8Array {
   const content = new Uint8Array(bytes);
   for (let at = 0; at < bytes; at += BLOCK_BYTES)
     crypto.getRandomValues(content.subarray(at, at + BLOCK_BYTES));

@@ -8,7 +8,7 @@ import { validate, type Schemas } from './schemas.ts';
 import { parseLockName, storedName } from './lock-arguments.ts';
 
 /** A placeholder for the session of this tab, until the node has opened it. */
-const OWNER_TO_COME = 0;
+const PENDING_OWNER = 0;
 
 /**
  * Validates a transaction, and translates it into instructions for the state machine. Throws a `ClusterError` if it is
@@ -109,7 +109,7 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas |
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
   const val = textOf(key, value === undefined ? value : checked(schemas, key, value), codec) ?? '';
-  return ephemeral === true ? { op: 'OWN', key, val, owner: OWNER_TO_COME } : { op: 'SET', key, val };
+  return ephemeral === true ? { op: 'OWN', key, val, owner: PENDING_OWNER } : { op: 'SET', key, val };
 }
 
 function checked<V>(schemas: Schemas | undefined, key: unknown, value: V): V {

@@ -1,5 +1,5 @@
 import { LOCK_MODES } from '../../core/kv/lock-mode.ts';
-import type { Wish } from '../../runtime/held-locks.ts';
+import type { RequestOptions } from '../../runtime/held-locks.ts';
 import { invalid } from '../cluster-error.ts';
 import type { Lock, LockOptions } from '../types.ts';
 
@@ -12,7 +12,7 @@ const ESCAPE = '\uffff"';
 
 export interface LockArguments {
   readonly name: string;
-  readonly wish: Wish;
+  readonly wish: RequestOptions;
   readonly signal: AbortSignal | null;
   readonly callback: (lock: Lock | null) => unknown;
 }

@@ -25,7 +25,7 @@ export interface ObserverPlace {
   readonly isRefused: boolean;
 }
 
-const WITH_ROOM: ObserverPlace = { isFull: false, parent: null, isRefused: false };
+const NOT_FULL: ObserverPlace = { isFull: false, parent: null, isRefused: false };
 
 /** How many spare links an observer keeps, in case its parent leaves. */
 const SPARE_PARENTS = 2;
@@ -49,14 +49,14 @@ export class Topology {
   #voters: ReadonlySet<string> = new Set();
   #members: ReadonlySet<string> = new Set();
   #unheard: ReadonlySet<string> = new Set();
-  #place = WITH_ROOM;
+  #place = NOT_FULL;
   /** The pages that may become the parent of this tab. */
   #candidates: ReadonlySet<string> = new Set();
   /** How many other tabs there are, and how many of them are connected. */
   #others = 0;
   #connected = 0;
   /** No connected voter announces this tab to the others. */
-  #isUntold = false;
+  #isUnannounced = false;
   /** Since when no voter has been connected (`performance.now`). Null: one is. */
   #aloneSince: number | null = null;
 
@@ -67,7 +67,7 @@ export class Topology {
   ) {}
 
   /** Returns whether the members, the members that the node hears, or its own place have changed. */
-  setMembers(members: readonly KnownMember[], place = WITH_ROOM): boolean {
+  setMembers(members: readonly KnownMember[], place = NOT_FULL): boolean {
     const { isFull, parent, isRefused } = this.#place;
     const hasMoved = isFull !== place.isFull || parent !== place.parent || isRefused !== place.isRefused;
     this.#place = place;
@@ -95,7 +95,7 @@ export class Topology {
     if (isServed) this.#aloneSince = null;
     else this.#aloneSince ??= now;
     const voters = connected.filter(({ memberId }) => this.#isVoter(memberId));
-    this.#isUntold = voters.length > 0 && !voters.some(({ passesOn }) => passesOn);
+    this.#isUnannounced = voters.length > 0 && !voters.some(({ passesOn }) => passesOn);
     this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
   }
 
@@ -121,7 +121,7 @@ export class Topology {
 
   /** Whether this tab is linked to all others. */
   get isFull(): boolean {
-    return this.isSmall || this.#others <= FEW_TABS || this.#isUntold;
+    return this.isSmall || this.#others <= FEW_TABS || this.#isUnannounced;
   }
 
   /** How long until this tab looks for others by itself. Null: it has found a voter, or looks already. */

@@ -18,13 +18,13 @@ interface SuccessorRedirectDeps {
   readonly app: string | null;
 }
 
-interface Sign {
+interface Redirect {
   /** The secret of the cluster whose pages are redirected. */
   readonly room: string;
   messageFor(room: ClusterKeys): DepartureMessage;
   onMessage?(message: DepartureMessage): void;
   /** The redirect for a further room, which is known only from this one. */
-  next?(room: ClusterKeys): Sign | null;
+  next?(room: ClusterKeys): Redirect | null;
 }
 
 /** Tells the tabs of a cluster's predecessor and of its fork that this cluster has a quorum (docs/decisions/0030). */
@@ -47,7 +47,7 @@ export class SuccessorRedirects {
     const predecessor = lineage?.predecessor;
     const fork = lineage?.isForked === true ? lineage.fork : null;
     this.#inPredecessor.show(
-      keys && predecessor ? this.#signTo(keys.secret, [predecessor, keys.secret]) : null,
+      keys && predecessor ? this.#redirectTo(keys.secret, [predecessor, keys.secret]) : null,
     );
     this.#inFork.show(
       fork && { room: fork.secret, messageFor: () => ({ type: 'fork', isOver: false, twin: null }) },
@@ -55,7 +55,7 @@ export class SuccessorRedirects {
   }
 
   /** `chain` has the secrets of the clusters from the redirected one to this one. */
-  #signTo(secret: string, chain: readonly [string, string, ...string[]]): Sign {
+  #redirectTo(secret: string, chain: readonly [string, string, ...string[]]): Redirect {
     const { platform } = this.deps;
     const [room, itsSuccessor] = chain;
     return {
@@ -71,7 +71,7 @@ export class SuccessorRedirects {
       next: ({ clusterId }) => {
         const { predecessor } = new Lineage(platform, clusterId);
         const isEnd = predecessor === null || chain.includes(predecessor) || chain.length > MAX_PREDECESSORS;
-        return isEnd ? null : this.#signTo(secret, [predecessor, ...chain]);
+        return isEnd ? null : this.#redirectTo(secret, [predecessor, ...chain]);
       },
     };
   }
@@ -79,30 +79,30 @@ export class SuccessorRedirects {
 
 /** Stays in the signaling room of another cluster, without a node, and sends one message to each page there. */
 class SuccessorRedirect {
-  #sign: Sign | null = null;
+  #redirect: Redirect | null = null;
   #mesh: PageMesh | null = null;
   #next: SuccessorRedirect | null = null;
 
   constructor(private readonly deps: SuccessorRedirectDeps) {}
 
-  show(sign: Sign | null): void {
-    if (sign?.room === this.#sign?.room) return;
-    this.#sign = sign;
+  show(redirect: Redirect | null): void {
+    if (redirect?.room === this.#redirect?.room) return;
+    this.#redirect = redirect;
     this.#mesh?.close();
     this.#mesh = null;
     this.#next?.show(null);
-    if (sign !== null) void this.#open(sign);
+    if (redirect !== null) void this.#open(redirect);
   }
 
-  async #open(sign: Sign): Promise<void> {
+  async #open(redirect: Redirect): Promise<void> {
     const { platform, network, app } = this.deps;
-    const keys = await platform.deriveKeys(sign.room, app);
-    if (sign !== this.#sign) return;
+    const keys = await platform.deriveKeys(redirect.room, app);
+    if (redirect !== this.#redirect) return;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
     // The page's greeting may come before or after this side of the connection is open.
     const greet = (page: string): void => {
-      tell(mesh, page, sign.messageFor(keys));
+      tell(mesh, page, redirect.messageFor(keys));
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
@@ -117,12 +117,12 @@ class SuccessorRedirect {
         onGreeted: greet,
         onMessage: (_page, value) => {
           const message = parseDeparture(value);
-          if (typeof message === 'object') sign.onMessage?.(message);
+          if (typeof message === 'object') redirect.onMessage?.(message);
           return true;
         },
       },
     );
     this.#mesh = mesh;
-    (this.#next ??= new SuccessorRedirect(this.deps)).show(sign.next?.(keys) ?? null);
+    (this.#next ??= new SuccessorRedirect(this.deps)).show(redirect.next?.(keys) ?? null);
   }
 }

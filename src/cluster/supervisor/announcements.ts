@@ -43,8 +43,8 @@ export class Announcements {
     deps.mesh.setLastWords(this.#goodbye());
   }
 
-  setWish(wish: DepartureIntent): void {
-    this.wish = wish;
+  setIntent(intent: DepartureIntent): void {
+    this.wish = intent;
     this.#announce();
   }
 

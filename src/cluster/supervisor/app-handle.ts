@@ -139,18 +139,18 @@ export class AppHandle extends NodeHandle {
   }
 
   /** Null: there is no result, or no node that could hand anything over. */
-  async #handOver(wish: 'yield' | 'leave'): Promise<LeaveResult | null> {
+  async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
     const { isRunning } = this;
     await this.giveUpLease();
     if (!isRunning || this.#announcements === null) return null;
-    this.#announcements.setWish(wish);
+    this.#announcements.setIntent(intent);
     const timeoutMs =
-      HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status) + (wish === 'leave' ? QUORUM_MS : 0);
+      HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status) + (intent === 'leave' ? QUORUM_MS : 0);
     const result = await this.within(
       timeoutMs + GRACE_MS,
-      this.node.handOver(wish, timeoutMs).catch(nullIfGone),
+      this.node.handOver(intent, timeoutMs).catch(nullIfGone),
     );
-    return result ?? (wish === 'leave' ? 'unknown' : null);
+    return result ?? (intent === 'leave' ? 'unknown' : null);
   }
 
   async #sayGoodbye(): Promise<void> {

@@ -17,7 +17,7 @@ import type {
 } from './message.ts';
 import { Operations, type OperationsImage } from './operations.ts';
 import type { Register, ReplicaState, StoredRegisters } from './register.ts';
-import { RegisterRoom } from './size-limit.ts';
+import { RegisterSpace } from './size-limit.ts';
 import { REGISTER_RULES, type RegisterRules } from './rules.ts';
 import { Transfer, type Progress } from './transfer.ts';
 
@@ -51,7 +51,7 @@ export class Registers {
   #epoch: Epoch = { number: 0, replicas: [], ready: [], previous: null };
   #state: ReplicaState;
   readonly #held = new Map<string, Held>();
-  readonly #room: RegisterRoom;
+  readonly #room: RegisterSpace;
   #keysInOrder: string[] | null = null;
   readonly #operations: Operations;
   #transfer: Transfer | null = null;
@@ -71,7 +71,7 @@ export class Registers {
     private readonly rules: RegisterRules = REGISTER_RULES,
   ) {
     this.#state = stored.state;
-    this.#room = new RegisterRoom(options.maxStateBytes);
+    this.#room = new RegisterSpace(options.maxStateBytes);
     for (const register of stored.registers) this.#keep({ ...register, sequence: 0 });
     this.#operations = new Operations(options, rules, {
       send: (to, message) => this.#send({ ...message, from: options.id, to }, 0),

@@ -16,7 +16,7 @@ function bytesOf({ key, value }: Texts): number {
  * Counts the size of a replica, and rejects this member's writes if they do not fit. No leader could reject them
  * instead, and a replica must store the writes of other members.
  */
-export class RegisterRoom {
+export class RegisterSpace {
   #bytes = 0;
   /** The disk has hardly any space left. */
   isDiskShort = false;

@@ -1,5 +1,5 @@
 import type { MemberId } from '../ids.ts';
-import { placeInCrowd } from './learner-order.ts';
+import { learnerPosition } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
 import type { Progress } from './progress.ts';
@@ -29,7 +29,7 @@ export function isHeldBack(
   id: MemberId,
   progress: Progress,
 ): boolean {
-  const place = placeInCrowd(configuration, id);
+  const place = learnerPosition(configuration, id);
   if (place === null || progress.state !== 'replicate' || !progress.isCaughtUp) return false;
   const { ticks, log, options } = raft;
   const isDiskShort = raft.disk.isShort;

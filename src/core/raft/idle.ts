@@ -1,7 +1,7 @@
 import { haveChildrenToWait } from './children.ts';
 import { allMembers } from './configuration.ts';
 import { nextVersion } from './cluster-versions.ts';
-import { crowdTicks, idleHeartbeatTicks, patienceTicks } from './pace.ts';
+import { learnerQuietTicks, idleHeartbeatTicks, patienceTicks } from './pace.ts';
 import { configurationInForce, ownKind, type Leadership, type Parent, type Raft } from './state.ts';
 import { dueChanges, isAway } from './server-placement.ts';
 
@@ -58,17 +58,17 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
   if (configuration.outgoing !== null || index > raft.commitIndex) return false;
   if (leadership.confirmedRound < leadership.readRound) return false;
   const oldestTick = raft.ticks + ahead - raft.election.timeoutRange[0] / 2;
-  const areAtRest = allMembers(configuration).every(({ id }) => {
+  const areIdle = allMembers(configuration).every(({ id }) => {
     if (id === raft.id) return true;
     const progress = leadership.progress.get(id);
     if (progress === undefined) return false;
     if (isAway(raft, configuration, id, progress)) return true;
     const { matchIndex, commitIndexSent, heardAtTick } = progress;
     const hasAll = matchIndex === raft.log.lastIndex && commitIndexSent >= raft.commitIndex;
-    return hasAll && heardAtTick >= oldestTick - crowdTicks(raft, configuration, id);
+    return hasAll && heardAtTick >= oldestTick - learnerQuietTicks(raft, configuration, id);
   });
   // A busy leader returns here, and skips the costlier checks.
-  if (!areAtRest || nextVersion(raft, leadership, raft.ticks + ahead) !== null) return false;
+  if (!areIdle || nextVersion(raft, leadership, raft.ticks + ahead) !== null) return false;
   return !isChangeDue(raft, leadership, ahead);
 }
 

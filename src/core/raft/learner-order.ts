@@ -12,7 +12,7 @@ const places = new WeakMap<Configuration, ReadonlyMap<MemberId, number>>();
  * The position of a learner in a configuration with many learners. Null: it is a voter, or there are only a few
  * learners.
  */
-export function placeInCrowd(configuration: Configuration, id: MemberId): number | null {
+export function learnerPosition(configuration: Configuration, id: MemberId): number | null {
   const { members } = configuration;
   if (members.length <= FEW_LEARNERS || isVoter(configuration, id)) return null;
   let known = places.get(configuration);

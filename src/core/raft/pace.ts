@@ -1,7 +1,7 @@
 import type { MemberId } from '../ids.ts';
 import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
 import { versionOf } from './cluster-versions.ts';
-import { placeInCrowd } from './learner-order.ts';
+import { learnerPosition } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';
 import type { Progress } from './progress.ts';
@@ -52,7 +52,7 @@ export function idleHeartbeatTicks({
 }
 
 /** With many learners, each gets only one in this many heartbeats of an idle leader (docs/decisions/0040). */
-function crowdFactor(options: RaftOptions): number {
+function learnerHeartbeatFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }
 
@@ -64,26 +64,29 @@ export function quietTicks(
   progress: Progress,
 ): number {
   if (isAway(raft, configuration, id, progress)) return raft.election.timeoutRange[0];
-  return crowdTicks(raft, configuration, id);
+  return learnerQuietTicks(raft, configuration, id);
 }
 
 /** Like `quietTicks`, for a member that is not away. */
-export function crowdTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
-  if (placeInCrowd(configuration, id) === null) return 0;
+export function learnerQuietTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
+  if (learnerPosition(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
   // A learner of release 0.0.1 times out as soon as a voter does.
   const isPatient = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
-  return isPatient ? crowdFactor(raft.options) * ticks : ticks;
+  return isPatient ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
 }
 
 /** Sends a learner its second heartbeat early, so that many learners do not all respond at once. */
 export function headStartTicks({ options }: Raft, configuration: Configuration, id: MemberId): number {
-  return ((placeInCrowd(configuration, id) ?? 0) % crowdFactor(options)) * idleHeartbeatTicks(options);
+  return (
+    ((learnerPosition(configuration, id) ?? 0) % learnerHeartbeatFactor(options)) *
+    idleHeartbeatTicks(options)
+  );
 }
 
 /** After how many ticks without a message from its leader this server considers it gone. */
 export function patienceTicks(raft: Raft): number {
   const { configuration } = configurationInForce(raft);
-  const isOneOfMany = placeInCrowd(configuration, raft.id) !== null;
+  const isOneOfMany = learnerPosition(configuration, raft.id) !== null;
   return isOneOfMany ? LEARNER_TIMEOUT_FACTOR * raft.election.timeoutTicks : raft.election.timeoutTicks;
 }

@@ -342,13 +342,13 @@ function emitCommitted(raft: Raft): void {
 }
 
 function emitSends(raft: Raft): void {
-  for (const { message, partBytes } of raft.outbox) {
-    const needed = partBytes === null ? raft.rules.durableBefore(message) : 'term';
+  for (const { message, chunkBytes } of raft.outbox) {
+    const needed = chunkBytes === null ? raft.rules.durableBefore(message) : 'term';
     const sequence =
       needed === 'log' ? raft.disk.lastSequence : needed === 'term' ? raft.disk.termSequence : 0;
     const awaits = sequence > raft.disk.durableSequence ? sequence : 0;
-    if (partBytes === null) raft.effects.push({ type: 'send', message, awaits });
-    else raft.effects.push({ type: 'sendPart', message, bytes: partBytes, awaits });
+    if (chunkBytes === null) raft.effects.push({ type: 'send', message, awaits });
+    else raft.effects.push({ type: 'sendPart', message, bytes: chunkBytes, awaits });
   }
   raft.outbox = [];
 }

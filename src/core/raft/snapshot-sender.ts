@@ -45,26 +45,26 @@ function sendChunks(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;
   if (transfer === null) return;
   const { metadata } = transfer.snapshot;
-  const partBytes = messageBytes(progress, raft.options.maxAppendBytes);
+  const chunkBytes = messageBytes(progress, raft.options.maxAppendBytes);
   while (
     transfer.sentBytes < metadata.bytes &&
-    transfer.sentBytes - transfer.acknowledgedBytes < WINDOW_CHUNKS * partBytes
+    transfer.sentBytes - transfer.acknowledgedBytes < WINDOW_CHUNKS * chunkBytes
   ) {
-    transfer.sentBytes = sendChunk(raft, to, transfer.snapshot, transfer.sentBytes, partBytes);
+    transfer.sentBytes = sendChunk(raft, to, transfer.snapshot, transfer.sentBytes, chunkBytes);
     progress.retryAtTick = retryTick(raft, transfer.sentBytes - transfer.acknowledgedBytes);
   }
 }
 
-/** Sends up to `partBytes` of the snapshot. Returns where they end. `route`: the receiver is an observer. */
+/** Sends up to `chunkBytes` of the snapshot. Returns where they end. `route`: the receiver is an observer. */
 export function sendChunk(
   raft: Raft,
   to: MemberId,
   { metadata, data }: HeldSnapshot,
   offset: number,
-  partBytes: number,
+  chunkBytes: number,
   route?: Route,
 ): number {
-  const end = Math.min(offset + partBytes, metadata.bytes);
+  const end = Math.min(offset + chunkBytes, metadata.bytes);
   const envelope = { from: raft.id, to, term: raft.term, ...(route && { route }) };
   const message = { type: 'snapshotRequest' as const, ...envelope, metadata, offset };
   if (data === null) sendStored(raft, message, end - offset);

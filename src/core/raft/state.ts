@@ -183,10 +183,10 @@ export interface Child {
   transfer: { readonly snapshot: HeldSnapshot; receivedBytes: number } | null;
 }
 
-/** A message of this turn. `partBytes`: the size of the chunk that the storage adds to it. */
+/** A message of this turn. `chunkBytes`: the size of the chunk that the storage adds to it. */
 type Outgoing =
-  | { readonly message: RaftMessage; readonly partBytes: null }
-  | { readonly message: Omit<SnapshotRequest, 'part'>; readonly partBytes: number };
+  | { readonly message: RaftMessage; readonly chunkBytes: null }
+  | { readonly message: Omit<SnapshotRequest, 'part'>; readonly chunkBytes: number };
 
 /** A configuration and the index of its entry in the log. */
 export interface KnownConfiguration {
@@ -516,12 +516,12 @@ export function trace(raft: Raft, event: RaftEvent): void {
 
 /** Queues a message of this turn. `rules.durableBefore` says what must be durable first. */
 export function send(raft: Raft, message: RaftMessage): void {
-  raft.outbox.push({ message, partBytes: null });
+  raft.outbox.push({ message, chunkBytes: null });
 }
 
 /** Queues a chunk of a snapshot that only the storage has. */
-export function sendStored(raft: Raft, message: Omit<SnapshotRequest, 'part'>, partBytes: number): void {
-  raft.outbox.push({ message, partBytes });
+export function sendStored(raft: Raft, message: Omit<SnapshotRequest, 'part'>, chunkBytes: number): void {
+  raft.outbox.push({ message, chunkBytes });
 }
 
 export function reject(raft: Raft, from: MemberId, what: string, reason: string): void {

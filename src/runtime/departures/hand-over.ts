@@ -80,7 +80,7 @@ export class HandOver {
       kind === 'learner' &&
       !pinger.isReachable(id) &&
       (roster.hasSeenLeave || roster.browserOf(id) === roster.browserOf(raft.id));
-    const isLeaving = (id: MemberId): boolean => roster.wishOf(id) === 'leave' && pinger.isReachable(id);
+    const isLeaving = (id: MemberId): boolean => roster.intentOf(id) === 'leave' && pinger.isReachable(id);
     return (
       configuration.outgoing === null && others.every(isExcused) && !raft.membership.linked.some(isLeaving)
     );

@@ -35,11 +35,11 @@ interface Known {
 /** A member waits this long for a vote, unless a voter needs a successor. The index is the number of its recent returns. */
 const PROBATION_MS = [0, 0, 10_000, 30_000];
 /** After a member has stayed this long, its earlier returns no longer count. */
-const FORGIVEN_MS = 120_000;
+const PROBATION_RESET_MS = 120_000;
 /** A tab's announcement is kept for this long, even if the tab has no link and is not a member. */
 const KEPT_MS = 60_000;
 /** Tabs that call `leave` within this time leave together. */
-const TOGETHER_MS = 30_000;
+const JOINT_LEAVE_MS = 30_000;
 
 /** What this node knows about the tabs that run the members. All of it is a hint, and none of it is stored. */
 export class Roster {
@@ -106,19 +106,19 @@ export class Roster {
     known.isAway = isAway;
     if (!isBack) return false;
     const now = this.clock.now();
-    known.returns = now - known.backAt < FORGIVEN_MS ? known.returns + 1 : 1;
+    known.returns = now - known.backAt < PROBATION_RESET_MS ? known.returns + 1 : 1;
     known.backAt = now;
     return known.page === known.awayPage;
   }
 
   /** The member's departure intent. Null: its tab has announced none, or runs an earlier release. */
-  wishOf(member: string): DepartureIntent | null {
+  intentOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.presence?.wish ?? null;
   }
 
   /** Another tab has just begun to leave for good. */
   get hasSeenLeave(): boolean {
-    return this.clock.now() - this.#leaveSeenAt < TOGETHER_MS;
+    return this.clock.now() - this.#leaveSeenAt < JOINT_LEAVE_MS;
   }
 
   openedAt(member: string): number {

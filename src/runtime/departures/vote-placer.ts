@@ -74,7 +74,7 @@ export class VotePlacer {
 
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;
-    if (roster.wishOf(raft.id) === null) return null; // This node does not know its own browser yet.
+    if (roster.intentOf(raft.id) === null) return null; // This node does not know its own browser yet.
     const members = this.members(leadership);
     const wanted = wantedVoters(members, this.deps.policy());
     const isFewer = wanted.length < members.filter(({ isVoter }) => isVoter).length;
@@ -107,9 +107,9 @@ export class VotePlacer {
     const { raft, roster } = this.deps;
     const presence = this.#presenceOf(id, leadership);
     const isCurrent = placesVotes(raft, id);
-    const wish = isCurrent ? roster.wishOf(id) : null;
+    const intent = isCurrent ? roster.intentOf(id) : null;
     // Without its presence, a second tab of some browser would be mistaken for another browser.
-    const isKnown = wish !== null || !isCurrent;
+    const isKnown = intent !== null || !isCurrent;
     const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
     return {
       id,
@@ -117,7 +117,7 @@ export class VotePlacer {
       isLeader: id === raft.leader,
       browser: roster.browserOf(id),
       presence,
-      wish: wish ?? 'stay',
+      wish: intent ?? 'stay',
       isCaughtUp: isKnown && hasLog,
       placesVotes: isCurrent,
       isSteady: roster.isSteady(id),

@@ -66,7 +66,7 @@ export class Coordination {
     const { onLock } = values;
     values.upgrade = (from, to, revision) => {
       upgrade(from, to, revision);
-      if (values.hasRevisions) this.#truth.onRaised(revision);
+      if (values.hasRevisions) this.#truth.onUpgraded(revision);
       if (values.hasRevisions) parts.count('revisions begin');
     };
     values.end = (sessions, revision) => {

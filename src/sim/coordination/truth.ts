@@ -17,7 +17,7 @@ export class Truth {
 
   constructor(private readonly violate: Violate) {}
 
-  onRaised(revision: number): void {
+  onUpgraded(revision: number): void {
     if (this.raisedAt !== Number.POSITIVE_INFINITY) return;
     this.raisedAt = revision;
     for (const item of this.#items.values())

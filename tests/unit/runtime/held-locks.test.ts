@@ -3,14 +3,14 @@ import { decodeTransaction } from '../../../src/core/kv/instruction.ts';
 import { LockTable } from '../../../src/core/kv/locks.ts';
 import { encodeResult, type TransactionResult } from '../../../src/core/kv/transaction.ts';
 import { CallQueue } from '../../../src/runtime/call-queue.ts';
-import { HeldLocks, LOCK_RULES, type Wish } from '../../../src/runtime/held-locks.ts';
+import { HeldLocks, LOCK_RULES, type RequestOptions } from '../../../src/runtime/held-locks.ts';
 import type { OrderedCalls, WriteCall } from '../../../src/runtime/ordered-calls.ts';
 import { NOT_HANDED_OVER, type CommandResult, type OnResult } from '../../../src/runtime/session.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const OWN = 4;
 const OTHER = 5;
-const PLAIN: Wish = { mode: 'exclusive', ifAvailable: false, steal: false };
+const PLAIN: RequestOptions = { mode: 'exclusive', ifAvailable: false, steal: false };
 const failure = (code: string) => ({ outcome: 'unknown', code, reason: 'the reason' }) as CommandResult;
 const rejectedFor = (measure: 'session' | 'room') =>
   ({ applied: false, key: 'job', measure, actual: 0 }) as const;
@@ -65,7 +65,7 @@ class Rig {
   }
 
   /** `log` gets each message, and `released`. */
-  request(wish: Partial<Wish> = {}, name = 'job') {
+  request(wish: Partial<RequestOptions> = {}, name = 'job') {
     const log: string[] = [];
     const release = this.locks.request(name, { ...PLAIN, ...wish }, 3000, (message) => {
       if ('failure' in message)
@@ -97,7 +97,7 @@ class Rig {
     });
   }
 
-  other(wish: Partial<Wish> = {}): void {
+  other(wish: Partial<RequestOptions> = {}): void {
     this.values.locks.request('job', { ...PLAIN, ...wish, owner: OTHER }, (this.values.revision += 1));
     this.locks.onLock('job');
     this.clock.settle();

@@ -17,7 +17,11 @@ it('a roster knows the first presence of each page, its wish and its age', () =>
   const { clock, roster } = rig();
   const isFirst = ['one', 'one', 'two'].map((page) => roster.onPresence(B, page, { ...STAYS, ageMs: 300 }));
   expect(isFirst).toEqual([true, false, true]);
-  expect([roster.wishOf(B), roster.wishOf(C), roster.openedAt(B)]).toEqual(['stay', null, clock.now() - 300]);
+  expect([roster.intentOf(B), roster.intentOf(C), roster.openedAt(B)]).toEqual([
+    'stay',
+    null,
+    clock.now() - 300,
+  ]);
 });
 
 it('a goodbye counts from its first arrival, and not for a member with a link', () => {
@@ -33,15 +37,15 @@ it('a goodbye counts from its first arrival, and not for a member with a link', 
 it.each([
   ['the same page', 'one', null, 500],
   ['an earlier page', 'zero', 'stay', 0],
-])('a goodbye of %s decides whether a new link is a new tab', (_, page, wish, openedAfterMs) => {
+])('a goodbye of %s decides whether a new link is a new tab', (_, page, intent, openedAfterMs) => {
   const { clock, roster } = rig();
   const began = clock.now();
   roster.onPresence(B, 'one', STAYS);
   roster.onGoodbye(B, page);
   clock.advance(500);
   roster.onLinks([B], isMember);
-  expect([roster.wishOf(B), roster.openedAt(B) - began, roster.closedForMs(B)]).toEqual([
-    wish,
+  expect([roster.intentOf(B), roster.openedAt(B) - began, roster.closedForMs(B)]).toEqual([
+    intent,
     openedAfterMs,
     null,
   ]);
@@ -54,7 +58,7 @@ it('a roster forgets a stranger without a link after a minute', () => {
   const intentsAfter = (ms: number): unknown[] => {
     clock.advance(ms);
     roster.onLinks([B], (member) => member === C);
-    return all.map((member) => roster.wishOf(member));
+    return all.map((member) => roster.intentOf(member));
   };
   expect(intentsAfter(60_000)).toEqual(['stay', 'stay', 'stay']);
   expect(intentsAfter(1)).toEqual(['stay', 'stay', null]);

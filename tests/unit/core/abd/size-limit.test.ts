@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { RegisterRoom } from '../../../../src/core/abd/size-limit.ts';
+import { RegisterSpace } from '../../../../src/core/abd/size-limit.ts';
 
 /** With its 64 bytes of overhead, it has 70. */
 const HELD = { key: 'k', value: 'äbcd' };
 
-function roomOf(maxBytes: number): RegisterRoom {
-  const room = new RegisterRoom(maxBytes);
+function roomOf(maxBytes: number): RegisterSpace {
+  const room = new RegisterSpace(maxBytes);
   room.replace(undefined, { key: 'k', value: null });
   room.replace({ key: 'k', value: null }, HELD);
   return room;

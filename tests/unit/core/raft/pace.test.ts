@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { placeInCrowd } from '../../../../src/core/raft/learner-order.ts';
+import { learnerPosition } from '../../../../src/core/raft/learner-order.ts';
 import {
-  crowdTicks,
+  learnerQuietTicks,
   handleRoundTrip,
   headStartTicks,
   idleHeartbeatTicks,
@@ -49,8 +49,8 @@ it.each([
 
 describe('a learner among many', () => {
   it('is one of at least three', () => {
-    expect(Array.from('ADGZ', (name) => placeInCrowd(CROWD, id(name)))).toEqual([null, 0, 3, null]);
-    expect(['DE', 'DEF'].map((learners) => placeInCrowd(configuration('A', learners), id('E')))).toEqual([
+    expect(Array.from('ADGZ', (name) => learnerPosition(CROWD, id(name)))).toEqual([null, 0, 3, null]);
+    expect(['DE', 'DEF'].map((learners) => learnerPosition(configuration('A', learners), id('E')))).toEqual([
       null,
       1,
     ]);
@@ -73,7 +73,7 @@ describe('a learner among many', () => {
         { type: 'level', member: id('D'), level: 2 },
         { type: 'level', member: id('E'), level: 1 },
       );
-      expect(Array.from('BDE', (name) => crowdTicks(raft, CROWD, id(name)))).toEqual(pauses);
+      expect(Array.from('BDE', (name) => learnerQuietTicks(raft, CROWD, id(name)))).toEqual(pauses);
       expect(Array.from('BDEFG', (name) => headStartTicks(raft, CROWD, id(name)))).toEqual(starts);
     },
   );

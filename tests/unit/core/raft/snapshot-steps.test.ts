@@ -70,11 +70,11 @@ function effectsOf({ effects, outbox }: Raft): string[] {
     if (effect.type !== 'trace') return effect.type;
     return `trace ${'reason' in effect.event ? effect.event.reason : effect.event.kind}`;
   });
-  const sent = outbox.splice(0).map(({ message, partBytes }) => {
+  const sent = outbox.splice(0).map(({ message, chunkBytes }) => {
     expect(message).toMatchObject({ from: id('C'), term: 2 });
     expect([id('A'), id('B')]).toContain(message.to);
     if ('part' in message) return `part ${message.offset}+${message.part.length}`;
-    if (message.type === 'snapshotRequest') return `read ${message.offset}+${partBytes}`;
+    if (message.type === 'snapshotRequest') return `read ${message.offset}+${chunkBytes}`;
     if (message.type === 'snapshotResponse') return `received ${message.receivedBytes} of ${message.index}`;
     return 'result' in message ? Object.values(message.result).join(' ') : message.type;
   });
