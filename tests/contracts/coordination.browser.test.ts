@@ -104,7 +104,7 @@ describe('a lock', () => {
     expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
   });
 
-  test('is shared, refused, waited for and stolen as navigator.locks has it', async () => {
+  test('is shared, rejected, waited for and stolen as navigator.locks has it', async () => {
     const [first, second] = await openTwo();
     const shared = { mode: 'shared' } as const;
     const both = await first.locks.request('file', shared, () =>

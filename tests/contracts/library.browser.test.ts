@@ -211,7 +211,7 @@ describe('keys', () => {
       (cluster) => cluster.transact({ then: [{ put: 'a', value: '1', delete: 'b' } as never] }),
       'expected each change to be { put, value }, { delete } or { deletePrefix }',
     ],
-  ])('%s is refused by name', async (_name, call, problem) => {
+  ])('%s is rejected by name', async (_name, call, problem) => {
     const cluster = kept(await openCluster({ app: appOf() }));
     const error = await errorOf(call(cluster));
     expect([error.code, error.outcome]).toEqual(['invalid', 'failed']);
@@ -520,7 +520,7 @@ describe('what is missing', () => {
       { app: 'x', iceServers: [{ urls: 'http://localhost' }] },
       'iceServers: ',
     ],
-  ])('%s is refused by name', async (_name, options, problem) => {
+  ])('%s is rejected by name', async (_name, options, problem) => {
     const error: unknown = await openCluster(options as never).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(TypeError);
     expect(String(error)).toContain(problem);
@@ -529,7 +529,7 @@ describe('what is missing', () => {
   test.each([
     ['that is damaged', '#c=short', 'The link is damaged'],
     ['that lost its end', 'https://example.org/', 'it has to end with #c='],
-  ])('an invitation %s is refused: the user can correct it', async (_name, invitation, problem) => {
+  ])('an invitation %s is rejected: the user can correct it', async (_name, invitation, problem) => {
     const error = await errorOf(openCluster({ app: 'x', invitation }));
     expect([error.code, error.outcome]).toEqual(['bad-invitation', 'failed']);
     expect(error.message).toContain(problem);

@@ -16,10 +16,10 @@ interface Page {
   readonly memberId: string;
   /** The page's end of each connection, by its link. */
   readonly ends: Map<string, RTCPeerConnection>;
-  /** The links whose members the worker was told to ask for an answer. */
+  /** The links whose members the worker was told to ask for a response. */
   readonly probed: string[];
   readonly messages: object[];
-  /** What it refused, by kind. */
+  /** What it rejected, by kind. */
   readonly refused: string[];
   /** What the nodes of the other pages read, by link. */
   readonly reads: Map<string, unknown>;
@@ -114,7 +114,7 @@ describe('a connection whose path is disturbed', () => {
     return { dialling, dialled };
   }
 
-  test('is kept while the member answers, or while ICE gets answers', async () => {
+  test('is kept while the member responds, or while ICE gets responses', async () => {
     const { dialling, dialled } = await openThree();
     const { link, connection } = endOf(dialling, dialled);
     await sinceStarted();

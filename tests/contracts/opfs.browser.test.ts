@@ -120,7 +120,7 @@ describe('a log in private files', () => {
     expect(await api.loadCopies(identity, [[after, NOTHING]])).toEqual([AFTER]);
   });
 
-  it('is refused where a bit is wrong before the last write, and cut where one is wrong in it', async () => {
+  it('is rejected where a bit is wrong before the last write, and cut where one is wrong in it', async () => {
     const { identity, before, after } = await written();
     const copies = Array.from(after, (_, at) => [flipped(after, at), NOTHING]);
     const found = await api.loadCopies(identity, copies);
@@ -182,7 +182,7 @@ describe('a log in private files', () => {
   it.each([
     ['newer-version', CHUNKED_FORMAT_VERSION + 1],
     ['older-version', LOG_VERSION - 1],
-  ])('is refused where its version is not this one’s: %s', async (kind, version) => {
+  ])('is rejected where its version is not this one’s: %s', async (kind, version) => {
     const identity = newIdentity();
     const head = encodeHead({ version, generation: 1, identity });
     await api.writeFiles(identity, [head, NOTHING]);

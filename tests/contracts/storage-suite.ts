@@ -192,7 +192,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       ['a truncation beyond the end', batch({ truncateFrom: 5 })],
       ['a truncation at 0', batch({ truncateFrom: 0 })],
       ['entries out of order', batch({ entries: [command(3, 1), command(5, 1)] })],
-    ])('refuses %s, and everything after it', async (_, wrong) => {
+    ])('rejects %s, and everything after it', async (_, wrong) => {
       const storage = await fresh();
       await storage.write(batch({ entries: entries(1, 2) }));
       await expect(storage.write(wrong)).rejects.toMatchObject({ name: 'StorageError', kind: 'contract' });
@@ -203,7 +203,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('leaves the store as it was when it refuses a batch, hard state included', async () => {
+    it('leaves the store as it was when it rejects a batch, hard state included', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ hardState: VOTE, entries: entries(1, 2) }));
@@ -216,7 +216,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('refuses the writes that were called behind one that fails', async () => {
+    it('rejects the writes that were called behind one that fails', async () => {
       const storage = await fresh();
       const calls = [storage.write(batch({ entries: entries(7, 7) })), storage.write(batch({}))];
       for (const outcome of await Promise.allSettled(calls)) {
@@ -233,7 +233,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await expect(storage.load()).rejects.toMatchObject({ kind: 'lost' });
     });
 
-    it('finishes the writes under way before it closes', async () => {
+    it('finishes the writes in flight before it closes', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       const write = storage.write(batch({ entries: entries(1, 3) }));
@@ -366,7 +366,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
         'entries that begin anew with a gap behind the snapshot',
         batch({ truncateFrom: 1, snapshot: snapshotAt(9), entries: entries(11, 12) }),
       ],
-    ])('refuses %s, and keeps what it has', async (_, wrong) => {
+    ])('rejects %s, and keeps what it has', async (_, wrong) => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ entries: entries(1, 6) }));

@@ -120,7 +120,7 @@ describe('IndexedDB storage', () => {
     expect(await withRuns(identity, (runs) => runs.getAllKeys())).toEqual([1]);
   });
 
-  it('refuses a database that a newer version has written', async () => {
+  it('rejects a database that a newer version has written', async () => {
     const identity = newIdentity();
     (await openDB(databaseName(identity), 999)).close();
     await expect(open(identity)).rejects.toMatchObject({
@@ -291,7 +291,7 @@ describe('IndexedDB storage', () => {
     ],
     ['data that is cut', ({ metadata, data }: StoredSnapshot) => ({ metadata, data: data.slice(1) })],
     ['metadata that is cut', ({ metadata, data }: StoredSnapshot) => ({ metadata: metadata.slice(1), data })],
-  ])('refuses a snapshot with %s', async (_, damaged) => {
+  ])('rejects a snapshot with %s', async (_, damaged) => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -376,7 +376,7 @@ describe('IndexedDB storage', () => {
     expect(await withRecords(identity, 'snapshot', (all) => all.count())).toBe(1);
   }, 60_000);
 
-  it('refuses a database that version 1 has written, and leaves it as it is', async () => {
+  it('rejects a database that version 1 has written, and leaves it as it is', async () => {
     const identity = newIdentity();
     const db = await openDB(databaseName(identity), 1, {
       upgrade(created) {
@@ -427,7 +427,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('raises the version of a database with the cluster’s level, so that release 0.0.1 calls it newer', async () => {
+  it('raises the version of a database with the cluster version, so that release 0.0.1 calls it newer', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -442,7 +442,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('refuses a register that does not parse', async () => {
+  it('rejects a register that does not parse', async () => {
     const identity = newIdentity();
     await (await open(identity)).close();
     const db = await openDB(databaseName(identity), DATABASE_VERSION);
@@ -453,7 +453,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('refuses another member’s database', async () => {
+  it('rejects another member’s database', async () => {
     const identity = newIdentity();
     const db = await openDB(databaseName(identity), DATABASE_VERSION, {
       upgrade(created) {
@@ -479,10 +479,10 @@ describe('IndexedDB storage', () => {
   });
 });
 
-describe('a snapshot in pieces', () => {
+describe('a snapshot in chunks', () => {
   const chunk = (letter: string): Uint8Array<ArrayBuffer> => new Uint8Array(1000).fill(letter.charCodeAt(0));
 
-  /** Stages a piece for each letter. Returns the whole snapshot. */
+  /** Stages a chunk for each letter. Returns the whole snapshot. */
   async function stage({ staging }: Storage, index: number, letters: string): Promise<Snapshot> {
     const chunks = Array.from(letters, chunk);
     const bytes = chunks.length * 1000;
@@ -523,7 +523,7 @@ describe('a snapshot in pieces', () => {
     return { identity, snapshot };
   }
 
-  it('several pieces are stored in one turn, and are read as they were stored', async () => {
+  it('several chunks are stored in one turn, and are read as they were stored', async () => {
     const storage = await open(newIdentity());
     await storage.load();
     await stage(storage, 4, 'a');
@@ -535,7 +535,7 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
-  it('one write removes more pieces than it asks for in one task', async () => {
+  it('one write removes more chunks than it asks for in one task', async () => {
     const { identity } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -548,7 +548,7 @@ describe('a snapshot in pieces', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
   });
 
-  it('other tasks run between pieces that are stored already', async () => {
+  it('other tasks run between chunks that are stored already', async () => {
     const storage = await open(newIdentity());
     await storage.load();
     await stage(storage, 4, 'a');
@@ -565,7 +565,7 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
-  it('a snapshot counts once a write names it, and its equal pieces are stored once', async () => {
+  it('a snapshot counts once a write names it, and its equal chunks are stored once', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     expect(await load(storage)).toEqual({ hardState: null, snapshot, entries: entries(1, 9) });
@@ -582,7 +582,7 @@ describe('a snapshot in pieces', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
   });
 
-  it('a storage that closes between two pieces keeps the former snapshot, and nothing else for long', async () => {
+  it('a storage that closes between two chunks keeps the former snapshot, and nothing else for long', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -625,7 +625,7 @@ describe('a snapshot in pieces', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
   });
 
-  it('a large snapshot of another member is stored in pieces, too', async () => {
+  it('a large snapshot of another member is stored in chunks, too', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -647,7 +647,7 @@ describe('a snapshot in pieces', () => {
   it.each([
     ['missing', (all: IDBObjectStore) => all.delete(2)],
     ['damaged', (all: IDBObjectStore) => all.put(chunk('x'), 2)],
-  ])('a snapshot with a %s piece is refused', async (what, damage) => {
+  ])('a snapshot with a %s chunk is rejected', async (what, damage) => {
     const { identity } = await stored();
     await withRecords(identity, 'pieces', damage as (all: IDBObjectStore) => IDBRequest<unknown>);
     const storage = await open(identity);
@@ -658,7 +658,7 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
-  it('without room for a piece the former snapshot stays, and the storage works on', async () => {
+  it('without room for a chunk the former snapshot stays, and the storage works on', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -672,7 +672,7 @@ describe('a snapshot in pieces', () => {
     await storage.close();
   });
 
-  it('a snapshot that does not fit leaves none of its pieces behind', async () => {
+  it('a snapshot that does not fit leaves none of its chunks behind', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -694,7 +694,7 @@ describe('a snapshot in pieces', () => {
   });
 
   it.each([4, 5])(
-    'opens a database that release 0.2.0 has written on level %i, and takes more',
+    'opens a database that release 0.2.0 has written on cluster version %i, and takes more',
     async (clusterVersion) => {
       const identity = newIdentity();
       const old = await v0_2_0.openIndexedDbStorage(identity, unexpected);

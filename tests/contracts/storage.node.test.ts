@@ -73,7 +73,7 @@ it('a log in files that release 0.0.1 has written opens, and takes more', async 
   expect((await openLogStorage(again, options).load()).entries.at(-1)?.index).toBe(17);
 });
 
-it('a log in files of version 2 opens, and takes snapshots in pieces from then on', async () => {
+it('a log in files of version 2 opens, and takes snapshots in chunks from then on', async () => {
   const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/opfs-log-2/log.bin'))]);
   const member = FIXTURE_MEMBERS['opfs-log-2'];
   const options = { identity: member, mustExist: true, maxDeadBytes: Number.POSITIVE_INFINITY };
@@ -108,7 +108,7 @@ it('a log in files of version 2 opens, and takes snapshots in pieces from then o
   expect(await again.staging.read(12, 0, data.length)).toEqual(data);
 });
 
-it('a log in files says by its version that it has a later level, and keeps everything', async () => {
+it('a log in files says by its version that it has a later cluster version, and keeps everything', async () => {
   const files = fakeFiles();
   const versions = (): unknown[] =>
     files

@@ -77,7 +77,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       expect(right.frames).toEqual([bytes(100).slice(10, 20), bytes(100)]);
     });
 
-    it('carries the largest frame, and refuses a larger one', async () => {
+    it('carries the largest frame, and rejects a larger one', async () => {
       const [left, right] = await open();
       expect(left.carrier.send(bytes(MAX_FRAME_BYTES + 1))).toBe(false);
       expect(left.carrier.send(bytes(MAX_FRAME_BYTES))).toBe(true);

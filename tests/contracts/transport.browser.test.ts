@@ -107,7 +107,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
   ['a channel', (channel) => new DataChannelCarrier(channel)],
   ['a relay', relayed],
 ])(
-  '%s refuses what would overflow its buffer, loses nothing that it took, and goes on',
+  '%s rejects what would overflow its buffer, loses nothing that it took, and goes on',
   async (_, carrierOf) => {
     const { connections, channels } = connect();
     const carrier = carrierOf(channels[0]);
@@ -124,7 +124,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
     }, 10_000);
     expect(sent).toBeLessThan(400);
     expect(carrier.bufferedBytes).toBeGreaterThan(0);
-    // It takes more whenever there is room: what it refused is over, what it took arrives.
+    // It takes more whenever there is room: what it rejected is over, what it took arrives.
     await vi.waitFor(() => {
       fill();
       expect(sent).toBe(400);
@@ -135,7 +135,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
   90_000,
 );
 
-it('a page that closes the connection ends the relay’s link, whatever is still under way', async () => {
+it('a page that closes the connection ends the relay’s link, whatever is still in flight', async () => {
   const { connections, channels } = connect();
   const carrier = relayed(channels[0]);
   let closings = 0;

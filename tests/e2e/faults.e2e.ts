@@ -114,7 +114,7 @@ test('each preset cuts the links that it names, in every tab, and another tab he
         expect(responses[at], `${name}: ping of ${to}`).toBe(!isCut);
       }
     }
-    // The shuffled ones and the slow ones still answer, and a swizzle is over when its call is.
+    // The shuffled ones and the slow ones still respond, and a swizzle is over when its call is.
     if (cut.length === 0) expect(await setter.put(name, 'through', 30_000)).toMatchObject({ outcome: 'ok' });
     const cleared = await clear(healer);
     expect(cleared.sort()).toEqual(name === 'swizzle' ? [] : [...ids].sort());
@@ -238,7 +238,7 @@ test(
   },
 );
 
-test('what makes no sense is refused, and changes nothing', async () => {
+test('what makes no sense is rejected, and changes nothing', async () => {
   const [tab] = await cluster.tabs();
   const rejected = (rule: unknown): Promise<string> =>
     tab.page.evaluate(
@@ -273,7 +273,7 @@ test('a tab that is reloaded behind a fault says nothing before it obeys', async
   for (let reloads = 0; reloads < 3; reloads += 1) {
     await c.reload();
     await connectedTo(c, 2);
-    // It has been asked by both, and would have answered.
+    // It has been asked by both, and would have responded.
     await expect.poll(async () => (await link(c, 'C', 'A')).dropped).toBeGreaterThan(2);
     await expect.poll(async () => (await link(c, 'C', 'B')).dropped).toBeGreaterThan(2);
   }

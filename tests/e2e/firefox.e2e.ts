@@ -79,7 +79,7 @@ test('Firefox tabs obey fault rules, and a paused or crashed node catches up', a
   if (first === undefined || second === undefined) throw new Error('three tabs');
   const { term } = await leader.status();
 
-  // One script does both, because the leader soon gives up without a majority, and then refuses the write.
+  // One script does both, because the leader soon gives up without a majority, and then rejects the write.
   const write = await leader.page.evaluate(
     async (name) => {
       await window.tabraft.faults.preset('isolate', name);

@@ -212,7 +212,7 @@ async function putOnceRulesAreInForce({ page }: Tab, rules: number): Promise<Wri
   return page.evaluate(async (count) => {
     while ((await window.tabraft.faults.list()).length < count)
       await new Promise((resolve) => setTimeout(resolve, 10));
-    // Its answer comes behind them.
+    // Its response comes behind them.
     await window.tabraft.status();
     return window.tabraft.raft.put('lost', 'never', { timeoutMs: 1500 });
   }, rules);
@@ -237,7 +237,7 @@ test('node controls: pause, resume, restart, campaign', async () => {
   const follower = tabs.find((tab) => tab !== challenger) ?? leader;
   await agreedLeader(tabs);
   // Who leads is known with the leader's first message, which may come before the log that it tells of: and with a
-  // shorter log than the voters', a candidate is refused (§5.4.1).
+  // shorter log than the voters', a candidate is rejected (§5.4.1).
   await expect
     .poll(
       async () => new Set((await Promise.all(tabs.map((tab) => tab.status()))).map((s) => s.lastIndex)).size,

@@ -28,7 +28,7 @@ async function enter({ page }: Tab, code: string): Promise<void> {
 
 const connected = ({ page }: Tab): Locator => dialogOf(page).getByText(/^\s*Connected\./);
 
-/** Two browsers, each with a process of its own, whose signaling server refuses everybody. */
+/** Two browsers, each with a process of its own, whose signaling server rejects everybody. */
 const testOfTwo = test.extend<{
   two: { server: TestServer; here: BrowserContext; there: BrowserContext; video: string };
 }>({

@@ -123,7 +123,7 @@ describe('§3.10 leadership transfer', () => {
     expect(termOf(true)).toBe(3);
   });
 
-  it('§3.10: the target skips the pre-vote, which the leader’s followers would refuse', () => {
+  it('§3.10: the target skips the pre-vote, which the leader’s followers would reject', () => {
     const cluster = led(clusterOf('ABC'));
     const seen = record(cluster);
     cluster.request('A', to('B'));
@@ -166,7 +166,7 @@ describe('§3.10 leadership transfer', () => {
     expect(leaders(cluster)).toEqual(['C']);
   });
 
-  it('§3.10: the leader refuses a second transfer at the same time', () => {
+  it('§3.10: the leader rejects a second transfer at the same time', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = losing('timeoutNow');
     cluster.request('A', to('B'));

@@ -669,7 +669,7 @@ describe('§4.3 arbitrary changes', () => {
     expect('DEF').toContain(leaders(cluster)[0]);
   });
 
-  it('§4.3: the leader refuses another change while the configuration is joint', () => {
+  it('§4.3: the leader rejects another change while the configuration is joint', () => {
     const cluster = led(jointCluster('ABC', 'BCD', { overrides: STILL }));
     const request = cluster.request('A', change(['remove', 'B']));
     expect(outcome(cluster, 'A', request)).toBe('failed');
@@ -695,7 +695,7 @@ describe('§4.3 arbitrary changes', () => {
     expect(votersAt(cluster, 'B')).toBe('BCD');
   });
 
-  it('§4.3: an invalid change is refused as a whole', () => {
+  it('§4.3: an invalid change is rejected as a whole', () => {
     const cluster = withLearner();
     const outcomes = [
       change(['promote', 'D'], ['remove', 'X']),

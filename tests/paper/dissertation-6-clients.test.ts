@@ -71,7 +71,7 @@ describe('§6.2 finding the leader', () => {
     expect(logIn(cluster, 'B').filter(({ payload }) => payload.kind === 'command')).toHaveLength(1);
   });
 
-  it('§6.2: the leader refuses an operation from a server outside the cluster', () => {
+  it('§6.2: the leader rejects an operation from a server outside the cluster', () => {
     const cluster = led(clusterOf('ABC'));
     const { length } = logIn(cluster, 'A');
     const responses = answersTo(cluster, {
@@ -100,7 +100,7 @@ describe('§6.2 finding the leader', () => {
     expect(times(false)).toBe(1);
   });
 
-  it('§6.2: the leader does not refuse a copy of a forwarded change that is in progress or done', () => {
+  it('§6.2: the leader does not reject a copy of a forwarded change that is in progress or done', () => {
     const cluster = led(clusterOf('ABC'));
     const request = cluster.request('B', { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] });
     const forwarded = ofType(cluster.network, 'forwardRequest');
@@ -113,7 +113,7 @@ describe('§6.2 finding the leader', () => {
     expect(votersAt(cluster, 'A')).toBe('AB');
   });
 
-  it('§6.2: a forwarded command that is refused has not failed, because a copy of it may still be accepted', () => {
+  it('§6.2: a forwarded command that is rejected has not failed, because a copy of it may still be accepted', () => {
     const cluster = new CoreCluster();
     const entries = logOf(configuration('ABC'));
     for (const name of 'ABC') cluster.add(name, { entries }, { maxPendingRequests: name === 'A' ? 0 : 16 });
@@ -123,7 +123,7 @@ describe('§6.2 finding the leader', () => {
     expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'unknown', code: 'overloaded' });
   });
 
-  it('§6.2: the node that receives a command refuses it if it is larger than any message', () => {
+  it('§6.2: the node that receives a command rejects it if it is larger than any message', () => {
     const cluster = led(clusterOf('ABC'));
     const seen = record(cluster);
     for (const name of ['A', 'B']) {
@@ -270,7 +270,7 @@ describe('§6.3 sessions', () => {
     expect(machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1 }))).toEqual({ kind: 'opened', session: 2 });
   });
 
-  it('§6.3: a client numbers its commands, and says up to which number it has the answers', () => {
+  it('§6.3: a client numbers its commands, and says up to which number it has the responses', () => {
     const session = new ClientSession(7);
     const sent = (): SessionPlace => {
       const place = session.begin();
@@ -291,7 +291,7 @@ describe('§6.3 sessions', () => {
     expect(sent()).toMatchObject({ sequence: 4, lowestPending: 3 });
   });
 
-  it('§6.3: a repeated command is not executed again, and gets the same answer', () => {
+  it('§6.3: a repeated command is not executed again, and gets the same response', () => {
     const machine = new Machine();
     const bytes = encodeInSession(machine.open().begin(), swap(null, 'mine'));
     const first = machine.apply(bytes);
@@ -304,7 +304,7 @@ describe('§6.3 sessions', () => {
     expect(forgetful.apply(bytes, 3, 0)).not.toEqual(forgetful.apply(bytes, 2, 0));
   });
 
-  it('§6.3: a repeated command gets the same answer even if another client has changed the state since', () => {
+  it('§6.3: a repeated command gets the same response even if another client has changed the state since', () => {
     const machine = new Machine();
     const mine = machine.open();
     const other = machine.open();
@@ -549,7 +549,7 @@ describe('§6.4 reads', () => {
     expect(outcome(cluster, 'A', request)).toBe('ok');
   });
 
-  it('§6.4: step 4: the answer waits until the state machine has reached the read index', () => {
+  it('§6.4: step 4: the response waits until the state machine has reached the read index', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.tick(2, 'A');
     cluster.isLost = losing('appendRequest', 'C');

@@ -59,7 +59,7 @@ describe('§9.6 the candidate', () => {
     expect(cluster.raft('A')).toMatchObject({ role: 'candidate', term: 2, votedFor: id('A') });
   });
 
-  it('§9.6: an answer that arrives twice counts once', () => {
+  it('§9.6: a response that arrives twice counts once', () => {
     const cluster = asking('ABCDE');
     for (let times = 0; times < 4; times += 1) receive(cluster, preVoteResponse('B', 2));
     expect(cluster.raft('A').role).toBe('preCandidate');
@@ -83,7 +83,7 @@ describe('§9.6 the candidate', () => {
     expect(cluster.raft('A')).toMatchObject({ role: 'candidate', election: { votes: [{ voter: id('A') }] } });
   });
 
-  it('§9.6: a refusal with a later term makes the server adopt that term', () => {
+  it('§9.6: a rejection with a later term makes the server adopt that term', () => {
     const cluster = asking();
     receive(cluster, preVoteResponse('B', 7, false));
     expect(cluster.raft('A')).toMatchObject({ role: 'follower', term: 7 });
@@ -154,13 +154,13 @@ describe('§9.6 the voter', () => {
     expect(respond(0, { ...RULES, hasRecentLeader: () => false })).toEqual([true]);
   });
 
-  it('§9.6: a leader refuses a pre-vote', () => {
+  it('§9.6: a leader rejects a pre-vote', () => {
     const cluster = led(clusterOf('ABC'));
     expect(granted(cluster, preVoteRequest('CA', 9, [9, 9]))).toEqual([false]);
     expect(leaders(cluster)).toEqual(['A']);
   });
 
-  it('§9.6: a voter refuses a pre-vote for a term that is not later than its own', () => {
+  it('§9.6: a voter rejects a pre-vote for a term that is not later than its own', () => {
     const cluster = withLogs({ A: [], B: [], C: [] }, 4);
     const responses = [3, 4, 5].flatMap((term) => granted(cluster, preVoteRequest('BA', term, [9, 9])));
     expect(responses).toEqual([false, false, true]);

@@ -161,7 +161,7 @@ describe('§5.1 terms', () => {
 });
 
 describe('§5.1 requests', () => {
-  it('§5.1: a server refuses a vote request of an older term, and tells the current term', () => {
+  it('§5.1: a server rejects a vote request of an older term, and tells the current term', () => {
     const cluster = led(clusterOf('ABC'));
     expect(answersTo(cluster, voteRequest('BA', 1, [99, 99], true))).toMatchObject([
       { type: 'voteResponse', to: id('B'), term: 2, granted: false },
@@ -172,13 +172,13 @@ describe('§5.1 requests', () => {
     ['appendRequest', appendRequest('BA', 1, [1, 1], [entryOf(2, 1)])],
     ['heartbeat', heartbeat('BA', 1, 1)],
     ['snapshotRequest', kindAt(6, 1)],
-  ] as const)('§5.1: a leader of an older term is refused, and told the current one (%s)', (_, message) => {
+  ] as const)('§5.1: a leader of an older term is rejected, and told the current one (%s)', (_, message) => {
     const told = (rules?: Rules): RaftMessage[] => answersTo(led(clusterOf('ABC', { rules })), message);
     expect(told()).toMatchObject([{ to: id('B'), term: 2 }]);
     expect(told({ ...RULES, tellsOlderLeader: () => false })).toEqual([]);
   });
 
-  it('§5.1: the first answer from a newer term deposes a leader that was cut off', () => {
+  it('§5.1: the first response from a newer term deposes a leader that was cut off', () => {
     const roleOfOld = (rules?: Rules): string => {
       const cluster = led(clusterOf('ABC', { rules }));
       cluster.isolate('A');
@@ -192,7 +192,7 @@ describe('§5.1 requests', () => {
     expect(roleOfOld({ ...RULES, tellsOlderLeader: () => false })).toBe('leader');
   });
 
-  it('§5.1: an answer counts only in the term for which it was given', () => {
+  it('§5.1: a response counts only in the term for which it was given', () => {
     const role = (rules?: Rules): string => {
       const cluster = clusterOf('ABC', { rules });
       cluster.isLost = () => true;
@@ -206,14 +206,14 @@ describe('§5.1 requests', () => {
     expect(role({ ...RULES, countsVote: () => true })).toBe('leader');
   });
 
-  it('§5.1: requests go to all servers at once, without waiting for answers', () => {
+  it('§5.1: requests go to all servers at once, without waiting for responses', () => {
     const cluster = led(clusterOf('ABCDE'));
     cluster.request('A', command(1));
     const asked = ofType(taken(cluster), 'appendRequest').map(({ to }) => to);
     expect(asked).toEqual(['B', 'C', 'D', 'E'].map(id));
   });
 
-  it('§5.1: a request without an answer is sent again', () => {
+  it('§5.1: a request without a response is sent again', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = losing('appendRequest', 'C');
     cluster.request('A', command(1));

@@ -186,7 +186,7 @@ describe('§5.2 candidates', () => {
     expect(cluster.raft('A').role).toBe('candidate');
   });
 
-  it('§5.2: a refusal does not count as a vote', () => {
+  it('§5.2: a rejection does not count as a vote', () => {
     const cluster = clusterOf('ABC');
     cluster.isLost = () => true;
     campaign(cluster, 'A');

@@ -40,7 +40,7 @@ describe('§5.4.1 the election restriction', () => {
     const cluster = withLogs({ A: OWN, B: OWN, C: OWN }, 3);
     const responses = ofType(answersTo(cluster, voteRequest('BA', 7, end)), 'voteResponse');
     expect(responses).toMatchObject([{ granted }]);
-    // The voter adopts the candidate's term even if it refuses the vote.
+    // The voter adopts the candidate's term even if it rejects the vote.
     expect(cluster.raft('A')).toMatchObject({ term: 7, votedFor: granted ? id('B') : null });
   });
 
@@ -268,7 +268,7 @@ describe('§5.5 followers and candidates that crash', () => {
     expect(cluster.node('C').applied).toEqual(cluster.node('A').applied);
   });
 
-  it('§5.5: a server that crashed between its write and its answer gets the same append again', () => {
+  it('§5.5: a server that crashed between its write and its response gets the same append again', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = ({ type, from }) => type === 'appendResponse' && from === id('C');
     cluster.request('A', command(1));

@@ -30,7 +30,7 @@ import {
 
 /** The extended Raft paper, §7: log compaction, and how snapshots reach the followers. */
 
-/** Servers take a snapshot after five entries, and send it in parts of three bytes. */
+/** Servers take a snapshot after five entries, and send it in chunks of three bytes. */
 const SMALL: Partial<RaftOptions> = { snapshotEntries: 5, maxAppendBytes: 3, maxPendingRequests: 99 };
 
 const wanting = (overrides: Partial<RaftOptions> = SMALL): CoreCluster =>
@@ -266,7 +266,7 @@ describe('§7 sending snapshots', () => {
     expect(cluster.raft('C').commitIndex).toBe(14);
   });
 
-  it('§7: a snapshot is sent in parts, in order, each with a limited number of bytes', () => {
+  it('§7: a snapshot is sent in chunks, in order, each with a limited number of bytes', () => {
     const cluster = behind();
     const { data } = snapshotOf(cluster, 'A');
     cluster.heal();
@@ -279,7 +279,7 @@ describe('§7 sending snapshots', () => {
     expect(parts.flatMap(({ part }) => [...part])).toEqual([...data]);
   });
 
-  it('§7: each part counts as a heartbeat, so that the receiver does not campaign', () => {
+  it('§7: each chunk counts as a heartbeat, so that the receiver does not campaign', () => {
     const cluster = behind();
     cluster.isLost = ({ type }) => type === 'heartbeat';
     const snapshot = madeUp(99, 2, new Uint8Array(90));
@@ -290,7 +290,7 @@ describe('§7 sending snapshots', () => {
     expect(cluster.raft('C')).toMatchObject({ role: 'follower', leader: id('A'), term: 2 });
   });
 
-  it('§7: a lost part is sent again', () => {
+  it('§7: a lost chunk is sent again', () => {
     const cluster = behind();
     cluster.heal();
     let parts = 0;
@@ -305,7 +305,7 @@ describe('§7 sending snapshots', () => {
     expect(cluster.raft('C').commitIndex).toBe(cluster.raft('A').commitIndex);
   });
 
-  it('§7: the leader begins again at once if the follower has lost the parts that it had', () => {
+  it('§7: the leader begins again at once if the follower has lost the chunks that it had', () => {
     const cluster = behind();
     cluster.isLost = (message) => message.type === 'snapshotRequest' && message.offset >= 6;
     cluster.tick(3, 'A');
@@ -335,12 +335,12 @@ describe('§7 sending snapshots', () => {
     expect(outcome(cluster, 'A', request)).toBe('ok');
   });
 
-  it('§7: the next leader sends the remaining parts of the same snapshot', () => {
+  it('§7: the next leader sends the remaining chunks of the same snapshot', () => {
     const cluster = behind();
     cluster.isLost = (message) => message.type === 'snapshotRequest' && message.offset >= 6;
     cluster.tick(3, 'A');
     expect(cluster.raft('C').snapshots.incoming?.receivedBytes).toBe(6);
-    // C does not need the parts that it already has.
+    // C does not need the chunks that it already has.
     cluster.isLost = (message) =>
       cutOff('A')(message) ||
       (message.type === 'snapshotRequest' && message.offset > 0 && message.offset < 6);
@@ -354,7 +354,7 @@ describe('§7 sending snapshots', () => {
 describe('§7, Figure 13: receiving snapshots', () => {
   const DATA = bytes(1, 2, 3, 4, 5, 6);
 
-  it('§7, Figure 13: a follower refuses a part of an older term', () => {
+  it('§7, Figure 13: a follower rejects a chunk of an older term', () => {
     const cluster = wanting({});
     const responses = answersTo(cluster, partOf(madeUp(9, 1, DATA), 0, 6, 1));
     expect(responses).toMatchObject([{ term: 2 }]);
@@ -374,7 +374,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect(cluster.node('C').restored).toEqual(snapshot);
   });
 
-  it('§7, Figure 13: a part that arrives twice or too early adds nothing', () => {
+  it('§7, Figure 13: a chunk that arrives twice or too early adds nothing', () => {
     const cluster = wanting({});
     const snapshot = madeUp(9, 2, DATA);
     const offsets = [0, 0, 4, 2, 0];

@@ -88,7 +88,7 @@ describe('§8 exactly once', () => {
       : repeatable({ kind: 'session', session, sequence: 1, lowestPending: 1, command: body });
   };
 
-  /** The leader commits a command and fails before it can answer. The client tries again. */
+  /** The leader commits a command and fails before it can respond. The client tries again. */
   function committedTwice(withSession: boolean): CoreCluster {
     const cluster = led(clusterOf('ABC'));
     cluster.request('C', repeatable({ kind: 'open', ttlMs: 60_000 }));
@@ -111,7 +111,7 @@ describe('§8 exactly once', () => {
     expect(commands[2]?.payload).toMatchObject({ kind: 'command' });
   });
 
-  it('§8: a retried command with a serial number is executed once, and gets the same answer twice', () => {
+  it('§8: a retried command with a serial number is executed once, and gets the same response twice', () => {
     const { values, replies } = replay(committedTwice(true), 'C');
     expect(values.get('k')).toBe('mine');
     expect(replies[2]).toEqual(replies[1]);
@@ -120,7 +120,7 @@ describe('§8 exactly once', () => {
     expect(bare.replies[2]).not.toEqual(bare.replies[1]);
   });
 
-  it('§8: all servers come to the same answers', () => {
+  it('§8: all servers come to the same responses', () => {
     const cluster = committedTwice(true);
     cluster.heal();
     cluster.tick(10);

@@ -55,7 +55,7 @@ describe('npm run sim', () => {
   });
 
   it.each([[['--seeds', '0']], [['--nodes', '4']], [['--mutant', 'gremlin']], [['--speed', '9']]])(
-    'the command refuses %j with status 2',
+    'the command rejects %j with status 2',
     LIMIT,
     async (args) => {
       const { status, err } = await runCommand('sim', args);
@@ -74,7 +74,7 @@ describe('npm run bench', () => {
   });
 
   it.each([[['speed']], [['core', '--runs', 'many']], [['--fast']]])(
-    'the command refuses %j with status 2',
+    'the command rejects %j with status 2',
     LIMIT,
     async (args) => {
       expect((await runCommand('bench', args)).status).toBe(2);

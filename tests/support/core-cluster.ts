@@ -236,7 +236,7 @@ export class CoreCluster {
     }
   }
 
-  /** Makes the oldest write under way durable. */
+  /** Makes the oldest write in flight durable. */
   persistOne(name: string): void {
     const node = this.node(name);
     const write = node.writes.shift();

@@ -205,7 +205,7 @@ class FakeBroadcastChannel extends EventTarget {
 
 /** Replaces the globals until the test ends. */
 export class FakeWeb {
-  /** `silent`: sockets stay open, and get no answer. */
+  /** `silent`: sockets stay open, and get no response. */
   server: 'up' | 'down' | 'silent' = 'up';
   isRelayed: (from: string) => boolean = () => true;
   /** False: the server is of an earlier release. */

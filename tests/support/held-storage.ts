@@ -23,7 +23,7 @@ export class HeldStorage implements Storage {
     return Promise.resolve();
   }
 
-  /** Makes the writes under way durable; the driver notices before this resolves. */
+  /** Makes the writes in flight durable; the driver notices before this resolves. */
   async complete(): Promise<void> {
     for (const { resolve } of this.#waiting.splice(0)) resolve();
     await settled();

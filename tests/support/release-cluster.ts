@@ -26,7 +26,7 @@ import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
 import { rejectTooNew } from '../../src/runtime/version-gate.ts';
 
-/** What a tab runs: an earlier release, or this one. A number is the level that this one reads. */
+/** What a tab runs: an earlier release, or this one. A number is the cluster version that this one reads. */
 export type Release = Version | number;
 
 const versionOf = (release: Release): number =>

@@ -27,7 +27,7 @@ interface JoinOptions extends WebSocket.ClientOptions {
   readonly circuits?: boolean;
 }
 
-/** Sends a join, for one test. The answer is the peer's next message. */
+/** Sends a join, for one test. The response is the peer's next message. */
 export async function sendJoin(
   { port }: { readonly port: number },
   peer: string,
@@ -40,7 +40,7 @@ export async function sendJoin(
   return client;
 }
 
-/** Joins a room, for one test, and reads the answer. */
+/** Joins a room, for one test, and reads the response. */
 export async function joinRoom(...args: Parameters<typeof sendJoin>): Promise<SignalingPeer> {
   const client = await sendJoin(...args);
   expect(await client.next()).toMatchObject({ type: 'joined' });

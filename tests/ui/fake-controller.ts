@@ -373,7 +373,7 @@ export function failedTest(): TestView {
   return testView({ check, report: testReport({ passed: false, error, verdict, faults }) });
 }
 
-/** One in which a write to k got no answer. It began at this moment of `performance.now()`. */
+/** One in which a write to k got no response. It began at this moment of `performance.now()`. */
 export function unansweredTest(begunMs: number): TestView {
   const write = { process: 'client 1', f: 'put', key: 'k', value: 'v' } as const;
   const parsed = operationsOf([

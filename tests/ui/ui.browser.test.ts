@@ -817,7 +817,7 @@ describe('the tests', () => {
     await expect.element(page.getByRole('list', { name: 'Found' })).toHaveTextContent(/A .*k/);
   });
 
-  test('leads from a write without an answer to what became of it, and to the timeline', async () => {
+  test('leads from a write without a response to what became of it, and to the timeline', async () => {
     const own = (seq: number) => ({ seq, node: id('A'), name: 'A', clock: { [id('A')]: seq } });
     const result = {
       kind: 'result',
@@ -1127,7 +1127,7 @@ describe('the join link', () => {
     await expect.element(page.getByRole('status', { name: 'Copying' })).toHaveTextContent('Link copied.');
   });
 
-  test('is selected, to be copied by hand, where the browser refuses', async () => {
+  test('is selected, to be copied by hand, where the browser rejects', async () => {
     vi.spyOn(navigator.clipboard, 'writeText').mockRejectedValue(new Error('not allowed'));
     await button('Copy link').click();
     await expect

@@ -11,7 +11,7 @@ const GATEWAY = { address: '192.168.0.1', mac: '02:00:00:00:00:01' };
 /** What a router does to outgoing connections. Each router drops all that no device of its own has asked for. */
 const ROUTERS = {
   home: { allowed: '', ports: '' },
-  /** Each destination sees another port, so a STUN server's answer is useless. */
+  /** Each destination sees another port, so a STUN server's response is useless. */
   carrier: { allowed: '', ports: 'fully-random' },
   office: { allowed: 'tcp dport { 80, 443 }', ports: '' },
 };

@@ -129,7 +129,7 @@ export function receive(cluster: CoreCluster, message: RaftMessage): void {
   cluster.input(nameOf(message.to), { type: 'message', message });
 }
 
-/** Delivers a message, and returns the receiver's answers after its writes are durable. */
+/** Delivers a message, and returns the receiver's responses after its writes are durable. */
 export function answersTo(cluster: CoreCluster, message: RaftMessage): RaftMessage[] {
   cluster.network = [];
   receive(cluster, message);

@@ -180,7 +180,7 @@ describe('a file that is no history', () => {
     ['[[]]', '1:2: expected an event, which begins with {'],
     ['[{"index": 0', '1:13: the text ends before the "{" of line 1, column 2 is closed'],
     ['key,value\nx,1\n', '1:1: it is not JSON'],
-  ])('%j is refused with place and cause', (text, problem) => {
+  ])('%j is rejected with place and cause', (text, problem) => {
     expect(() => operationsIn(text)).toThrow(problem);
   });
 });

@@ -65,7 +65,7 @@ describe('a history', () => {
     [event({ f: 'get', type: 'ok', value: undefined }), 'value: expected a text or null'],
     [event({ applied: false }), 'applied: only an ok of a cas, transact or acquire may have it'],
     [event({ type: 'ok' }), 'process c1 has no operation in progress'],
-  ])('%s is refused', (line, reason) => {
+  ])('%s is rejected', (line, reason) => {
     expect(parseHistory(`\n${line}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });
 
@@ -75,7 +75,7 @@ describe('a history', () => {
     [event({ type: 'ok', key: 'y' }), 'process c1 began a put of "x"'],
     [event({ type: 'ok', f: 'get' }), 'process c1 began a put of "x"'],
     [event({ type: 'ok', value: '2' }), 'process c1 began a put with another value'],
-  ])('%s is refused behind a call', (line, reason) => {
+  ])('%s is rejected behind a call', (line, reason) => {
     expect(parseHistory(`${event({})}\n${line}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });
 });

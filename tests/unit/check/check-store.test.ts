@@ -212,7 +212,7 @@ describe('an event of locks or several keys', () => {
     ],
     ['c1 ok acquire a', 'value: expected a token, which is an integer from 1'],
     ['c1 invoke release a', 'value: expected a token, which is an integer from 1'],
-  ])('%s is refused', (line, reason) => {
+  ])('%s is rejected', (line, reason) => {
     expect(parseHistory(`\n${history(line)}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });
 });

@@ -51,7 +51,7 @@ describe('an invitation', () => {
     ['with another fragment', 'https://example.org/app/#top', 'it has to end with #c='],
     ['that lost its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
     ['that ends after #c=', 'https://example.org/#c=', 'The link is damaged'],
-  ])('is refused as a link %s', (_form, invitation, problem) => {
+  ])('is rejected as a link %s', (_form, invitation, problem) => {
     // Without an error, the user would be alone in a cluster of their own.
     const reject = () => secretOf(invitation);
     expect(reject).toThrow(ClusterError);
@@ -162,7 +162,7 @@ describe('options', () => {
     ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],
     ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
     ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
-  ])('are refused by name: %s', (_what, options, problem) => {
+  ])('are rejected by name: %s', (_what, options, problem) => {
     expect(() => parse(options)).toThrow(TypeError);
     expect(() => parse(options)).toThrow(problem);
   });

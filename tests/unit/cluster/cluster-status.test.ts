@@ -270,7 +270,7 @@ it('a joining tab says how much of the data it has, for as long as it hears a le
   const messageOf = (more: Partial<NodeStatus>): string | null =>
     clusterStatus(sources({ ...JOINING, ...more }, { isLinked: true })).message;
   expect(messageOf({ arriving })).toBe('This tab is getting the cluster’s data: 30 % of 100 MB.');
-  // An observer was refused as a member.
+  // An observer was rejected as a member.
   expect(messageOf({ arriving, joinRefusal: 'The cluster is full.' })).toContain('30 %');
   expect(messageOf({ arriving: 'entries' })).toBe('This tab is getting the cluster’s data.');
   expect(messageOf({})).toMatch(/^This tab waits until the others add it/);

@@ -239,7 +239,7 @@ describe('a fault rule', () => {
     ['an unknown key', { id: 'x', kind: 'drop', form: 'A' }, /^form: unknown key/],
     ['what JSON cannot say', { id: 5n, kind: 'drop' }, /^id: /],
     ['a function', { id: () => 5, kind: 'drop' }, /^id: /],
-  ])('%s is refused', (_name, value, problem) => {
+  ])('%s is rejected', (_name, value, problem) => {
     const parsed = parseFaultRule(value);
     expect(parsed.ok ? [] : parsed.problems).toEqual([expect.stringMatching(problem)]);
   });

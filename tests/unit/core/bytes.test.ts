@@ -53,7 +53,7 @@ describe('texts', () => {
     );
   });
 
-  it('texts are refused if they are not UTF-8, too long, or incomplete', () => {
+  it('texts are rejected if they are not UTF-8, too long, or incomplete', () => {
     const bytes = written((writer) => writer.bytes(Uint8Array.of(0x61, 0xff)));
     expect(() => new Reader(bytes).text(ANY_LENGTH)).toThrow(DecodeError);
     const long = written((writer) => writer.text('abc'));

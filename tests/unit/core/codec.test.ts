@@ -224,7 +224,7 @@ const MESSAGES: { readonly [T in MessageType]: fc.Arbitrary<Extract<Message, { t
 
 const anyMessage: fc.Arbitrary<Message> = fc.oneof(...MESSAGE_TYPES.map((name) => MESSAGES[name]));
 
-/** What became of the bytes: the message, or why it was refused. Anything else fails the test. */
+/** What became of the bytes: the message, or why it was rejected. Anything else fails the test. */
 function decode(encoded: Uint8Array): Message | string {
   try {
     return decodeMessage(encoded);
@@ -281,7 +281,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a message is refused if any bytes at its end are cut off', () => {
+  it('a message is rejected if any bytes at its end are cut off', () => {
     fc.assert(
       fc.property(anyMessage, (message) => {
         const encoded = encodeMessage(message);
@@ -292,7 +292,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a message is refused if any bytes follow its end', () => {
+  it('a message is rejected if any bytes follow its end', () => {
     const more = fc.uint8Array({ minLength: 1, maxLength: 9 });
     fc.assert(
       fc.property(anyMessage, more, (message, rest) => {
@@ -303,7 +303,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('arbitrary bytes are refused with a DecodeError, or are the encoding of the decoded message', () => {
+  it('arbitrary bytes are rejected with a DecodeError, or are the encoding of the decoded message', () => {
     const tagged = fc.tuple(fc.nat(15), fc.uint8Array({ maxLength: 60 })).map(([tag, rest]) => {
       const writer = new Writer();
       writer.byte(tag);
@@ -320,7 +320,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a valid message with one changed byte is refused, or is the encoding of the decoded message', () => {
+  it('a valid message with one changed byte is rejected, or is the encoding of the decoded message', () => {
     fc.assert(
       fc.property(anyMessage, fc.nat(), fc.integer({ min: 1, max: 255 }), (message, place, change) => {
         const encoded = encodeMessage(message);
@@ -463,7 +463,7 @@ describe('what a message may not say', () => {
     );
   });
 
-  it('epoch 0 is refused, because it has no replicas', () => {
+  it('epoch 0 is rejected, because it has no replicas', () => {
     const query = {
       type: 'registerQuery',
       from: id('A'),
@@ -475,7 +475,7 @@ describe('what a message may not say', () => {
     expect(decode(encodeMessage(query))).toBe('epochs start at 1');
   });
 
-  it('a term is refused if it leaves no room for later elections', () => {
+  it('a term is rejected if it leaves no room for later elections', () => {
     const vote = (at: number): unknown =>
       decode(
         encodeMessage({ type: 'heartbeatResponse', from: id('A'), to: id('B'), term: at, readRound: 1 }),
@@ -484,7 +484,7 @@ describe('what a message may not say', () => {
     expect(vote(2 ** 52 + 1)).toBe('a term is out of range');
   });
 
-  it('a counter is refused if it leaves no room for later writes', () => {
+  it('a counter is rejected if it leaves no room for later writes', () => {
     const store = (counter: number): unknown =>
       decode(
         encodeMessage({
@@ -500,7 +500,7 @@ describe('what a message may not say', () => {
     for (const counter of [0, 2 ** 52 + 1]) expect(store(counter)).toBe('a counter is out of range');
   });
 
-  it('a page of registers is refused if it goes back or never ends', () => {
+  it('a page of registers is rejected if it goes back or never ends', () => {
     const page = (after: string | null, keys: string[], isLast: boolean): unknown =>
       decode(
         encodeMessage({
@@ -526,7 +526,7 @@ describe('what a message may not say', () => {
     expect(() => new Writer().integer(value)).toThrow(InvariantViolation);
   });
 
-  it('an index beyond the safe integers is refused', () => {
+  it('an index beyond the safe integers is rejected', () => {
     const writer = new Writer();
     writer.integer(2);
     writer.integer(Number.MAX_SAFE_INTEGER);
@@ -606,7 +606,7 @@ describe('entries on the disk', () => {
     );
   });
 
-  it('entries are refused if bytes are missing at the end or follow it', () => {
+  it('entries are rejected if bytes are missing at the end or follow it', () => {
     fc.assert(
       fc.property(run, fc.nat(), (entries, place) => {
         const encoded = encodeEntries(entries);

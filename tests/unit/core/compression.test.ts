@@ -94,7 +94,7 @@ describe('forged data', () => {
       writer.bytes(deflated);
     });
 
-  it('that becomes a thousand times as large is refused before it does', () => {
+  it('that becomes a thousand times as large is rejected before it does', () => {
     const megabyte = deflateRawSync(new Uint8Array(1_000_000), { finishFlush: constants.Z_FULL_FLUSH });
     const deflated = concatenate(new Array<Uint8Array>(80).fill(megabyte));
     const { arrayBuffers } = process.memoryUsage();
@@ -109,7 +109,7 @@ describe('forged data', () => {
     [/damaged/, 100, deflateRawSync(new Uint8Array(100)).subarray(0, -1)],
     [/damaged/, 100, deflateRawSync(new Uint8Array(100), { finishFlush: constants.Z_SYNC_FLUSH })],
     [/another length/, 10, new Uint8Array()],
-  ])('is refused: %s', (reason, length, deflated) => {
+  ])('is rejected: %s', (reason, length, deflated) => {
     expect(() => read(forged(length, deflated))).toThrow(reason);
   });
 
@@ -141,7 +141,7 @@ describe('a compressed command', () => {
     expect(compressed.length).toBeLessThan(envelope.length / 5);
     const values = new KeyValueMachine();
     const machine = new SessionMachine(values);
-    // A new leader may get one before it has applied the entry that raises the level.
+    // A new leader may get one before it has applied the entry that upgrades the cluster version.
     expect(machine.growthBy(compressed)).toBe(machine.growthBy(envelope));
     machine.upgrade(COMPRESSION_VERSION, 1);
     expect(decodeReply(machine.apply(compressed, 2, 0))).toMatchObject({ kind: 'done' });
@@ -169,7 +169,7 @@ describe('a compressed command', () => {
     });
   });
 
-  it('is made, read and let into the log only from its level on', () => {
+  it('is made, read and let into the log only from its cluster version on', () => {
     const before = COMPRESSION_VERSION - 1;
     expect(compressEnvelope(envelope, before)).toBe(envelope);
     expect(whyUnreadable(compressed, before)).toMatch(/older version/);

@@ -99,7 +99,7 @@ describe('presets', () => {
     [['bridge'], 'expected the one member'],
     [['bridge', 'A', 'B'], 'expected the one member'],
     [['one-way'], 'expected the member that the others must not hear'],
-  ])('%s is refused', ([preset = '', ...names], reason) => {
+  ])('%s is rejected', ([preset = '', ...names], reason) => {
     expect(presetRules(preset, { names, members: ['A', 'B', 'C'] })).toContain(reason);
   });
 

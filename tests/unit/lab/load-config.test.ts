@@ -62,7 +62,7 @@ describe('the page', () => {
     });
   });
 
-  test('says so where no server answers', async () => {
+  test('says so where no server responds', async () => {
     answering(200, '{}');
     vi.stubGlobal('fetch', () => Promise.reject(new TypeError('Failed to fetch')));
     await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json cannot be loaded' });
@@ -100,7 +100,7 @@ describe('a browser that has had a configuration from this server', () => {
     });
   }
 
-  test('starts with it while the server does not answer', async () => {
+  test('starts with it while the server does not respond', async () => {
     await afterOneVisit();
     respond({});
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });

@@ -76,7 +76,7 @@ describe('a cluster that starts from one tab’s data', () => {
     expect(members).toEqual([{ id: id('N'), name: 'A', kind: 'voter' }]);
   });
 
-  it('has the level and the revisions of the tab’s cluster', async () => {
+  it('has the cluster version and the revisions of the tab’s cluster', async () => {
     const command = { kind: 'command' as const, command: put('a', '1'), timeMs: 0 };
     const seed = seedOfLog([{ kind: 'level', level: 2 }, command, command], 3);
     const { storage, values } = await founded(seed);

@@ -62,7 +62,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describe('a node that starts from a snapshot in pieces', () => {
+describe('a node that starts from a snapshot in chunks', () => {
   it('applies each committed entry after the snapshot once, and no other', async () => {
     const storage = await filledStorage();
     const clock = new ManualClock();
@@ -86,13 +86,13 @@ describe('a node that starts from a snapshot in pieces', () => {
     await driver.close('The test is over.');
   });
 
-  it('has the state of a snapshot of its own level, also where no committed entry follows', async () => {
+  it('has the state of a snapshot of its own cluster version, also where no committed entry follows', async () => {
     const { state, ahead } = await loadState(await filledStorage(COMMITTED));
     expect(ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: CLUSTER_VERSION });
     expect(state.machine.snapshot()).toEqual(stateAt(COMMITTED));
   });
 
-  it('does not read a snapshot of a later level', async () => {
+  it('does not read a snapshot of a later cluster version', async () => {
     const storage = await filledStorage(
       SNAPSHOT,
       Uint8Array.of(...encodeVersionOnlySnapshot(CLUSTER_VERSION + 1), 255),

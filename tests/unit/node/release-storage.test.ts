@@ -140,7 +140,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ]);
   });
 
-  it('of level 4 is a newer version to release 0.1.0, which leaves it intact', async () => {
+  it('of cluster version 4 is a newer version to release 0.1.0, which leaves it intact', async () => {
     const member = new Member(form);
     const node = await member.start('current', 4);
     await member.transact(node, create, create);
@@ -150,7 +150,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
   });
 
   it.each([4, 5])(
-    'of release 0.2.0 on level %i opens with its values and revisions',
+    'of release 0.2.0 on cluster version %i opens with its values and revisions',
     async (clusterVersion) => {
       const member = new Member(form);
       const old = await member.start('0.2.0', clusterVersion);
@@ -177,7 +177,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     },
   );
 
-  it('of level 5 opens in release 0.2.0', async () => {
+  it('of cluster version 5 opens in release 0.2.0', async () => {
     const member = new Member(form);
     const node = await member.start('current', 5);
     await member.transact(node, create);

@@ -98,7 +98,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     for (const name of 'ABC') expect(contents(cluster, name)).toEqual(written);
   });
 
-  it('go on without one that was away while the level rose, which stops and keeps what it has', async () => {
+  it('go on without one that was away while the cluster version rose, which stops and keeps what it has', async () => {
     const cluster = await clusterOf(1, 2, '0.0.1');
     expect(await cluster.put('C', 'a', '1')).toBe('ok');
     cluster.close('C');
@@ -122,7 +122,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
   it.each<[Release, string]>([
     ['0.0.1', 'an integer is too large'],
     [1, 'This cluster uses a newer version. Reload the page.'],
-  ])('do not let a new tab of %s in above its level, and it stops', async (release, reason) => {
+  ])('do not let a new tab of %s in above its cluster version, and it stops', async (release, reason) => {
     const cluster = await clusterOf(2, 2);
     await cluster.until(() => versionInForce(versionsOf(cluster.tab('B').raft)) === 2);
     await cluster.open('C', release);
@@ -147,7 +147,7 @@ describe.each<[Release, number]>([
   ['0.1.0', 3],
   ['0.2.0', 5],
   [4, 4],
-])('a follower of a leader of release %s, on level %i', (release, clusterVersion) => {
+])('a follower of a leader of release %s, on cluster version %i', (release, clusterVersion) => {
   const follower = Math.max(4, clusterVersion);
 
   it('keeps the order of its writes when one is lost', async () => {
@@ -184,7 +184,7 @@ describe.each<[Release, number]>([
 });
 
 describe('tabs of release 0.1.0 and of a later one', () => {
-  it('reach level 4 once the last of them is reloaded, and lose nothing', async () => {
+  it('reach cluster version 4 once the last of them is reloaded, and lose nothing', async () => {
     const cluster = await clusterOf('0.1.0', '0.1.0', '0.1.0');
     const written: Record<string, string> = {};
     for (const reloaded of 'ABC') {
@@ -212,7 +212,7 @@ describe('tabs of release 0.1.0 and of a later one', () => {
     expect(await cluster.transact('B', swap(1, 3))).toEqual([true]);
   });
 
-  it('tell a tab of release 0.1.0 to reload if it joins on level 4', async () => {
+  it('tell a tab of release 0.1.0 to reload if it joins on cluster version 4', async () => {
     const cluster = await clusterOf(4, 4);
     await cluster.open('C', '0.1.0');
     await cluster.until(() => cluster.tab('C').stopped !== null);

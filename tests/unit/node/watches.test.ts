@@ -131,12 +131,15 @@ describe('the node’s end of a watch', () => {
   it.each([
     [CLUSTER_VERSION, 2],
     [FIRST_CLUSTER_VERSION, 0],
-  ])('on level %i gives keys the revision %i, for a key and for a prefix', (clusterVersion, revision) => {
-    const rig = new Rig(clusterVersion);
-    rig.set('a', '1');
-    for (const scope of [{ key: 'a' }, { prefix: '' }])
-      expect(rig.open(scope).messages).toMatchObject([{ type: 'state', items: [{ key: 'a', revision }] }]);
-  });
+  ])(
+    'on cluster version %i gives keys the revision %i, for a key and for a prefix',
+    (clusterVersion, revision) => {
+      const rig = new Rig(clusterVersion);
+      rig.set('a', '1');
+      for (const scope of [{ key: 'a' }, { prefix: '' }])
+        expect(rig.open(scope).messages).toMatchObject([{ type: 'state', items: [{ key: 'a', revision }] }]);
+    },
+  );
 
   it('starts with the state in a cluster without revisions, whatever revision is wanted', () => {
     const rig = new Rig(FIRST_CLUSTER_VERSION);

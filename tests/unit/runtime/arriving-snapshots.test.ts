@@ -26,7 +26,7 @@ function snapshotAt(index: number, data = DATA): Snapshot {
   return { metadata, data };
 }
 
-/** A follower that stores snapshots in pieces. What it stores becomes durable when the test says so. */
+/** A follower that stores snapshots in chunks. What it stores becomes durable when the test says so. */
 class Follower {
   readonly raft: Raft = createRaft(options('C', { chunkBytes: 4 }), {
     hardState: { term: 2, votedFor: null, commitIndex: 1 },
@@ -70,7 +70,7 @@ const responses = (effects: readonly Effect[]): unknown[] =>
   });
 
 describe('a large snapshot that arrives', () => {
-  it('is stored part by part, and a part is acknowledged once it is durable', () => {
+  it('is stored chunk by chunk, and a chunk is acknowledged once it is durable', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     const first = follower.part(snapshot, 0, 3).filter(({ type }) => type !== 'trace');
@@ -110,7 +110,7 @@ describe('a large snapshot that arrives', () => {
     expect(kinds(follower.staged(snapshot, 9))).toContain('loadState');
   });
 
-  it('begins again if its parts do not fit together', () => {
+  it('begins again if its chunks do not fit together', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     const damaged = { ...snapshot, data: bytes(1, 2, 3, 0, 0, 0, 7, 8, 9) };
@@ -136,7 +136,7 @@ describe('a large snapshot that arrives', () => {
     expect(follower.raft.log.lastIndex).toBe(3);
   });
 
-  it('stops a server that cannot read its level', () => {
+  it('stops a server that cannot read its cluster version', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 9);
@@ -152,7 +152,7 @@ describe('the storage of a snapshot that arrives', () => {
   const snapshot = snapshotAt(9, machine.snapshot());
   const { metadata, data } = snapshot;
 
-  it('gets one part at a time, in order, and none for which nobody waits', async () => {
+  it('gets one chunk at a time, in order, and none for which nobody waits', async () => {
     const asked: number[] = [];
     const fed: Input[] = [];
     let isComing = true;
@@ -187,7 +187,7 @@ describe('the storage of a snapshot that arrives', () => {
     store();
     await settled();
     expect(asked).toEqual([0, 5]);
-    // The same snapshot comes again. A part of the first time is still there, but not the one before it.
+    // The same snapshot comes again. A chunk of the first time is still there, but not the one before it.
     isComing = true;
     receiver.stage(metadata, 15, data.subarray(15, 20));
     receiver.stage(metadata, 0, data.subarray(0, 5));
@@ -195,7 +195,7 @@ describe('the storage of a snapshot that arrives', () => {
     expect(asked).toEqual([0, 5, 0]);
   });
 
-  it('gives the state back in pieces, and a level that is too high at once', async () => {
+  it('gives the state back in chunks, and a cluster version that is too high at once', async () => {
     for (const maxClusterVersion of [CLUSTER_VERSION, CLUSTER_VERSION - 1]) {
       const fed: Input[] = [];
       const read: number[] = [];

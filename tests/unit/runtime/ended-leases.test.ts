@@ -23,7 +23,7 @@ function rig() {
   return { clock, raft, state, releases, leases };
 }
 
-it('a release waits for a leader, and is repeated only half a second after its answer', () => {
+it('a release waits for a leader, and is repeated only half a second after its response', () => {
   const { clock, raft, releases, leases } = rig();
   const countAfter = (ms: number): number => {
     clock.advance(ms);

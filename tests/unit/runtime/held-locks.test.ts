@@ -120,7 +120,7 @@ describe('a lock request at its node', () => {
     expect([rig.sent.map(({ timeoutMs }) => timeoutMs), rig.locks.isUsed]).toEqual([[10_000, 3000], true]);
   });
 
-  it('is granted once, when the node applies its entry, also if the answer came first', () => {
+  it('is granted once, when the node applies its entry, also if the response came first', () => {
     for (const isResponseFirst of [true, false]) {
       const rig = new Rig();
       const { log } = rig.request();
@@ -155,7 +155,7 @@ describe('a lock request at its node', () => {
     expect([log, rig.unlocked]).toEqual([['granted 11'], []]);
   });
 
-  it('keeps its place although its answer is lost after its entry was applied', () => {
+  it('keeps its place although its response is lost after its entry was applied', () => {
     const rig = new Rig();
     rig.other();
     const { log } = rig.request();
@@ -164,7 +164,7 @@ describe('a lock request at its node', () => {
     expect([log, rig.unlocked]).toEqual([[], []]);
   });
 
-  it('with ifAvailable is unavailable only once the answer shows that it was not rejected', () => {
+  it('with ifAvailable is unavailable only once the response shows that it was not rejected', () => {
     const rig = new Rig();
     rig.other();
     const { log } = rig.request({ ifAvailable: true });
@@ -181,7 +181,7 @@ describe('a lock request at its node', () => {
     [{ applied: false, malformed: 'no such mode' }, 'failed invalid: no such mode'],
     [rejectedFor('session'), 'interrupted session-expired: This tab has lost the lock'],
     [rejectedFor('room'), 'failed overloaded: Too many tabs'],
-  ])('ends with the answer %j', (result, expected) => {
+  ])('ends with the response %j', (result, expected) => {
     const rig = new Rig();
     const { log } = rig.request();
     if ('outcome' in result) rig.sent[0]?.onResult(result);
@@ -290,7 +290,7 @@ describe('a release', () => {
     },
   );
 
-  it('of such an entry waits until the answers show which entries are wanted', () => {
+  it('of such an entry waits until the responses show which entries are wanted', () => {
     const rig = new Rig();
     rig.request();
     rig.request();

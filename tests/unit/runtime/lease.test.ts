@@ -83,7 +83,7 @@ describe('the session of a tab’s keys and locks', () => {
     rig.open();
     rig.answer(opened);
     rig.clock.advance(LEASE_TTL_MS / 4);
-    // The answer takes long. The cluster may have counted from the question on.
+    // The response takes long. The cluster may have counted from the question on.
     rig.clock.advance(2000);
     rig.answer(done);
     rig.clock.advance(LEASE_TTL_MS - 2000 - 600);

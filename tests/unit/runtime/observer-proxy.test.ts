@@ -51,7 +51,7 @@ const forward = (operation: LeaderOperation, attempt = 1, request = 9): boolean 
   proxy.receive({ type: 'forwardRequest', ...envelope, request, attempt, operation });
 
 describe('a node that supplies an observer', () => {
-  it('asks for it, and tells its answer to the newest attempt', () => {
+  it('asks for it, and tells its response to the newest attempt', () => {
     expect(forward(COMMAND)).toBe(true);
     forward(COMMAND, 2);
     expect(asked).toHaveLength(1);
@@ -85,7 +85,7 @@ describe('a node that supplies an observer', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it('refuses a command that no node could read', () => {
+  it('rejects a command that no node could read', () => {
     forward({ kind: 'command', command: bytes(99, 99), repeatable: true });
     expect(asked).toEqual([]);
     expect(sent).toMatchObject([{ type: 'forwardResponse', result: { outcome: 'unknown' } }]);

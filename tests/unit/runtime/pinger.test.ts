@@ -29,7 +29,7 @@ class Scene {
       .join(', ');
   }
 
-  /** The member's answer to this ping. */
+  /** The member's response to this ping. */
   answer(ping: PingMessage | undefined, from = ping?.to): void {
     if (ping === undefined || from === undefined) throw new Error('there is no ping to answer');
     this.pinger.receive({ type: 'pong', from, to: id('A'), nonce: ping.nonce });
@@ -135,7 +135,7 @@ describe('a reachable member', () => {
 });
 
 describe('round trips', () => {
-  it('are measured from each ping to its own answer, in any order of arrival', () => {
+  it('are measured from each ping to its own response, in any order of arrival', () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     const [first] = scene.sent();
@@ -195,7 +195,7 @@ describe('the typical round trip', () => {
 });
 
 describe('one ping on demand', () => {
-  it('gives the time to its answer, not to another’s', async () => {
+  it('gives the time to its response, not to another’s', async () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     const [periodic] = scene.sent();
@@ -226,7 +226,7 @@ describe('one ping on demand', () => {
     expect(scene.sentTo()).toBe('');
   });
 
-  it('is null after its timeout, and a later answer does not count', async () => {
+  it('is null after its timeout, and a later response does not count', async () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     scene.sent();

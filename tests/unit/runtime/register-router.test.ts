@@ -128,7 +128,7 @@ describe('operations', () => {
     expect(rig.sent.map(({ type }) => type)).toEqual(['registerStoreResponse']);
   });
 
-  it('operations without an answer end at their deadline, and then cause no more turns', async () => {
+  it('operations without a response end at their deadline, and then cause no more turns', async () => {
     const rig = new Rig();
     await rig.begin('ABC');
     const results = rig.write('1', 55);
@@ -151,7 +151,7 @@ describe('an idle router', () => {
     expect(rig.turns).toEqual([]);
     rig.write('1');
     rig.clock.advance(2 * TICK_MS);
-    // Nobody has answered: it is sent again.
+    // Nobody has responded: it is sent again.
     expect(rig.sent.map(({ to }) => to)).toEqual(['B', 'C', 'B', 'C'].map(id));
   });
 });
@@ -188,7 +188,7 @@ describe('the replica set', () => {
 });
 
 describe('a paused node', () => {
-  it('refuses operations, keeps a limited number of messages, and handles those when it resumes', async () => {
+  it('rejects operations, keeps a limited number of messages, and handles those when it resumes', async () => {
     const rig = new Rig();
     await rig.begin('AB');
     rig.router.pause();
@@ -202,7 +202,7 @@ describe('a paused node', () => {
     expect(rig.sent.map(({ type }) => type)).toEqual(Array(3).fill('registerQueryResponse'));
   });
 
-  it('sends the answer that waits for a write only after the pause, even if the write ends before', async () => {
+  it('sends the response that waits for a write only after the pause, even if the write ends before', async () => {
     const rig = new Rig();
     await rig.begin('AB');
     const tag = { counter: 1, writer: id('B'), operation: 1 };
@@ -218,7 +218,7 @@ describe('a paused node', () => {
 });
 
 describe('a stopped node', () => {
-  it('reports operations in progress as unknown, refuses new ones, and does nothing more', async () => {
+  it('reports operations in progress as unknown, rejects new ones, and does nothing more', async () => {
     const rig = new Rig();
     await rig.begin('ABC');
     const inFlight = rig.write('1');

@@ -40,7 +40,7 @@ describe('the commands of a node', () => {
   });
 
   it.each([1, 3, 4])(
-    'wait for a slow command until its deadline, and then exclude it, on level %i',
+    'wait for a slow command until its deadline, and then exclude it, on cluster version %i',
     (clusterVersion) => {
       const rig = new Rig(clusterVersion);
       rig.put(1, 100, 'x'.repeat(20_000));
@@ -148,7 +148,7 @@ describe('the commands of a node', () => {
     }
   });
 
-  it('keep their order and have true outcomes under random faults, expiry and a rising level', () => {
+  it('keep their order and have true outcomes under random faults, expiry and a rising cluster version', () => {
     for (const seed of upTo(200)) {
       const rig = new Rig(3 + (seed % 2));
       const random = createRandom(seed);

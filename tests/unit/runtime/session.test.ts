@@ -98,7 +98,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open']);
   });
 
-  it('opens again for commands with more time left; a refusal ends them all', () => {
+  it('opens again for commands with more time left; a rejection ends them all', () => {
     const { clock, asked, put } = rig();
     const short = put(100);
     const long = put(5000);
@@ -111,7 +111,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open', 'open']);
   });
 
-  it('does not open again at once if a leader refuses it, and its failure is not the command’s', () => {
+  it('does not open again at once if a leader rejects it, and its failure is not the command’s', () => {
     const { asked, put } = rig();
     const results = put(5000);
     asked[0]?.answer({ outcome: 'unknown', code: 'overloaded', reason: 'too much' });

@@ -11,7 +11,7 @@ import { SnapshotTaker, type SnapshotTakerDeps } from '../../../src/runtime/snap
 import type { StagingStorage } from '../../../src/storage/storage.ts';
 import { settled } from '../../support/held-storage.ts';
 
-// What happens to a snapshot in pieces when the storage fails, or when it is no longer wanted.
+// What happens to a snapshot in chunks when the storage fails, or when it is no longer wanted.
 
 const BROKEN = new Error('the disk is broken');
 
@@ -46,12 +46,12 @@ describe('the taker of a snapshot', () => {
     return { taker, fed, failures, state };
   }
 
-  it('takes it whole without a storage for pieces, or if it fills exactly one piece', () => {
+  it('takes it whole without a storage for chunks, or if it fills exactly one chunk', () => {
     expect(rig([20], null).fed).toEqual([{ type: 'snapshotTaken', index: 5, data: Uint8Array.of(7) }]);
     expect(rig([4, 6], {}).fed).toEqual([{ type: 'snapshotTaken', index: 5, data: new Uint8Array(10) }]);
   });
 
-  it('stages four times as much as the log has grown, in turns of at most 16 pieces', async () => {
+  it('stages four times as much as the log has grown, in turns of at most 16 chunks', async () => {
     const turns: string[] = [];
     const grown = [0, 10, 10, 1000, 1000, 1000];
     const stageAll: StagingStorage['stageAll'] = (index, offset, chunks) => {
@@ -64,7 +64,7 @@ describe('the taker of a snapshot', () => {
     expect(fed).toMatchObject([{ type: 'snapshotStaged', index: 5, bytes: 230 }]);
   });
 
-  it('gives a storage without stageAll every piece, however fast the log grows', async () => {
+  it('gives a storage without stageAll every chunk, however fast the log grows', async () => {
     const stage = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     rig([10, 10, 10], { stage }, { logBytes: () => 1000 });
     await settled();
@@ -75,7 +75,7 @@ describe('the taker of a snapshot', () => {
     ]);
   });
 
-  it('waits for a part that is being stored, and stores nothing if it is cancelled meanwhile', async () => {
+  it('waits for a chunk that is being stored, and stores nothing if it is cancelled meanwhile', async () => {
     const stage = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     let proceed = (): void => undefined;
     const { taker, fed, state } = rig(
@@ -124,7 +124,7 @@ describe('the receiver of a snapshot', () => {
   }
   const read = () => Promise.resolve(new Uint8Array(10));
 
-  it('stages a copy of each part as needed, and no part that does not continue its snapshot', async () => {
+  it('stages a copy of each chunk as needed, and no chunk that does not continue its snapshot', async () => {
     const stage = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     const { receiver, fed } = rig({ stage });
     const part = new Uint8Array(100).subarray(0, 1);
@@ -150,7 +150,7 @@ describe('the receiver of a snapshot', () => {
     expect(fed).toEqual([1, 2].map((bytes) => ({ type: 'partStaged', metadata: METADATA, bytes })));
   });
 
-  it('stops the node if a part cannot be stored or read, but not for want of a storage for pieces', async () => {
+  it('stops the node if a chunk cannot be stored or read, but not for want of a storage for chunks', async () => {
     const broken = rig({ stage: () => Promise.reject(BROKEN), read: () => Promise.reject(BROKEN) });
     const without = rig(null);
     for (const { receiver } of [broken, without]) receiver.stage(METADATA, 0, new Uint8Array(5));
@@ -183,7 +183,7 @@ describe('the receiver of a snapshot', () => {
 });
 
 describe('reading a stored state', () => {
-  it('takes the level from the first bytes, and reads ahead by one while it waits for the state', async () => {
+  it('takes the cluster version from the first bytes, and reads ahead by one while it waits for the state', async () => {
     const steps: string[] = [];
     const readChunks: StagingStorage['readChunks'] = (index, offset, length) => {
       steps.push(`read ${index} ${offset}+${length}`);

@@ -12,7 +12,7 @@ import type { StagingStorage } from '../../../src/storage/storage.ts';
 
 const CHUNK_BYTES = 200;
 
-/** A state machine, and a storage that stores a piece when the test says so. */
+/** A state machine, and a storage that stores a chunk when the test says so. */
 class Scene {
   readonly machine = new SessionMachine(new KeyValueMachine());
   readonly pieces: Uint8Array[] = [];
@@ -63,7 +63,7 @@ class Scene {
     return concatenate(this.pieces);
   }
 
-  /** The storage has stored the newest piece, or has no room for it. */
+  /** The storage has stored the newest chunk, or has no room for it. */
   async settle(hasRoom = true): Promise<void> {
     const chunk = this.pieces.at(-1) ?? new Uint8Array();
     this.#respond(hasRoom ? crc32(chunk) : null);
@@ -72,7 +72,7 @@ class Scene {
 }
 
 describe('taking a snapshot', () => {
-  it('a snapshot that fits into one piece is taken at once, and not staged', () => {
+  it('a snapshot that fits into one chunk is taken at once, and not staged', () => {
     const scene = new Scene(2);
     scene.taker.take(7);
     expect(scene.fed).toEqual([{ type: 'snapshotTaken', index: 7, data: scene.machine.snapshot() }]);
@@ -102,7 +102,7 @@ describe('taking a snapshot', () => {
     [0, 1],
     [500, 16],
   ])(
-    'with %i bytes of entries between two turns, a turn has up to %i pieces, and the log stays small',
+    'with %i bytes of entries between two turns, a turn has up to %i chunks, and the log stays small',
     async (perTurn, most) => {
       const { machine } = new Scene(2000);
       const turns: (readonly Uint8Array[])[] = [];
@@ -133,7 +133,7 @@ describe('taking a snapshot', () => {
     },
   );
 
-  it('most pieces stay the same when a few keys change', async () => {
+  it('most chunks stay the same when a few keys change', async () => {
     const scene = new Scene(500);
     const take = async (index: number): Promise<Set<string>> => {
       const { length } = scene.fed;
@@ -170,7 +170,7 @@ describe('taking a snapshot', () => {
   });
 });
 
-it('a checksum is the same for a text whole, in parts and from the checksums of its parts', () => {
+it('a checksum is the same for a text whole, in chunks and from the checksums of its chunks', () => {
   expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
   const bytes = Uint8Array.from({ length: 300 }, (_, at) => (at * at) % 251);
   for (let from = 0; from < 9; from += 1)
@@ -183,8 +183,8 @@ it('a checksum is the same for a text whole, in parts and from the checksums of 
     }
 });
 
-describe('restoring a snapshot from pieces', () => {
-  it('gives the same state wherever the pieces end, and changes nothing before the last one', () => {
+describe('restoring a snapshot from chunks', () => {
+  it('gives the same state wherever the chunks end, and changes nothing before the last one', () => {
     const { machine } = new Scene(30);
     const open = encodeEnvelope({ kind: 'open', ttlMs: 1000 });
     machine.apply(open, 31, 0);
@@ -204,7 +204,7 @@ describe('restoring a snapshot from pieces', () => {
     }
   });
 
-  it('refuses a snapshot of which a part is missing, and keeps its state', () => {
+  it('rejects a snapshot of which a chunk is missing, and keeps its state', () => {
     const snapshot = new Scene(30).machine.snapshot();
     for (const length of [0, 1, 20, 500]) {
       const { machine } = new Scene(3);

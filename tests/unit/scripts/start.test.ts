@@ -73,7 +73,7 @@ describe('the options of npm start', () => {
     [['--host'], {}, "Option '--host <value>' argument missing"],
     [['--htps'], {}, "Unknown option '--htps'"],
     [['0.0.0.0'], {}, "Unexpected argument '0.0.0.0'"],
-  ])('refuses %j %j', (args, env, problem) => {
+  ])('rejects %j %j', (args, env, problem) => {
     expect(() => readStartOptions(args, env)).toThrow(problem);
   });
 

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-/** Joins a room as a page would that sends these headers. Returns the first answer: `joined`, or a refusal. */
+/** Joins a room as a page would that sends these headers. Returns the first response: `joined`, or a rejection. */
 async function enter(port: number, headers: Headers): Promise<Record<string, unknown>> {
   const socket = new WebSocket(`ws://127.0.0.1:${port}/signaling`, { headers });
   try {
@@ -87,7 +87,7 @@ describe('the signaling server of an app', () => {
     ['a page of a part of its own site', { host, origin: `https://x.${host}` }],
     ['a page without an address, such as one in a sandbox', { origin: 'null' }],
     ['a listed site over another scheme', { origin: 'http://listed.example' }],
-  ])('refuses %s', async (_name, headers) => {
+  ])('rejects %s', async (_name, headers) => {
     expect(await visit(headers, { origins: ['https://listed.example'] })).toMatchObject({
       type: 'refused',
       code: 'foreign-origin',
@@ -95,7 +95,7 @@ describe('the signaling server of an app', () => {
     expect(signaling?.health().refused).toEqual({ 'foreign-origin': 1 });
   });
 
-  test('refuses other sites if the app has named none', async () => {
+  test('rejects other sites if the app has named none', async () => {
     expect(await visit(FOREIGN)).toMatchObject({ type: 'refused', code: 'foreign-origin' });
   });
 
@@ -169,7 +169,7 @@ describe('the server of npm start', () => {
     expect(logged).toEqual([]);
   });
 
-  test('refuses config.json under a name that it does not know, and says what to configure', async () => {
+  test('rejects config.json under a name that it does not know, and says what to configure', async () => {
     await start();
     const { status, body } = await configFor('evil.example:5173');
     const reason =
@@ -186,7 +186,7 @@ describe('the server of npm start', () => {
     expect(await enter(running.port, headers)).toMatchObject({ type: 'refused', code: 'foreign-origin' });
   });
 
-  test('refuses a page that reached it under a name of its own', async () => {
+  test('rejects a page that reached it under a name of its own', async () => {
     await start();
     const rebound = { host: 'evil.example', origin: 'http://evil.example' };
     expect(await enter(running.port, rebound)).toMatchObject({ type: 'refused', code: 'unknown-host' });

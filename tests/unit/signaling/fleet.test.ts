@@ -222,7 +222,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await carol.refusal()).toBe('room-full');
   });
 
-  test('refuse for a receiver that does not read', async () => {
+  test('reject messages for a receiver that does not read', async () => {
     const [north, south] = await startTwo({ sendBufferBytes: 100_000, messagesBurst: 10_000 });
     const bob = await join(south, BOB);
     const alice = await join(north, ALICE, [BOB]);

@@ -88,7 +88,7 @@ describe('the server of npm start', () => {
     });
   });
 
-  test('refuses sockets to other paths, methods that write, and what is not there', async () => {
+  test('rejects sockets to other paths, methods that write, and what is not there', async () => {
     const address = await start();
     await expect(open(`ws://${address}/other`)).rejects.toThrow('404');
     expect((await fetch(`http://${address}/`, { method: 'POST' })).status).toBe(405);
@@ -183,7 +183,7 @@ describe('the server of npm start', () => {
     expect([200, 'EADDRNOTAVAIL', 'EAFNOSUPPORT', 'ENETUNREACH']).toContain(v6);
   });
 
-  test('tells in /metrics what it holds, has received and has refused', async () => {
+  test('tells in /metrics what it holds, has received and has rejected', async () => {
     const address = await start();
     const socket = await open(`ws://${address}/signaling`);
     const responses = new Promise<void>((resolve) => {
@@ -213,7 +213,7 @@ describe('the server of npm start', () => {
     );
   });
 
-  test('sends an answer to its end before it closes', async () => {
+  test('sends a response to its end before it closes', async () => {
     const size = 32_000_000;
     await writeFile(join(folder, 'page.js'), 'x'.repeat(size));
     const server = await startServer(options);
@@ -388,7 +388,7 @@ describe('config.json', () => {
     expect(await read()).toMatchObject({ timing: { heartbeatMs: 50 } });
   });
 
-  test('has no key that release 0.0.1 would refuse, unless it was changed', async () => {
+  test('has no key that release 0.0.1 would reject, unless it was changed', async () => {
     const address = await start();
     const keys = async (): Promise<string[]> => {
       const { timing } = (await (await fetch(`http://${address}/config.json`)).json()) as { timing: object };

@@ -52,7 +52,7 @@ test.each<[object, string]>([
   [{ stun: { host: 1 } }, 'stun.host: expected an address of this machine, received 1'],
   [{ allowedHosts: 'a' }, 'allowedHosts: expected true or a list of names'],
   [{ path: ['/a', 'b'] }, 'path: expected a path such as /live/signaling, received "b"'],
-])('the options %j are refused', (options, problem) => {
+])('the options %j are rejected', (options, problem) => {
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(
     `createSignalingServer: ${problem}`,
   );

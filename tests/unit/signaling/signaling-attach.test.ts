@@ -42,7 +42,7 @@ function chat(): void {
   running.push(server);
 }
 
-/** Sends one message to a path and returns the answer. */
+/** Sends one message to a path and returns the response. */
 async function ask(path: string, message: string): Promise<string> {
   const socket = new WebSocket(`ws://${address}${path}`);
   const response = new Promise<string>((resolve, reject) => {
@@ -155,7 +155,7 @@ test.each<[string, unknown, string]>([
   ['a limit that is no number', { limits: { rooms: '9' } }, 'limits.rooms: expected an integer from 1 to'],
   ['a limit of nothing', { limits: { heartbeatMs: 0 } }, 'limits.heartbeatMs: expected an integer from 1 to'],
   ['a limit without end', { limits: { peersPerRoom: Infinity } }, 'received Infinity'],
-])('%s is refused by name', (_name, options, problem) => {
+])('%s is rejected by name', (_name, options, problem) => {
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(TypeError);
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(problem);
 });

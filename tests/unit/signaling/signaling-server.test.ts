@@ -131,7 +131,7 @@ describe('a room', () => {
   });
 });
 
-describe('what does not fit is refused with a reason, and the connection goes on', () => {
+describe('what does not fit is rejected with a reason, and the connection goes on', () => {
   test.each<[string, object | string | Buffer]>([
     ['not JSON', '{'],
     ['no object', '5'],
@@ -183,7 +183,7 @@ describe('what does not fit is refused with a reason, and the connection goes on
 });
 
 describe('limits', () => {
-  test('a frame over the limit is refused and its connection closed', async () => {
+  test('a frame over the limit is rejected and its connection closed', async () => {
     const server = await start({ frameBytes: 1000 });
     const client = await open();
     client.send('x'.repeat(1001));
@@ -259,7 +259,7 @@ describe('limits', () => {
     expect(await client.closed).toBe(1008);
   });
 
-  test('a relay to an absent peer is refused and is no violation', async () => {
+  test('a relay to an absent peer is rejected and is no violation', async () => {
     await start({ violations: 1 });
     const alice = await join(ALICE);
     for (let i = 0; i < 5; i++) alice.send({ type: 'relay', to: BOB, payload: PAYLOAD });

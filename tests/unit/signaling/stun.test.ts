@@ -42,7 +42,7 @@ test.each([
   ],
   ['fe80::1%eth0.5', `0101 0018 ${ID} 0020 0014 0002 a147 df92a442 b7e7a701 bc34d686 fa87dfaf`],
   ['::0.0.1.1', `0101 0018 ${ID} 0020 0014 0002 a147 2112a442 b7e7a701 bc34d686 fa87deaf`],
-])('the answer to %s has only the mapped address', (address, expected) => {
+])('the response to %s has only the mapped address', (address, expected) => {
   expect(bindingResponse(REQUEST, address, 32853)).toEqual(hex(expected));
 });
 
@@ -58,7 +58,7 @@ test.each(['127.0.0.1', ...(HAS_IPV6 ? ['::1'] : [])])(
   },
 );
 
-test('only a Binding request gets an answer', async () => {
+test('only a Binding request gets a response', async () => {
   const { site, port } = await start({});
   const client = await clientAt('127.0.0.1');
   const others = ['', '0001', `0101 0000 ${ID}`, `0011 0000 ${ID}`, `0003 0000 ${ID}`, `0001 0004 ${ID}`];

@@ -17,7 +17,7 @@ test('credentials for a TURN server end after a day', () => {
   expect(credential).toBe(createHmac('sha1', 'shared').update(username).digest('base64'));
 });
 
-test.each<unknown>([undefined, null, ''])('the secret %j is refused', (secret) => {
+test.each<unknown>([undefined, null, ''])('the secret %j is rejected', (secret) => {
   expect(() => createTurnCredentials(secret as string)).toThrow('expected the secret of the TURN server');
 });
 

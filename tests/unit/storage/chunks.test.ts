@@ -6,7 +6,7 @@ import { checkChunks, StoredChunks, stageInTurn, type StoredChunk } from '../../
 
 const chunkOf = (id: number, digest: string): StoredChunk => ({ id, bytes: 10, digest, checksum: 1 });
 
-it('a piece that is written while another snapshot takes over is dropped, and removed later', () => {
+it('a chunk that is written while another snapshot takes over is dropped, and removed later', () => {
   const chunks = new StoredChunks();
   chunks.add(5, 0, chunkOf(chunks.newId(), 'begin'));
   const late = chunkOf(chunks.newId(), 'late');
@@ -19,7 +19,7 @@ it('a piece that is written while another snapshot takes over is dropped, and re
   );
 });
 
-/** A store's pieces, whose contents are single letters of ten bytes. */
+/** A store's chunks, whose contents are single letters of ten bytes. */
 class Store {
   readonly pieces = new StoredChunks();
 
@@ -53,7 +53,7 @@ class Store {
   }
 }
 
-it('snapshots share equal pieces, and a write deletes those that no snapshot needs', () => {
+it('snapshots share equal chunks, and a write deletes those that no snapshot needs', () => {
   const store = new Store();
   expect([store.stage(5, 'ab'), store.write(5, 'ab')]).toEqual([[1, 2], []]);
   expect([store.stage(7, 'bc'), store.stage(9, 'd'), store.write(7, 'bc', [5])]).toEqual([[2, 3], [4], []]);
@@ -68,7 +68,7 @@ it('snapshots share equal pieces, and a write deletes those that no snapshot nee
   expect([store.read(12), store.write(13, '')]).toEqual([undefined, [6]]);
 });
 
-it('a range is found in exactly the pieces that hold it', () => {
+it('a range is found in exactly the chunks that hold it', () => {
   const store = new Store();
   store.stage(5, 'abc');
   const ranges = [
@@ -99,7 +99,7 @@ it('a snapshot starts anew at offset 0, and has no gaps', () => {
 it.each([
   [[2, 3], 8],
   [[2, 7, 9], 10],
-])('a store that has the pieces %j never uses their ids again, and drops the leftovers', (ids, next) => {
+])('a store that has the chunks %j never uses their ids again, and drops the leftovers', (ids, next) => {
   const store = new Store();
   store.pieces.load(5, [chunkOf(7, 'a')], ids);
   expect([store.read(5), store.pieces.staged(5, 10).length, store.stage(8, 'ab')]).toEqual([
@@ -111,7 +111,7 @@ it.each([
   expect(store.read(5)).toBe('a0-10');
 });
 
-it('a store with a whole snapshot has no pieces of it, and starts with the first id', () => {
+it('a store with a whole snapshot has no chunks of it, and starts with the first id', () => {
   const store = new Store();
   store.pieces.load(5, [], []);
   expect([store.read(5), store.stage(8, 'a')]).toEqual([undefined, [1]]);
@@ -144,7 +144,7 @@ it('a discarded snapshot has no space for more, until it starts anew or is outda
   expect([7, 8, 9].map((index) => pieces.mayStage(index, 10))).toEqual([true, true, false]);
 });
 
-it('pieces fit their snapshot only with its size and its checksum', () => {
+it('chunks fit their snapshot only with its size and its checksum', () => {
   const chunks = [Uint8Array.of(1, 2), Uint8Array.of(3)].map((data, id) => ({
     id,
     bytes: data.length,
@@ -158,7 +158,7 @@ it('pieces fit their snapshot only with its size and its checksum', () => {
   for (const wrong of [check(4, whole), check(3, 1)]) expect(wrong).toThrow('do not fit');
 });
 
-it('pieces are staged at their offsets with their SHA-256, until one has no space', async () => {
+it('chunks are staged at their offsets with their SHA-256, until one has no space', async () => {
   const staged: string[] = [];
   const stage = (offset: number, chunk: Uint8Array, digest: string): number | null => {
     expect(digest).toBe(createHash('sha256').update(chunk).digest('hex'));

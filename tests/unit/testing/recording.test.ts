@@ -14,7 +14,7 @@ async function three() {
 
 const IGNORE = (): void => undefined;
 
-test('the record has each write and linearizable read with its tab and its answer', async () => {
+test('the record has each write and linearizable read with its tab and its response', async () => {
   const { a, b, calls } = await three();
   const first = await a.cluster.put('k', 'v');
   const second = await b.cluster.transact({ if: [{ key: 'k', value: 'other' }], then: [{ delete: 'k' }] });

@@ -13,7 +13,7 @@ interface Step {
   readonly call: Call;
   /** Absent: the call never ends. */
   readonly answer?: Answer;
-  /** The times of the call and of its answer. Absent: it starts after the step before has ended. */
+  /** The times of the call and of its response. Absent: it starts after the step before has ended. */
   readonly during?: readonly [number, number];
   /** Absent: each step has a page of its own. */
   readonly page?: number;

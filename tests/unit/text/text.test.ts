@@ -56,7 +56,7 @@ describe('JSON that is wrong', () => {
     ['{"a": "b\nc"}', 'line 1, column 7: this text has no closing quote in its line'],
     [`{"a": "b${INVALID}"}`, 'line 1, column 9: the bytes here are neither UTF-8 nor UTF-16'],
     ['['.repeat(100_000), 'line 1, column 1: it is nested too deeply'],
-  ])('%j is refused with place and cause', (text, message) => {
+  ])('%j is rejected with place and cause', (text, message) => {
     expect(() => parseJson(text)).toThrow(message);
   });
 });

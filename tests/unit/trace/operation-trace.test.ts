@@ -45,7 +45,7 @@ describe('the trace of clients’ operations', () => {
     });
   });
 
-  it('measures from the question to the answer, to the microsecond: the quickest and the slowest', () => {
+  it('measures from the question to the response, to the microsecond: the quickest and the slowest', () => {
     const scene = new Scene();
     const ends = [1000, 1000.5, 1001].map((time) => {
       scene.time = time;
@@ -71,7 +71,7 @@ describe('the trace of clients’ operations', () => {
     ]);
   });
 
-  it('hands the answer on', () => {
+  it('hands the response on', () => {
     const scene = new Scene();
     const responses: unknown[] = [];
     scene.operations.follow('read', null, asIs, (response) => responses.push(response))(OK);
@@ -135,7 +135,7 @@ describe('the trace of clients’ operations', () => {
     expect(scene.told[2]?.[1]).toMatchObject({ first: 2, keys: ['b'] });
   });
 
-  it('has nothing to tell of an answer that is none, nor when nothing came', () => {
+  it('has nothing to tell of a response that is none, nor when nothing came', () => {
     const scene = new Scene();
     const end = scene.operations.follow('wipe', null, asIs, nothing);
     scene.operations.settle();

@@ -132,7 +132,7 @@ describe('a recording', () => {
   });
 });
 
-it('what no recording can hold is refused, and not read in part', () => {
+it('what no recording can hold is rejected, and not read in part', () => {
   for (const text of ['{"$map":[1]}', '{"$bytes":"?"}', '{"$integers":[[1]', '{"$integers":[3]}'])
     expect(() => fromJson(text), text).toThrow(SyntaxError);
 });

@@ -54,7 +54,7 @@ describe('a line', () => {
     expect(describeTraceEvent(event, names.of)).toBe(told);
   });
 
-  it('that lacks any field, or has another kind of thing in it, is refused with its name', () => {
+  it('that lacks any field, or has another kind of thing in it, is rejected with its name', () => {
     for (const detail of DETAILS)
       for (const field of ['seq', 'node', 'name', 'time', 'clock', ...Object.keys(detail)]) {
         for (const wrong of [undefined, { x: [] }]) {
@@ -94,7 +94,7 @@ describe('a line', () => {
         ),
       ]),
     ),
-  ])('that makes no sense is refused: %s', (reason, line) => {
+  ])('that makes no sense is rejected: %s', (reason, line) => {
     expect(parseEvent(line)).toEqual({ ok: false, reason });
   });
 
@@ -156,7 +156,7 @@ describe('a block', () => {
     expect(bytes.length).toBeLessThan(lines.length / 5);
   });
 
-  it('that is damaged is refused, or says something else, and never throws anything else', () => {
+  it('that is damaged is rejected, or says something else, and never throws anything else', () => {
     const bytes = written();
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), fc.boolean(), (at, value, isCut) => {

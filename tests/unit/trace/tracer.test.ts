@@ -354,7 +354,7 @@ describe('a stamp', () => {
     expect(read(new StampReader(), whole)?.clock).toEqual(stamp.clock);
   });
 
-  it('of a node that was never named is refused', () => {
+  it('of a node that was never named is rejected', () => {
     const writer = new Writer();
     for (const value of [1, 1, 1, 1, 3]) writer.integer(value);
     expect(() => read(new StampReader(), writer)).toThrow('a clock has the node 3 of 0');

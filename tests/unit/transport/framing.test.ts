@@ -90,7 +90,7 @@ describe('broken sequences of frames', () => {
     ]);
   });
 
-  it('a message without its start is refused, part by part, and the next one arrives', () => {
+  it('a message without its start is rejected, part by part, and the next one arrives', () => {
     const assembler = new Assembler();
     expect(transcript(assembler, large(1).slice(1))).toEqual([
       'refused: a part of a message is missing',
@@ -107,7 +107,7 @@ describe('broken sequences of frames', () => {
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 2)],
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 3, 0, 0, 0, 1, 0, 0)],
     [`a frame has more than ${64 * KIB} bytes`, text(MAX_FRAME_BYTES + 1)],
-  ])('refused: %s; and the next message arrives', (reason, frame) => {
+  ])('rejected: %s; and the next message arrives', (reason, frame) => {
     const assembler = new Assembler();
     expect(transcript(assembler, [...large(1).slice(0, 1), frame, ...framesOf(text(3), 2)])).toEqual([
       '…',
@@ -116,7 +116,7 @@ describe('broken sequences of frames', () => {
     ]);
   });
 
-  it('a message without an end is refused at 32 MiB, and its memory is released', () => {
+  it('a message without an end is rejected at 32 MiB, and its memory is released', () => {
     const assembler = new Assembler();
     const endless = framesOf(new Uint8Array(33 * 1024 * KIB), 1);
     const lines = transcript(assembler, endless);

@@ -105,7 +105,7 @@ class Scene {
     return { session, log };
   }
 
-  /** Both sides introduced, nothing under way. */
+  /** Both sides introduced, nothing in flight. */
   introduced(): { a: MemberLink<Stamp>; b: MemberLink<Stamp>; logA: string[]; logB: string[] } {
     const left = this.session(0, 'A');
     const right = this.session(1, 'B');
@@ -170,7 +170,7 @@ describe('the hello', () => {
     expect(log).toEqual(['closed']);
   });
 
-  it('of another cluster is refused by both, and no link opens', () => {
+  it('of another cluster is rejected by both, and no link opens', () => {
     const scene = new Scene();
     const left = scene.session(0, 'A', 'cluster-one');
     const right = scene.session(1, 'B', 'cluster-two');
@@ -181,7 +181,7 @@ describe('the hello', () => {
     expect(left.session.send(ping('A', 'B'))).toBe(false);
   });
 
-  it('of a tab that claims to be this member is refused', () => {
+  it('of a tab that claims to be this member is rejected', () => {
     const scene = new Scene();
     const { log } = scene.session(0, 'A');
     scene.session(1, 'A');
@@ -189,7 +189,7 @@ describe('the hello', () => {
     expect(new Set(log)).toEqual(new Set(['refused: the other tab claims to be this member']));
   });
 
-  it('of another member on an open link is refused, and the link keeps its member', () => {
+  it('of another member on an open link is rejected, and the link keeps its member', () => {
     const scene = new Scene();
     const { a, logA } = scene.introduced();
     scene.session(1, 'C');
@@ -213,7 +213,7 @@ describe('messages', () => {
     expect([logA, logB]).toEqual([['ping 3'], ['ping 1', 'append 1', 'ping 2']]);
   });
 
-  it('before the hello are not sent, and are refused when they come', () => {
+  it('before the hello are not sent, and are rejected when they come', () => {
     const scene = new Scene();
     const { session, log } = scene.session(0, 'A');
     expect(session.send(ping('A', 'B'))).toBe(false);
@@ -223,7 +223,7 @@ describe('messages', () => {
     expect(log).toEqual(['refused: a message comes before the hello']);
   });
 
-  it('in another member’s name, or to another member, are refused', () => {
+  it('in another member’s name, or to another member, are rejected', () => {
     const scene = new Scene();
     const { a, b, logB } = scene.introduced();
     a.send(ping('C', 'B'));
@@ -285,7 +285,7 @@ describe('messages', () => {
     expect(scene.clock.pendingTimers).toBe(0);
   });
 
-  it('are refused once eight mebibytes wait', () => {
+  it('are rejected once eight mebibytes wait', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 0;
@@ -359,7 +359,7 @@ describe('invalid bytes', () => {
     ['3 is no form of a stamp', Uint8Array.of(2, 1, 3)],
     ['the data ends too early', helloFrame(Uint8Array.of(1))],
     ['90 bytes, but the limit is 64', helloFrame(new Uint8Array(91).fill(90))],
-  ])('are refused (%s), and the link stays open', (reason, frame) => {
+  ])('are rejected (%s), and the link stays open', (reason, frame) => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].send(frame);

@@ -9,7 +9,7 @@ import type { PageRequest, WatchMessage } from '../../../../src/node/contract.ts
 import { settled } from '../../../support/held-storage.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
-/** The page's end of a watch's port. `said` has its answers, and `closed`. */
+/** The page's end of a watch's port. `said` has its responses, and `closed`. */
 class Port {
   onmessage: ((event: { data: WatchMessage }) => void) | null = null;
   readonly said: string[] = [];

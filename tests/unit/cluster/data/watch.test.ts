@@ -21,7 +21,7 @@ class WatchedNode {
   readonly values = new KeyValueMachine();
   readonly watches = new Watches(this.values, (callback) => systemClock.soon(callback));
 
-  /** `revision`: of the entry with which the cluster got its level. */
+  /** `revision`: of the entry with which the cluster got its cluster version. */
   constructor(
     state: State = {},
     private revision = 1,

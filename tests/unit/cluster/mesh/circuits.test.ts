@@ -143,7 +143,7 @@ describe('a circuit opens', () => {
     expect(c.connections.slice(0, 2).map(({ isClosed }) => isClosed)).toEqual([true, true]);
   });
 
-  it('if the connection fails while an attempt to replace it is under way', async () => {
+  it('if the connection fails while an attempt to replace it is in progress', async () => {
     const [a, , c] = await cutOff();
     const ends = [a.endTo(c), c.endTo(a)];
     ends[0]?.setIceState('failed');
@@ -536,7 +536,7 @@ describe('the ICE servers of the signaling server', () => {
     expect([usedBy(a), usedBy(b)]).toEqual([[], [{ urls: 'stun:own.test' }]]);
   });
 
-  it('are reported and left out if the browser refuses them', async () => {
+  it('are reported and left out if the browser rejects them', async () => {
     web.ice = { servers: [{ urls: 'nonsense' }] };
     web.refusal = 'no such scheme';
     const b = open('b', null);

@@ -63,7 +63,7 @@ describe('two pages that the server lists', () => {
     expect(a.mesh.reads(pageOf('b'), 'departures')).toBe(true);
   });
 
-  it('refuse a large message while the buffer is full', async () => {
+  it('reject a large message while the buffer is full', async () => {
     const [a, b] = await connected();
     a.endTo(b).control.bufferedAmount = 8 * 1024 * 1024 - 50_000;
     const sent = [40_000, 60_000].map((length) =>
@@ -94,7 +94,7 @@ describe('two pages that the server lists', () => {
     ]);
   });
 
-  it('refuse a signal that is not sealed with their secret', async () => {
+  it('reject a signal that is not sealed with their secret', async () => {
     const a = web.open('a');
     await web.pass(50);
     web.room.get(pageOf('a'))?.tell({ type: 'relayed', from: pageOf('z'), payload: 'A'.repeat(60) });
@@ -579,7 +579,7 @@ describe('the socket to the server', () => {
     expect(web.dials).toHaveLength(9);
   });
 
-  it('is given up after ten seconds without an answer to its join', async () => {
+  it('is given up after ten seconds without a response to its join', async () => {
     web.server = 'silent';
     const a = web.open('a');
     await web.pass(9900);
@@ -588,7 +588,7 @@ describe('the socket to the server', () => {
     expect(a.signaling).toEqual([lost(NO_RESPONSE)]);
   });
 
-  it('pings every ten seconds, and is given up five seconds after a ping without an answer', async () => {
+  it('pings every ten seconds, and is given up five seconds after a ping without a response', async () => {
     const a = web.open('a');
     await web.pass(25_000);
     web.server = 'silent';
@@ -611,7 +611,7 @@ describe('the socket to the server', () => {
     ['room-full', 'full'],
     ['too-many-rooms', 'other'],
     ['shutting-down', null],
-  ] as const)('reports the refusal %s of its join, and joins later', async (code, rejection) => {
+  ] as const)('reports the rejection %s of its join, and joins later', async (code, rejection) => {
     web.joinRefusal = { type: 'refused', code, reason: 'why' };
     const a = web.open('a');
     await web.pass(100);
@@ -623,7 +623,7 @@ describe('the socket to the server', () => {
     expect(a.signaling.slice(1)).toEqual([{ state: 'connected' }, lost(NO_RESPONSE)]);
   });
 
-  it('stays open after other refusals and unknown messages, and reports only the serious ones', async () => {
+  it('stays open after other rejections and unknown messages, and reports only the serious ones', async () => {
     const a = web.open('a');
     await web.pass(50);
     const socket = web.room.get(pageOf('a'));

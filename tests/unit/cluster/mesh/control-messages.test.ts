@@ -16,7 +16,7 @@ describe('control messages between pages', () => {
     '"hello"',
     '{"type":"hello","memberId":"short"}',
     '{"type":"relay"}',
-  ])('a page refuses what is no message: %s', (text) => {
+  ])('a page rejects what is no message: %s', (text) => {
     expect(parseControl(text)).toBeNull();
   });
 

@@ -8,7 +8,7 @@ const onFailure = (reason: string): void => void failures.push(reason);
 beforeEach(() => {
   vi.useFakeTimers();
   failures.length = 0;
-  // A browser refuses some servers in the constructor.
+  // A browser rejects some servers in the constructor.
   vi.stubGlobal(
     'RTCPeerConnection',
     class {
@@ -26,7 +26,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test('a function is asked before the first connection, and again once its answer is old', async () => {
+test('a function is asked before the first connection, and again once its response is old', async () => {
   let asked = 0;
   const servers = new IceServers([], () => [server(`user ${(asked += 1)}`)], onFailure);
   const { list } = servers;

@@ -133,7 +133,7 @@ it('a second answer replaces the first', async () => {
   ]);
 });
 
-it('a device refuses a code that is damaged, foreign, its own, or for another device', async () => {
+it('a device rejects a code that is damaged, foreign, its own, or for another device', async () => {
   const one = device();
   const offer = await offerOf(one);
   const foreign = await offerOf(device('online', await deriveKeys(createSecret())));

@@ -81,12 +81,12 @@ it(
 );
 
 it(
-  'a tab keeps the newest status of its node if a report overtakes an older answer',
+  'a tab keeps the newest status of its node if a report overtakes an older response',
   inTabs(async (tabs) => {
     const [host, { tab, cluster }] = await tabs.gather('ab');
     host.tab.closeWithGoodbye();
     await tabs.sleep(5000);
-    // Only the answer to the diagnosis is slow.
+    // Only the response to the diagnosis is slow.
     const diagnosis = cluster.diagnose();
     tab.portMs = [900, 900];
     await tabs.sleep(3);

@@ -349,7 +349,7 @@ describe('the connections of a run', () => {
     expect(mesh.onMessage?.('page', { type: 'unknown to all' }, null)).toBe(false);
   });
 
-  it('count each refusal, and warn of the first of each kind', async () => {
+  it('count each rejection, and warn of the first of each kind', async () => {
     const { handle, mesh, notices, onChange } = await started();
     for (const [at, what] of ['signal', 'signal', 'relay-room-rate'].entries())
       mesh.onRejected(what, `reason ${at}`);

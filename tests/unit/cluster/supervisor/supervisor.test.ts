@@ -459,7 +459,7 @@ describe('`close`', () => {
     expect(happened()).toEqual([]);
   });
 
-  it('waits for a restart under way, and ends its run as well', async () => {
+  it('waits for a restart in progress, and ends its run as well', async () => {
     const running = gate();
     plans = [{}, { until: running.opened }];
     const supervisor = await startMember();

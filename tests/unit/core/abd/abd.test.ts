@@ -143,7 +143,7 @@ describe('reads and writes', () => {
   it('a replica neither acknowledges nor reports a value before that is durable', () => {
     const cluster = three();
     const write = cluster.write('A', '1');
-    // Queries and their answers, then the stores; nothing is written to any disk.
+    // Queries and their responses, then the stores; nothing is written to any disk.
     for (let round = 0; round < 6; round += 1) cluster.deliver();
     expect(cluster.outcome(write)).toBe('under way');
     const read = cluster.read('B');
@@ -153,7 +153,7 @@ describe('reads and writes', () => {
     expect([cluster.outcome(write), cluster.outcome(read)]).toEqual(['ok 1', 'ok 1']);
   });
 
-  it('an answer that arrives twice counts once', () => {
+  it('a response that arrives twice counts once', () => {
     const cluster = three();
     cluster.cut('BC');
     const read = cluster.read('A');
@@ -456,7 +456,7 @@ describe('the replica set in the log', () => {
     }
   });
 
-  it('an invalid command is refused, and changes nothing if it is in the log', () => {
+  it('an invalid command is rejected, and changes nothing if it is in the log', () => {
     const commands = [
       new Uint8Array(),
       new Uint8Array([9, 1, 0]),

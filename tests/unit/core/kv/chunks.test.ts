@@ -30,7 +30,7 @@ function restored(chunks: readonly Uint8Array[], clusterVersion: number): KeyVal
   return machine;
 }
 
-describe('the pieces of a snapshot', () => {
+describe('the chunks of a snapshot', () => {
   it.each([
     ['small values', 6000, 20, 32_768],
     ['small values in small pieces', 600, 20, 200],
@@ -55,7 +55,7 @@ describe('the pieces of a snapshot', () => {
     },
   );
 
-  it('end at the same keys as in earlier releases, so stored pieces stay in use', () => {
+  it('end at the same keys as in earlier releases, so stored chunks stay in use', () => {
     const machine = machineOf(400, (at) => (at % 9 === 0 ? 1100 + 7 * at : at % 50));
     expect(
       chunksOf(machine, 8192)
@@ -94,7 +94,7 @@ describe('arriving items', () => {
     expect(read(30_000_001)).toThrow('the limit is 30000000');
   });
 
-  it('keep the piece of a record that fills much of it, and copy a smaller record', () => {
+  it('keep the chunk of a record that fills much of it, and copy a smaller record', () => {
     const chunks = chunksOf(
       machineOf(2, (at) => (at === 0 ? 9000 : 2000)),
       1e9,
@@ -105,7 +105,7 @@ describe('arriving items', () => {
   });
 });
 
-describe('restoring from pieces', () => {
+describe('restoring from chunks', () => {
   it('tries a long start only each time that the bytes have doubled, and reads items as they come', () => {
     const attempts: number[] = [];
     const reads: number[] = [];

@@ -106,7 +106,7 @@ describe('revisions', () => {
     expect(both).toMatchObject({ applied: true });
   });
 
-  it('are those of the first attempt in the answer to a repeated command, also after a restart', () => {
+  it('are those of the first attempt in the response to a repeated command, also after a restart', () => {
     const set = encodeTransaction([{ op: 'SET', key: 'a', val: '1' }]);
     const responsesOf = (clusterVersion: number): unknown[] => {
       const machine = new SessionMachine(new KeyValueMachine());
@@ -133,7 +133,7 @@ describe('revisions', () => {
     ]);
   });
 
-  it('are the same for all nodes once the level has risen', () => {
+  it('are the same for all nodes once the cluster version has risen', () => {
     const old = new KeyValueMachine();
     const restored = new KeyValueMachine();
     old.transact([{ op: 'SET', key: 'a', val: '1' }], entryAt(3, 1));
@@ -238,7 +238,7 @@ describe('the history', () => {
     for (const { machine } of [store, copyOf(store)]) {
       expect(machine.changesFrom(first + 1)).toEqual(expected);
       expect(machine.changesFrom(store.revision + 1)).toEqual([]);
-      // Nothing is known of the time before the level rose.
+      // Nothing is known of the time before the cluster version rose.
       expect(machine.changesFrom(10)).toBeNull();
       expect(machine.changesFrom(11)).toHaveLength(4);
     }
@@ -287,7 +287,7 @@ describe('what belongs to a session', () => {
     expect(copy.bytes()).toEqual(store.bytes());
   });
 
-  it('is refused once the session has ended, and no alternative takes its place', () => {
+  it('is rejected once the session has ended, and no alternative takes its place', () => {
     const store = new Store();
     store.end(1);
     const alternative = [
@@ -300,7 +300,7 @@ describe('what belongs to a session', () => {
     expect([...store.machine.entries()]).toEqual([]);
   });
 
-  it('is refused for locks as well once the session has ended', () => {
+  it('is rejected for locks as well once the session has ended', () => {
     const store = new Store();
     store.end(1);
     expect(store.apply(own('a', 1))).toMatchObject({ applied: false, measure: 'session', actual: 1 });

@@ -71,7 +71,7 @@ describe('the table of items', () => {
         expect(table.bytes).toBe(
           [...model].reduce((sum, [key, { value }]) => sum + entryBytes(key, value), 0),
         );
-        // A restored table has other blocks, but the same pieces.
+        // A restored table has other blocks, but the same chunks.
         expect(chunksOf(tableOf(bytesOf(model)).view()).map(hex)).toEqual(chunksOf(table.view()).map(hex));
       }),
       { numRuns: 60 },
@@ -106,7 +106,7 @@ describe('the table of items', () => {
     expect(buffers.size).toBe(1);
   });
 
-  it('gives equal revisions to items of the first level, whether they were written or restored', () => {
+  it('gives equal revisions to items of the first cluster version, whether they were written or restored', () => {
     const model = new Map([['a', itemOf('1', 3)]]).set('b', itemOf('2'.repeat(900), 4));
     const written = new ItemTable();
     for (const [key, item] of model) written.set(key, item);
@@ -122,21 +122,21 @@ describe('the table of items', () => {
     }
   });
 
-  it.each([5, 1003])('refuses a snapshot with a value of %i bytes that is not UTF-8', (length) => {
+  it.each([5, 1003])('rejects a snapshot with a value of %i bytes that is not UTF-8', (length) => {
     const sound = bytesOf(new Map([['k', itemOf('x'.repeat(length))]]));
     const start = sound.indexOf('x'.charCodeAt(0));
     for (let at = start; at < start + length; at += 1)
       expect(() => tableOf(sound.with(at, 0xff))).toThrow(new DecodeError('a text is not UTF-8'));
   });
 
-  it('keeps a piece of a snapshot in memory only for a value that fills much of it', () => {
+  it('keeps a chunk of a snapshot in memory only for a value that fills much of it', () => {
     const bytes = bytesOf(new Map([['a', itemOf('x'.repeat(60_000))]]).set('b', itemOf('x'.repeat(2000))));
     const [block] = tableOf(bytes).view().blocks;
     expect([0, 1].map((slot) => block?.record(slot).buffer === bytes.buffer)).toEqual([true, false]);
   });
 });
 
-describe.each([100, 3000, 5000, 7500, 20_000])('pieces of 16 KB with values of %i bytes', (length) => {
+describe.each([100, 3000, 5000, 7500, 20_000])('chunks of 16 KB with values of %i bytes', (length) => {
   it.each(['', '/body'])(
     'stay the same behind a deleted key, if keys end with their number and "%s"',
     (end) => {

@@ -130,7 +130,7 @@ describe('a command that cannot be decoded', () => {
     expect(contents(machine)).toEqual({ a: '1' });
   });
 
-  it('never throws, and the same bytes give the same answer on every node', () => {
+  it('never throws, and the same bytes give the same response on every node', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 }), (commands) => {
         const here = machineWith('SET a=1');
@@ -212,7 +212,7 @@ describe('the form of transactions and results', () => {
     );
   });
 
-  it('a result is read as it was written, and refused if bytes are missing or follow its end', () => {
+  it('a result is read as it was written, and rejected if bytes are missing or follow its end', () => {
     fc.assert(
       fc.property(anyResult, fc.nat(), (result, place) => {
         const encoded = encodeResult(result);
@@ -223,7 +223,7 @@ describe('the form of transactions and results', () => {
     );
   });
 
-  it('a result of an unknown kind is refused', () => {
+  it('a result of an unknown kind is rejected', () => {
     expect(() => decodeResult(bytes(9))).toThrow(new DecodeError('9 is not a kind of result'));
   });
 });

@@ -32,7 +32,7 @@ import {
 } from '../../../support/core-cluster.ts';
 import { BROWSER_WORKER } from '../../../../src/node/browser-platform.ts';
 
-/** Capitals read level 2, the others level 1. All are voters, and A leads. */
+/** Capitals read cluster version 2, the others cluster version 1. All are voters, and A leads. */
 function clusterOf(names: string, overrides = {}): CoreCluster {
   const cluster = new CoreCluster();
   const entries = logOf(configuration(names));
@@ -64,7 +64,7 @@ function intercept(cluster: CoreCluster, name: string): RaftMessage[] {
   return messages;
 }
 
-describe('the leader raises the level', () => {
+describe('the leader upgrades the cluster version', () => {
   it('once every member has said that it reads more', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'B');
@@ -111,7 +111,7 @@ describe('the leader raises the level', () => {
   });
 });
 
-it('the driver may sleep over no tick at which the level rises', () => {
+it('the driver may sleep over no tick at which the cluster version rises', () => {
   const cluster = new CoreCluster();
   const entries = logOf(configuration('AB', 'c'));
   const hardState = { term: 1, votedFor: null, commitIndex: 0 };
@@ -131,8 +131,8 @@ it('the driver may sleep over no tick at which the level rises', () => {
   expect(clusterVersions(cluster)).toBe('A2 B2 c1');
 });
 
-describe('a server that reads less than the cluster’s level', () => {
-  /** A and B have raised the level while c was away. */
+describe('a server that reads less than the cluster version', () => {
+  /** A and B have raised the cluster version while c was away. */
   function clusterWithout(): CoreCluster {
     const cluster = clusterOf('ABc', { replaceVoterTicks: 30 });
     greet(cluster, 'B');
@@ -144,7 +144,7 @@ describe('a server that reads less than the cluster’s level', () => {
     return cluster;
   }
 
-  it('stops before it stores or applies an entry of that level', () => {
+  it('stops before it stores or applies an entry of that cluster version', () => {
     const cluster = clusterWithout();
     const { disk, applied } = cluster.node('c');
     expect(() => cluster.tick(5)).toThrow(NewerVersionError);
@@ -227,7 +227,7 @@ describe('a notice', () => {
     expect(cluster.raft('A').role).toBe('leader');
   });
 
-  it('changes nothing where the level is read', () => {
+  it('changes nothing where the cluster version is read', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'BC');
     cluster.tick(5);
@@ -279,13 +279,16 @@ describe('the state machine', () => {
     ['envelope', bytes(9, 0)],
   ];
 
-  it.each(UNKNOWN)('ignores an unknown %s on the first level, as release 0.0.1 does', (_, unknown) => {
-    const [machine, other] = [0, 1].map(() => new SessionMachine(new KeyValueMachine()));
-    machine?.apply(unknown, 1, 0);
-    expect(machine?.snapshot()).toEqual(other?.snapshot());
-  });
+  it.each(UNKNOWN)(
+    'ignores an unknown %s on the first cluster version, as release 0.0.1 does',
+    (_, unknown) => {
+      const [machine, other] = [0, 1].map(() => new SessionMachine(new KeyValueMachine()));
+      machine?.apply(unknown, 1, 0);
+      expect(machine?.snapshot()).toEqual(other?.snapshot());
+    },
+  );
 
-  it.each(UNKNOWN)('stops at an unknown %s on a later level', (_, unknown) => {
+  it.each(UNKNOWN)('stops at an unknown %s on a later cluster version', (_, unknown) => {
     const machine = new SessionMachine(new KeyValueMachine());
     machine.upgrade(2, 1);
     expect(() => machine.apply(unknown, 1, 0)).toThrow(NewerVersionError);
@@ -296,7 +299,7 @@ describe('the state machine', () => {
     expect(whyUnreadable(set, FIRST_CLUSTER_VERSION)).toBeNull();
   });
 
-  it('keeps the level in its snapshot', () => {
+  it('keeps the cluster version in its snapshot', () => {
     const machine = new SessionMachine(new KeyValueMachine());
     machine.apply(set, 1, 0);
     const first = machine.snapshot();
@@ -313,7 +316,7 @@ describe('the state machine', () => {
     expect(values.get('a')).toBe('1');
   });
 
-  it('has no time in a snapshot that could pass for a level', () => {
+  it('has no time in a snapshot that could pass for a cluster version', () => {
     const writer = new Writer();
     writer.integer(Number.MAX_SAFE_INTEGER);
     expect(writer.finish()).not.toEqual(encodeVersionOnlySnapshot(2).subarray(0, 8));

@@ -62,7 +62,7 @@ describe('a leader whose followers have everything', () => {
     expect(heartbeatsOf(cluster, 4)).toHaveLength(2);
   });
 
-  it('keeps the usual rate while a read waits for the answers to a heartbeat', () => {
+  it('keeps the usual rate while a read waits for the responses to a heartbeat', () => {
     const cluster = clusterOf('ABC');
     cluster.elect('A');
     cluster.tick(4);
@@ -97,7 +97,7 @@ describe('ticks that change nothing', () => {
     expect(uneventfulTicks(leader)).toBe(1);
   });
 
-  it('do not exist while a client waits for an answer, or a node for a leader', () => {
+  it('do not exist while a client waits for a response, or a node for a leader', () => {
     const cluster = clusterOf('ABC');
     expect(uneventfulTicks(cluster.raft('A'))).toBe(0);
     cluster.elect('A');

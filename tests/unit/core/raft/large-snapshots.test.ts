@@ -26,8 +26,8 @@ function write(cluster: CoreCluster, count: number): void {
 const chunksRead = (effects: readonly Effect[]): number =>
   effects.filter(({ type }) => type === 'sendPart').length;
 
-describe('a snapshot of more than one piece', () => {
-  it('a server sends it from its storage part by part, and holds none of it', () => {
+describe('a snapshot of more than one chunk', () => {
+  it('a server sends it from its storage chunk by chunk, and holds none of it', () => {
     const cluster = led(clusterOf('ABCDE', { overrides: OPTIONS }));
     const away = [id('D'), id('E')];
     cluster.isLost = ({ from, to }) => away.includes(from) || away.includes(to);
@@ -103,7 +103,7 @@ describe('a snapshot of more than one piece', () => {
     expect(raft.snapshot).toEqual(disk.snapshot);
   });
 
-  it('a server that restarts leaves it in its storage, and knows its level', () => {
+  it('a server that restarts leaves it in its storage, and knows its cluster version', () => {
     const cluster = led(clusterOf('ABC', { overrides: OPTIONS }));
     write(cluster, 12);
     const { disk } = cluster.node('A');

@@ -60,7 +60,7 @@ describe('a server for which the configuration has no room', () => {
     expect(cluster.raft('X').log.lastIndex).toBe(2);
   });
 
-  it('gets a snapshot in place of compacted entries, in parts', () => {
+  it('gets a snapshot in place of compacted entries, in chunks', () => {
     for (let value = 1; value <= 9; value += 1) cluster.request('A', command(value));
     cluster.tick(4);
     for (const name of 'ABC') cluster.input(name, { type: 'compact' });

@@ -64,7 +64,7 @@ describe('a follower of three voters', () => {
     ]);
   });
 
-  it('gets the answer of the leader if the offer is lost', () => {
+  it('gets the response of the leader if the offer is lost', () => {
     const cluster = led();
     const request = write(cluster);
     cluster.isLost = ({ type }) => type === 'commitOffer';
@@ -99,7 +99,7 @@ describe('a follower of three voters', () => {
   });
 });
 
-it.each(['A', 'C'])('a read at %s waits for a write that the follower has answered', (reader) => {
+it.each(['A', 'C'])('a read at %s waits for a write to which the follower has responded', (reader) => {
   const cluster = led();
   write(cluster);
   persist(cluster, 'A', 'B');

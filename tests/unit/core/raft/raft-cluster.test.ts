@@ -191,7 +191,7 @@ describe('replication', () => {
 });
 
 describe('client operations', () => {
-  it('a follower forwards an operation to the leader, and passes on the answer', () => {
+  it('a follower forwards an operation to the leader, and passes on the response', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const request = cluster.request('C', command(9));
@@ -227,7 +227,7 @@ describe('client operations', () => {
     }
   });
 
-  it('an operation that was handed to a leader and got no answer is unknown', () => {
+  it('an operation that was handed to a leader and got no response is unknown', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     cluster.isolate('C');
@@ -257,7 +257,7 @@ describe('client operations', () => {
     expect(cluster.node('A').replies.has(request)).toBe(false);
   });
 
-  it('refuses more operations than it can keep', () => {
+  it('rejects more operations than it can keep', () => {
     const cluster = CoreCluster.of('ABC');
     for (let count = 0; count < 16; count += 1) cluster.request('A', command(count));
     const request = cluster.request('A', command(16));
@@ -479,7 +479,7 @@ describe('strangers', () => {
     expect(cluster.raft('A').commitIndex).toBe(2);
   });
 
-  it('operations of a server outside the configuration are refused', () => {
+  it('operations of a server outside the configuration are rejected', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const operation = { kind: 'command' as const, command: Uint8Array.of(1), repeatable: false };
@@ -505,7 +505,7 @@ describe('cases that random schedules have found', () => {
     expect(cluster.raft('A').role).toBe('leader');
   });
 
-  it('a late answer to an earlier attempt does not count as the answer to the current one', () => {
+  it('a late response to an earlier attempt does not count as the response to the current one', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('B');
     cluster.isLost = ({ type }) => type === 'forwardResponse' || type === 'appendRequest';
@@ -591,7 +591,7 @@ describe('cases that random schedules have found', () => {
     expect(memberNames(cluster, 'B')).toBe('BC');
   });
 
-  it('messages that claim a second leader or other committed entries are refused, and stop no server', () => {
+  it('messages that claim a second leader or other committed entries are rejected, and stop no server', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const envelope = { from: id('C'), term: 2, commitIndex: 0 };

@@ -279,7 +279,7 @@ describe('a follower', () => {
     expect(raft.commitIndex).toBe(2);
   });
 
-  it('refuses an append that contradicts committed entries, and changes nothing', () => {
+  it('rejects an append that contradicts committed entries, and changes nothing', () => {
     const raft = server({
       entries: logOf(configuration('ABC'), 1, 1),
       hardState: { term: 1, votedFor: null, commitIndex: 3 },
@@ -359,7 +359,7 @@ describe('a leader', () => {
       { type: 'send', message: { ...append, to: C }, awaits: 0 },
     ]);
     const result = { kind: 'accepted' as const, matchIndex: 4 };
-    // Committed by B and C: the leader's own write may still be under way.
+    // Committed by B and C: the leader's own write may still be in flight.
     expect(step(raft, [message({ type: 'appendResponse', from: B, to: A, term: 2, result })])).toEqual([]);
     expect(step(raft, [message({ type: 'appendResponse', from: C, to: A, term: 2, result })])).toEqual([
       { type: 'apply', entries, wanted: [3, 4] },
@@ -446,7 +446,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('refuses an acknowledgement of entries that it never sent', () => {
+  it('rejects an acknowledgement of entries that it never sent', () => {
     const raft = leader();
     const result = { kind: 'accepted' as const, matchIndex: 99 };
     expect(step(raft, [message({ type: 'appendResponse', from: B, to: A, term: 2, result })])).toEqual([

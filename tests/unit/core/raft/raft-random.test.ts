@@ -19,7 +19,7 @@ class Ordeal {
   readonly #committed = new Map<number, number>();
   readonly #writes = new Map<RequestId, string>();
   readonly acknowledged: { readonly index: number; readonly term: number }[] = [];
-  /** Reads under way: where, and the highest index acknowledged before they began. */
+  /** Reads in flight: where, and the highest index acknowledged before they began. */
   readonly #reads = new Map<RequestId, { readonly at: string; readonly floor: number }>();
   readsAnswered = 0;
   restarts = 0;

@@ -17,7 +17,7 @@ it.each<[string, string, object, string]>([
   ['C', 'A', HEARTBEAT, 'term 2 has another leader'],
   ['B', 'A', accepted(3), 'it acknowledges entries that were never sent'],
   ['Z', 'A', accepted(1), 'it is not a member'],
-])('a message from %s to %s is refused with its type and a reason: %j', (from, to, fields, reason) => {
+])('a message from %s to %s is rejected with its type and a reason: %j', (from, to, fields, reason) => {
   const cluster = CoreCluster.of('ABC');
   cluster.elect('A');
   cluster.tick(3);

@@ -13,7 +13,7 @@ it.each([
   ['commits no entry of another term at that index', COMMAND, { index: 2, term: 3 }, 0],
   ['commits nothing that the follower lacks', COMMAND, { index: 4, term: 2 }, 0],
   ['to a transfer commits nothing', { kind: 'transfer', to: id('B') }, { index: 2, term: 2 }, 0],
-] as const)('an answer %s', (_, operation, named, commitIndex) => {
+] as const)('a response %s', (_, operation, named, commitIndex) => {
   const configuration = firstConfiguration(id('A'), ['A']);
   const entries: Entry[] = [
     { index: 1, term: 1, payload: { kind: 'configuration', configuration } },

@@ -85,7 +85,7 @@ describe('a state at its limit', () => {
     expect(cluster.node('A').replies.get(second)).toMatchObject({ outcome: 'failed', code: 'too-large' });
   });
 
-  it('refuses a forwarded command as `unknown`, because a copy of it may come when there is room', () => {
+  it('rejects a forwarded command as `unknown`, because a copy of it may come when there is room', () => {
     const cluster = clusterWith(0);
     resize(cluster, 'A', 1125);
     expect(ask(cluster, 'B', growing(1))).toMatchObject({ outcome: 'unknown', code: 'too-large' });

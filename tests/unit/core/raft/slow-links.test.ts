@@ -95,13 +95,13 @@ describe.each([
   ['a learner among many', 'ABC', 'DEFX'],
   ['an observer', 'ABC', ''],
 ])('%s behind a slow link', (_, voters, learners) => {
-  it('gets each part of a snapshot once', () => {
+  it('gets each chunk of a snapshot once', () => {
     const [cluster, link] = clusterWith(4 * MB, voters, learners);
     link.runUntil(hasAll(cluster));
     expect(link.sentBytes).toBeLessThan(4.05 * MB);
   });
 
-  it('gets a lost part again', () => {
+  it('gets a lost chunk again', () => {
     const [cluster, link] = clusterWith(4 * MB, voters, learners);
     link.lost = 5;
     link.runUntil(hasAll(cluster));

@@ -218,7 +218,7 @@ describe('the sender of a snapshot', () => {
     return { raft, progress, first: effectsOf(raft), answer: respond, heartbeat };
   }
 
-  it('keeps four parts in flight, and follows the receiver’s count in both directions', () => {
+  it('keeps four chunks in flight, and follows the receiver’s count in both directions', () => {
     const { first, answer } = sending();
     expect(first).toEqual(['part 0+3', 'part 3+3', 'part 6+3', 'part 9+3']);
     expect([answer(3), answer(3), answer(6, 8)]).toEqual([['part 12+3'], [], []]);
@@ -227,7 +227,7 @@ describe('the sender of a snapshot', () => {
     expect(answer(12)).toEqual(['part 12+3', 'part 15+3', 'part 18+2']);
   });
 
-  it('sends parts again only if none was acknowledged between two heartbeats', () => {
+  it('sends chunks again only if none was acknowledged between two heartbeats', () => {
     const { answer, heartbeat } = sending(null);
     answer(15);
     expect([heartbeat(), heartbeat()]).toEqual([[], ['read 15+3', 'read 18+2']]);
@@ -379,7 +379,7 @@ describe('the receiver of a snapshot', () => {
     expect(raft).toMatchObject({ commitIndex, snapshot: null, snapshots: { incoming: null } });
   });
 
-  it('rejects one that is too large, corrupt, too new, or only a notice of a level that it reads', () => {
+  it('rejects one that is too large, corrupt, too new, or only a notice of a cluster version that it reads', () => {
     const raft = raftOf(3, { level: 3 });
     const sized = (bytes: number) => ({ ...metadataOf(15), bytes });
     expect(chunk(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES))).toEqual(['received 5 of 15']);

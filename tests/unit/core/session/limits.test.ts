@@ -87,7 +87,7 @@ describe('a session', () => {
     expect(machine.lastAppliedOf(session)).toBe(MAX_REPLIES + 2);
   });
 
-  it('keeps a long reply until the cluster reaches level 4, as earlier releases do', () => {
+  it('keeps a long reply until the cluster reaches cluster version 4, as earlier releases do', () => {
     const { machine, open, run } = rig(2);
     const session = open();
     const lengthAt = (clusterVersion: number): unknown => {

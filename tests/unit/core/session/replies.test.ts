@@ -12,7 +12,7 @@ describe('the stored reply to a failed condition', () => {
   it.each([
     [3, 20_000],
     [4, 61],
-  ])('on level %i has %i characters of each value', (clusterVersion, length) => {
+  ])('on cluster version %i has %i characters of each value', (clusterVersion, length) => {
     const { machine } = createState();
     machine.upgrade(clusterVersion, 1);
     machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1000 }), 2, 0);
@@ -61,7 +61,7 @@ it.each(['start', 'end'])(
   },
 );
 
-it('a leader rejects ordered commands and JSON conditions below level 4', () => {
+it('a leader rejects ordered commands and JSON conditions below cluster version 4', () => {
   const commands = [
     encodeEnvelope({
       kind: 'ordered',

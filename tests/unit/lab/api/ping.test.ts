@@ -21,7 +21,7 @@ it.each([
   expect(await pingMember(deps, name)).toEqual(result);
 });
 
-it('a ping fails if the voter’s tab does not answer', async () => {
+it('a ping fails if the voter’s tab does not respond', async () => {
   const silent = { kind: 'silent', reason: 'A is frozen' } as const;
   expect(await pingMember({ ...deps, pingFrom: async () => Promise.resolve(silent) }, 'E')).toEqual({
     ok: false,

@@ -148,7 +148,7 @@ describe('a client', () => {
     expect(cluster().calls.filter((call) => call.endsWith('transact'))).toHaveLength(3);
   });
 
-  it('keeps of a write without an answer whom it asked, and by which digest the logs know it', async () => {
+  it('keeps of a write without a response whom it asked, and by which digest the logs know it', async () => {
     const { bug, cluster } = lateBug('raft.transact', ...Array<Failure>(5000).fill(unknown));
     const places: { place: SessionPlace; instructions: Instruction[] }[] = [];
     const spy: Bug = (member, method, args, store) => {

@@ -25,7 +25,7 @@ function bannerOf(id: string, phase: PageView['phase'], status: Partial<Status>)
   return bannersOf(view).find((banner) => banner.id === id);
 }
 
-/** This tab is A. An exclamation mark: the member does not answer. */
+/** This tab is A. An exclamation mark: the member does not respond. */
 const voters = (text: string): Status['members'] =>
   text.split(' ').map((word) => {
     const name = word.charAt(0);

@@ -60,7 +60,7 @@ describe('what another page says about its device', () => {
   const REPORT = { type: 'report', state: 'running', traffic: [], test: null, sight: null, paths: {} };
   const parse = (report: object) => parseLabMessage({ ...REPORT, ...report });
 
-  test('is short and plain, or the report is refused', () => {
+  test('is short and plain, or the report is rejected', () => {
     const device = { browser: 'Samsung Internet', system: 'Android phone' };
     expect(parse({ device })).toEqual({ ...REPORT, device });
     for (const words of ['', 'x'.repeat(25), '<b>', 'Chrome\nLeader', '\u202eemorhC', ' x', 7, null])

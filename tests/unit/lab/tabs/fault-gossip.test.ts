@@ -350,7 +350,7 @@ describe('rules on the control channel', () => {
     ['an author that is no id', [{ ...entry('x', 1, 'A', null), author: 'A' }]],
     ['an id of 65 characters', [entry('x'.repeat(65), 1, 'A', null)]],
     ['too many', Array.from({ length: MAX_RULE_ENTRIES + 1 }, () => entry('x', 1, 'A', null))],
-  ])('are refused: %s', (_what, entries) => {
+  ])('are rejected: %s', (_what, entries) => {
     expect(control(entries)).toBeNull();
   });
 });

@@ -37,7 +37,7 @@ it.each([
   [3, [3, 0, 0]],
   [10, [4, 4, 2]],
 ])(
-  'of %i other nodes, a page asks a few at a time, and none again before it has answered',
+  'of %i other nodes, a page asks a few at a time, and none again before it has responded',
   (count, expected) => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());

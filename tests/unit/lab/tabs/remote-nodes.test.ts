@@ -181,7 +181,7 @@ describe('nodes of other tabs', () => {
     ['restart', 'done'],
     ['wipe', 'done'],
     ['pause', 'The connection to that tab was lost meanwhile. It may have done it.'],
-  ])('the end of the connection is the answer to %s: %s', async (action, expected) => {
+  ])('the end of the connection is the response to %s: %s', async (action, expected) => {
     const { nodes, connected } = rig();
     const acting = outcome(nodes.act(B, action));
     connected.clear();

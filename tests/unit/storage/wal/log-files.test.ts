@@ -118,7 +118,7 @@ describe('a log that ends too early', () => {
 });
 
 describe('a log with damaged bytes', () => {
-  it('is refused if records follow the damage, and cut there if none do', () => {
+  it('is rejected if records follow the damage, and cut there if none do', () => {
     const lastBegin = written.ends.at(-2) ?? 0;
     for (let at = 0; at < written.bytes.length; at += 1) {
       const open = (): Log => reopened([flipped(written.bytes, at, at % 8)]);
@@ -139,7 +139,7 @@ describe('a log with damaged bytes', () => {
     expect(contentOf(reopened([zeros]))).toEqual(written.states.at(-1));
   });
 
-  it('is refused if its last two records are damaged, because the first of them was once complete', () => {
+  it('is rejected if its last two records are damaged, because the first of them was once complete', () => {
     const [at = 0, last = 0] = written.ends.slice(-3);
     for (const damaged of [at, at + 10, at + 20]) {
       const torn = flipped(written.bytes.slice(0, last + 20), damaged, 3);
@@ -168,12 +168,12 @@ describe('a log that belongs to another member or version', () => {
     ['an older version', { version: LOG_VERSION - 1 }, 'older-version'],
     ['another member', { identity: { ...identity, memberId: 'member-B00000000' } }, 'corrupt'],
     ['another cluster', { identity: { ...identity, clusterId: 'another' } }, 'corrupt'],
-  ])('is refused: %s', (_, changes, kind) => {
+  ])('is rejected: %s', (_, changes, kind) => {
     for (const bytes of [[headOf(changes)], [written.bytes, headOf({ generation: 0, ...changes })]])
       expect(() => reopened(bytes)).toThrow(expect.objectContaining({ kind }) as Error);
   });
 
-  it('is refused if both files claim to be the newest', () => {
+  it('is rejected if both files claim to be the newest', () => {
     expect(() => reopened([written.bytes, headOf({})])).toThrow('both of its files have the same generation');
   });
 });
@@ -280,10 +280,10 @@ describe('a log in a process that dies', () => {
   });
 });
 
-describe('a log with snapshots in pieces', () => {
+describe('a log with snapshots in chunks', () => {
   const chunk = (letter: string): Uint8Array => new Uint8Array(300).fill(letter.charCodeAt(0));
 
-  /** Stages a piece for each letter. */
+  /** Stages a chunk for each letter. */
   const staged =
     (index: number, letters: string) =>
     (log: Log): void => {
@@ -328,7 +328,7 @@ describe('a log with snapshots in pieces', () => {
     (log) => log.append(batch({ hardState: vote(3) })),
   ];
 
-  it('stores a piece of two snapshots once, and reads any part of them', () => {
+  it('stores a chunk of two snapshots once, and reads any part of them', () => {
     const log = Log.open(fakeFiles(), options);
     STEPS[0]?.(log);
     staged(4, 'aba')(log);
@@ -400,7 +400,7 @@ describe('a log with snapshots in pieces', () => {
     expect(most).toBeLessThan((letters.length * 300) / 2);
   });
 
-  it('is refused without one of its pieces, and a damaged one is not given away', () => {
+  it('is rejected without one of its chunks, and a damaged one is not given away', () => {
     const files = fakeFiles();
     const log = Log.open(files, options);
     STEPS[0]?.(log);

@@ -45,7 +45,7 @@ describe('npm run bench', () => {
       /--against(: there is no commit "no-such-commit"| needs git| needs the history)/,
     ],
     [['--verbose'], /--verbose/],
-  ])('the command refuses %j and measures nothing', LIMIT, async (args, reason) => {
+  ])('the command rejects %j and measures nothing', LIMIT, async (args, reason) => {
     const { status, out, err } = await bench(...args);
     expect(err).toMatch(reason);
     expect(out).toBe('');

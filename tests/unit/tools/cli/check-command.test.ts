@@ -160,7 +160,7 @@ describe('npm run check', () => {
   });
 
   it.each([[[]], [['--model', 'queue', GOOD]], [['--time-limit', 'soon', GOOD]], [['--colour', GOOD]]])(
-    'the command refuses the arguments %j with status 2',
+    'the command rejects the arguments %j with status 2',
     LIMIT,
     async (args) => {
       const { status, err } = await check(...args);

@@ -29,7 +29,7 @@ describe('npm run client', () => {
     [['--config', 'missing.json'], /--config: missing.json: cannot be read/],
     [['--config', 'package.json'], /--config: name: unknown key/],
     [['--verbose'], /--verbose/],
-  ])('the command refuses %j and does nothing', LIMIT, async (args, reason) => {
+  ])('the command rejects %j and does nothing', LIMIT, async (args, reason) => {
     const { status, out, err } = await runCommand('client', args);
     expect(err).toMatch(reason);
     expect(out).toBe('');

@@ -157,7 +157,7 @@ describe('npm run monitor', () => {
     expect(status).toBe(1);
   });
 
-  it('a directory without traces is refused with status 2', LIMIT, async () => {
+  it('a directory without traces is rejected with status 2', LIMIT, async () => {
     const { status, out, err } = await monitor();
     expect([status, out]).toEqual([2, '']);
     expect(err).toContain(`${directory} has no NAME.trace.jsonl`);
@@ -167,7 +167,7 @@ describe('npm run monitor', () => {
     [['--format', 'pdf'], '--format: expected text, jsonl, shiviz, html, received "pdf"'],
     [['--json'], '--json goes with --output'],
     [['--log-dir', 'no-such-directory'], 'there is no directory'],
-  ])('the command refuses %j', LIMIT, async (args, reason) => {
+  ])('the command rejects %j', LIMIT, async (args, reason) => {
     expect((await monitor(...args)).err).toContain(reason);
   });
 

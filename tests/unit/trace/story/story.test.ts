@@ -212,7 +212,7 @@ describe('what became of a write that a client tried several times', () => {
       'It was committed after all, at 3300 ms.',
     ]);
     expect(entry).toEqual({ index: 14, term: 6 });
-    // No node has told that it had no answer.
+    // No node has told that it had no response.
     expect(event).toEqual({ node: id('A'), seq: 4 });
   });
 

@@ -158,7 +158,7 @@ describe('a run', () => {
     rules: readonly string[] = [];
     view = orderly();
     answer: object = { outcome: 'ok', index: 5, term: 7 };
-    /** What an action is refused with. */
+    /** What an action is rejected with. */
     refusal: string | null = null;
 
     /** Every node has told just now. */
