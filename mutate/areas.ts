@@ -37,9 +37,9 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/core/raft/snapshot-receiver.ts',
     'src/runtime/snapshot-taker.ts',
     'src/runtime/snapshot-receiver.ts',
-    ['src/runtime/driver.ts', /^(#sendPart|snapshotDeps)$/],
+    ['src/runtime/driver.ts', /^(#sendChunk|snapshotDeps)$/],
     'src/storage/chunks.ts',
-    ['src/storage/wal/log.ts', /^(stage|discard|read|#readPiece|snapshotOf)$/],
+    ['src/storage/wal/log.ts', /^(stage|discard|read|#readChunk|snapshotOf)$/],
     'src/node/load-state.ts',
   ],
 };

@@ -27,7 +27,7 @@ interface Reached {
  * search knows of those which fail before it comes to larger ones. These cuts keep the result exact:
  *
  * - An operation that never changes anything, such as a read, comes as soon as it is allowed.
- * - Of the operations whose answers named a revision or a token, the lowest comes first (`Turns`).
+ * - Of the operations whose responses named a revision or a token, the lowest comes first (`RevisionOrder`).
  * - Of the ways to one state, only those count for which no smaller set of unknown outcomes would do.
  * - An operation of unknown outcome comes after the one with the answer, if that leads to the same state.
  */
