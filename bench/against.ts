@@ -2,7 +2,7 @@ import { rowOf, type BenchContext, type Benchmark, type PairedLoad, type Row } f
 import type { Commit } from './earlier.ts';
 import type { Load } from './load/load.ts';
 import { load, warmUp } from './loads.ts';
-import { findSame } from './report.ts';
+import { findSame, type Results } from './report.ts';
 import type { LoadResult } from './samples.ts';
 import type { Through } from './stage.ts';
 import { spreadOf } from './statistics.ts';
@@ -54,7 +54,11 @@ async function compareWhole(
   const measure = async (testbed: Testbed): Promise<readonly Row[]> => {
     context.checkInterrupt();
     context.tell(testbed === earlier ? commit.name : 'this checkout');
-    if (benchmark.importsSources) return testbed.runOwnBenchmark(benchmark.name, context);
+    if (benchmark.importsSources) {
+      const args = ['--json', `--runs=${context.runs}`, `--duration=${context.durationMs}ms`, benchmark.name];
+      return (JSON.parse(await testbed.runOwnBench(context.isQuick ? ['--quick', ...args] : args)) as Results)
+        .rows;
+    }
     // A page that stays open would slow down the other build.
     return benchmark.run({ ...context, testbed }).finally(() => testbed.endBrowser());
   };

@@ -12,7 +12,6 @@ import type { Config } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
 import { RealBrowser } from '../src/tools/drive/browser.ts';
 import { AppTabs, type AppOptions } from './app-tabs.ts';
-import type { BenchContext, Row } from './benchmark.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
@@ -86,27 +85,12 @@ export class Testbed {
     return await use(cluster, baseline);
   }
 
-  /** Runs `npm run bench` of these sources in another process. */
-  async runOwnBenchmark(name: string, { isQuick, runs, durationMs }: BenchContext): Promise<readonly Row[]> {
-    const { scripts } = JSON.parse(await readFile(join(this.root, 'package.json'), 'utf8')) as {
-      scripts: { bench: string };
-    };
-    const entry = scripts.bench.replace(/^tsx /, '');
-    const options = [
-      '--json',
-      `--runs=${runs}`,
-      `--duration=${durationMs}ms`,
-      ...(isQuick ? ['--quick'] : []),
-    ];
-    const { stdout } = await promisify(execFile)(
-      process.execPath,
-      ['--import', 'tsx', entry, ...options, name],
-      {
-        cwd: this.root,
-        signal: this.#children.signal,
-      },
-    );
-    return (JSON.parse(stdout) as { rows: Row[] }).rows;
+  /** Runs `npm run bench` of these sources in another process, and returns its output. */
+  async runOwnBench(args: readonly string[]): Promise<string> {
+    const manifest = await readFile(join(this.root, 'package.json'), 'utf8');
+    const entry = (JSON.parse(manifest) as { scripts: { bench: string } }).scripts.bench.replace(/^tsx /, '');
+    const options = { cwd: this.root, signal: this.#children.signal };
+    return (await promisify(execFile)(process.execPath, ['--import', 'tsx', entry, ...args], options)).stdout;
   }
 
   /** Builds and serves a page. Its server also does signaling. */
