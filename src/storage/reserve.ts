@@ -42,8 +42,11 @@ export async function fillReserve(bytes: number): Promise<boolean> {
     try {
       const held = (await db.get('size', 'kept')) ?? 0;
       for (let at = held; at < bytes; at += PART_BYTES) {
-        added.push(`from ${at}`);
-        await put(db, `from ${at}`, randomBytes(Math.min(PART_BYTES, bytes - at)));
+        const size = Math.min(PART_BYTES, bytes - at);
+        // A short part must not pass for a whole one that another tab wants.
+        const key = size === PART_BYTES ? `from ${at}` : `${size} from ${at}`;
+        added.push(key);
+        await addPart(db, key, size);
       }
       // A write without space may have released the reserve meanwhile, in any tab.
       const [first] = added;
@@ -68,15 +71,18 @@ export async function releaseReserve(): Promise<void> {
   await withDatabase(async (db) => {
     await db.clear('reserve');
     await db.clear('size');
-    await put(db, 'spent', new Uint8Array(1));
+    await addPart(db, 'spent', 1);
   });
 }
 
-async function put(db: IDBPDatabase<ReserveSchema>, key: string, value: Uint8Array): Promise<void> {
-  const transaction = db.transaction('reserve', 'readwrite');
-  // The transaction knows the reason of a failure, not its request.
-  transaction.store.put(value, key).catch(() => undefined);
-  await transaction.done;
+/** Skips a part that is there. The tabs of a browser see the same state grow, so they all fill the reserve at once. */
+async function addPart(db: IDBPDatabase<ReserveSchema>, key: string, bytes: number): Promise<void> {
+  const { store, done } = db.transaction('reserve', 'readwrite');
+  const add = async (): Promise<void> => {
+    // The transaction knows the reason of a failure, not its request.
+    if ((await store.count(key)) === 0) store.put(randomBytes(bytes), key).catch(() => undefined);
+  };
+  await Promise.all([add(), done]);
 }
 
 /** Random bytes. Browsers compress what they store, so repetitive data would reserve no space. */

@@ -769,4 +769,21 @@ describe('the reserve', () => {
     expect([await reserveBytes(), await keptBytes()]).toEqual([3 * mebibyte, 3 * mebibyte]);
     expect(await isReserveSpent()).toBe(false);
   });
+
+  it('tabs that fill the reserve at the same time write each part once', async () => {
+    const mebibyte = 1024 * 1024;
+    let parts = 0;
+    onPut((store, put) => {
+      if (store.name === 'reserve') parts += 1;
+      return put();
+    });
+    expect(await Promise.all([1, 2, 3].map(() => fillReserve(mebibyte)))).toEqual([true, true, true]);
+    expect([parts, await reserveBytes(), await keptBytes()]).toEqual([4, mebibyte, mebibyte]);
+  });
+
+  it('the short last part of one tab does not replace a whole part of another', async () => {
+    const mebibyte = 1024 * 1024;
+    await Promise.all([fillReserve(1000), fillReserve(mebibyte)]);
+    expect(await keptBytes()).toBe(mebibyte + 1000);
+  });
 });
