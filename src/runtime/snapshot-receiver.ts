@@ -6,11 +6,16 @@ import type { Restoring } from '../core/session/restoring.ts';
 import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
+/** A database takes more time for each record than for its bytes. But the node is blocked while it hands one over. */
+const MAX_JOINED_CHUNKS = 4;
+/** The start of a snapshot that has its cluster version. */
+const HEAD_BYTES = 16;
+
 export interface SnapshotReceiverDeps {
   readonly machine: Pick<StateMachine, 'restoring'>;
   /** Null: the storage has no chunks, so all snapshots are received whole. */
   readonly staging: StagingStorage | null;
-  /** How much is read at once. */
+  /** The usual size of a stored chunk. */
   readonly chunkBytes: number;
   /** The highest cluster version that this node reads. */
   readonly maxClusterVersion: number;
@@ -20,22 +25,42 @@ export interface SnapshotReceiverDeps {
   readonly fail: (error: unknown) => void;
 }
 
+/** Consecutive chunks of one snapshot, which are stored as one. */
+interface Batch {
+  readonly metadata: SnapshotMetadata;
+  readonly offset: number;
+  readonly chunks: Uint8Array[];
+  bytes: number;
+}
+
+/** The state that the chunks so far contain. */
+interface Decoded {
+  readonly restoring: Restoring;
+  head: Uint8Array;
+  /** Null: all chunks so far were decoded. */
+  failure: { readonly error: unknown } | null;
+}
+
 /**
- * Stores the chunks of a large snapshot one after the other as they arrive. Once all are durable, it reads them back
- * into a state beside the current one. The node keeps working between two chunks.
+ * Stores the chunks of a large snapshot in order, and decodes them into a state beside the current one. Chunks that
+ * arrive during a write go into the next one together (group commit).
  */
 export class SnapshotReceiver {
-  #lastChunk: Promise<void> = Promise.resolve();
+  #lastWrite: Promise<void> = Promise.resolve();
+  /** The newest batch, until its write starts. */
+  #open: Batch | null = null;
   /** How much of a snapshot is stored without a gap. */
   #staged = { index: 0, bytes: 0 };
-  #loaded: Restoring | null = null;
+  #decoded: Decoded | null = null;
 
   constructor(private readonly deps: SnapshotReceiverDeps) {}
 
+  /** The core passes on a snapshot's chunks without a gap. Offset 0 starts a snapshot. */
   stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): void {
-    this.#lastChunk = this.#lastChunk
-      .then(() => this.#stage(metadata, offset, chunk))
-      .catch((error: unknown) => this.deps.fail(error));
+    const batch = this.#batchFor(metadata, offset, chunk.length);
+    batch.chunks.push(chunk);
+    batch.bytes += chunk.length;
+    this.#decode(offset, chunk);
   }
 
   /**
@@ -43,48 +68,71 @@ export class SnapshotReceiver {
    * snapshot, and this node takes a snapshot of its own at the same index.
    */
   async settled(): Promise<void> {
-    await this.#lastChunk;
+    await this.#lastWrite;
   }
 
+  /** All chunks are durable, and match the snapshot's checksum. Throws `DecodeError`. */
   load(metadata: SnapshotMetadata): void {
-    void this.#load(metadata).catch((error: unknown) => this.deps.fail(error));
+    const { maxClusterVersion, isComing, feed } = this.deps;
+    if (this.#decoded === null || !isComing(metadata)) return;
+    const { head, failure } = this.#decoded;
+    const clusterVersion = versionOfSnapshot(head);
+    // The core stops a node that cannot read the cluster version.
+    if (failure !== null && clusterVersion <= maxClusterVersion) throw failure.error;
+    feed({ type: 'stateLoaded', metadata, level: clusterVersion });
   }
 
   /** Gives the state machine the state that was loaded. */
   install(): void {
-    if (this.#loaded === null) throw new Error('The state of a snapshot is not loaded.');
-    this.#loaded.finish();
+    if (this.#decoded === null) throw new Error('The state of a snapshot is not loaded.');
+    this.#decoded.restoring.finish();
     this.forget();
   }
 
-  /** Drops a loaded state, because no snapshot is incoming. */
+  /** Drops the decoded state, because no snapshot is incoming. */
   forget(): void {
-    this.#loaded = null;
+    this.#decoded = null;
   }
 
-  async #stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): Promise<void> {
+  #decode(offset: number, chunk: Uint8Array): void {
+    if (offset === 0)
+      this.#decoded = { restoring: this.deps.machine.restoring(), head: new Uint8Array(), failure: null };
+    const decoded = this.#decoded;
+    if (decoded === null) return;
+    if (offset < HEAD_BYTES) decoded.head = concatenate([decoded.head, chunk.subarray(0, HEAD_BYTES)]);
+    try {
+      if (decoded.failure === null) decoded.restoring.add(chunk);
+    } catch (error) {
+      // The checksum is not verified yet. If the chunks do not match it, the leader sends them again.
+      decoded.failure = { error };
+    }
+  }
+
+  /** The open batch if the chunk continues it and fits. Otherwise a new one, which is written after all others. */
+  #batchFor(metadata: SnapshotMetadata, offset: number, bytes: number): Batch {
+    const open = this.#open;
+    const isNext = open?.metadata.index === metadata.index && open.offset + open.bytes === offset;
+    if (isNext && open.bytes + bytes <= MAX_JOINED_CHUNKS * this.deps.chunkBytes) return open;
+    const batch = { metadata, offset, chunks: [], bytes: 0 };
+    this.#open = batch;
+    this.#lastWrite = this.#lastWrite
+      .then(() => this.#write(batch))
+      .catch((error: unknown) => this.deps.fail(error));
+    return batch;
+  }
+
+  async #write(batch: Batch): Promise<void> {
+    if (this.#open === batch) this.#open = null;
     const { staging, isComing, feed } = this.deps;
+    const { metadata, offset, chunks, bytes } = batch;
     // The storage may have discarded a snapshot that the core no longer waits for.
     if (staging === null || !isComing(metadata)) return;
     const { index } = metadata;
     // The earlier chunks were skipped, because another snapshot was incoming then. They will be sent again.
     if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
-    // A copy, because the chunk shares its memory with the whole message.
-    await staging.stage(index, offset, chunk.slice(), true);
-    this.#staged = { index, bytes: offset + chunk.length };
-    feed({ type: 'partStaged', metadata, bytes: offset + chunk.length });
-  }
-
-  async #load(metadata: SnapshotMetadata): Promise<void> {
-    const { staging, machine, chunkBytes, maxClusterVersion, isComing, feed } = this.deps;
-    const restoring = machine.restoring();
-    // The core stops a node that cannot read the cluster version.
-    const isWanted = (found: number): boolean => found <= maxClusterVersion && isComing(metadata);
-    const add = (chunks: readonly Uint8Array[]): void => chunks.forEach((chunk) => restoring.add(chunk));
-    const clusterVersion = await readState(staging, metadata, chunkBytes, add, isWanted);
-    if (!isComing(metadata)) return;
-    this.#loaded = restoring;
-    feed({ type: 'stateLoaded', metadata, level: clusterVersion });
+    await staging.stage(index, offset, concatenate(chunks, bytes), true);
+    this.#staged = { index, bytes: offset + bytes };
+    feed({ type: 'partStaged', metadata, bytes: offset + bytes });
   }
 }
 

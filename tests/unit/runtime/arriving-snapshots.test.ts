@@ -152,14 +152,15 @@ describe('the storage of a snapshot that arrives', () => {
   const snapshot = snapshotAt(9, machine.snapshot());
   const { metadata, data } = snapshot;
 
-  it('gets one chunk at a time, in order, and none for which nobody waits', async () => {
+  it('gets one write at a time, in order, and none that the core no longer waits for', async () => {
     const asked: number[] = [];
     const fed: Input[] = [];
     let isComing = true;
     let store = (): void => undefined;
     const receiver = new SnapshotReceiver({
       machine,
-      chunkBytes: 20,
+      // No two of the chunks below fit into one write.
+      chunkBytes: 2,
       maxClusterVersion: CLUSTER_VERSION,
       isComing: () => isComing,
       staging: {
@@ -195,36 +196,30 @@ describe('the storage of a snapshot that arrives', () => {
     expect(asked).toEqual([0, 5, 0]);
   });
 
-  it('gives the state back in chunks, and a cluster version that is too high at once', async () => {
-    for (const maxClusterVersion of [CLUSTER_VERSION, CLUSTER_VERSION - 1]) {
-      const fed: Input[] = [];
-      const read: number[] = [];
-      const other = new SessionMachine(new KeyValueMachine());
-      const receiver = new SnapshotReceiver({
-        machine: other,
-        chunkBytes: 20,
-        maxClusterVersion,
-        isComing: () => true,
-        staging: {
-          stage: () => Promise.resolve(0),
-          read: (_index, offset, length) => {
-            read.push(offset);
-            return Promise.resolve(data.subarray(offset, offset + length));
-          },
-        },
-        feed: (input) => fed.push(input),
-        fail: (error) => {
-          throw error;
-        },
-      });
-      receiver.load(metadata);
-      await settled();
-      expect(fed).toEqual([{ type: 'stateLoaded', metadata, level: CLUSTER_VERSION }]);
-      expect(read.length).toBe(maxClusterVersion === CLUSTER_VERSION ? Math.ceil(data.length / 20) : 1);
-      expect(other.snapshot()).not.toEqual(data);
-      if (maxClusterVersion < CLUSTER_VERSION) continue;
-      receiver.install();
-      expect(other.snapshot()).toEqual(data);
-    }
+  it('is not read back, because the chunks are decoded as they arrive', async () => {
+    const fed: Input[] = [];
+    const other = new SessionMachine(new KeyValueMachine());
+    const receiver = new SnapshotReceiver({
+      machine: other,
+      chunkBytes: 20,
+      maxClusterVersion: CLUSTER_VERSION,
+      isComing: () => true,
+      staging: {
+        stage: () => Promise.resolve(0),
+        read: () => Promise.reject(new Error('no read is needed')),
+      },
+      feed: (input) => fed.push(input),
+      fail: (error) => {
+        throw error;
+      },
+    });
+    // The cluster version alone spans several of these chunks.
+    for (let at = 0; at < data.length; at += 3) receiver.stage(metadata, at, data.subarray(at, at + 3));
+    await receiver.settled();
+    receiver.load(metadata);
+    expect(fed.at(-1)).toEqual({ type: 'stateLoaded', metadata, level: CLUSTER_VERSION });
+    expect(other.snapshot()).not.toEqual(data);
+    receiver.install();
+    expect(other.snapshot()).toEqual(data);
   });
 });

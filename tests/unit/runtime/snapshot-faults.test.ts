@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { concatenate } from '../../../src/core/bytes.ts';
 import {
   encodeVersionOnlySnapshot,
   FIRST_CLUSTER_VERSION,
@@ -122,11 +123,15 @@ describe('the receiver of a snapshot', () => {
     });
     return { receiver, fed, failures, restoring, core };
   }
-  const read = () => Promise.resolve(new Uint8Array(10));
+  const stage = () => Promise.resolve(0);
 
-  it('stages a copy of each chunk as needed, and no chunk that does not continue its snapshot', async () => {
-    const stage = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
-    const { receiver, fed } = rig({ stage });
+  function arrive(receiver: SnapshotReceiver): void {
+    for (const offset of [0, 10, 20]) receiver.stage(METADATA, offset, new Uint8Array(10));
+  }
+
+  it('stages a copy of each part as needed, and no part that does not continue its snapshot', async () => {
+    const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
+    const { receiver, fed } = rig({ stage: spy });
     const part = new Uint8Array(100).subarray(0, 1);
     for (const [index, offset] of [
       [9, 1],
@@ -137,7 +142,7 @@ describe('the receiver of a snapshot', () => {
     ] as const)
       receiver.stage({ ...METADATA, index }, offset, part);
     await receiver.settled();
-    const staged = stage.mock.calls.map(([index, offset, { buffer }, isNeeded]) => [
+    const staged = spy.mock.calls.map(([index, offset, { buffer }, isNeeded]) => [
       index,
       offset,
       buffer.byteLength,
@@ -150,20 +155,69 @@ describe('the receiver of a snapshot', () => {
     expect(fed).toEqual([1, 2].map((bytes) => ({ type: 'partStaged', metadata: METADATA, bytes })));
   });
 
-  it('stops the node if a chunk cannot be stored or read, but not for want of a storage for chunks', async () => {
-    const broken = rig({ stage: () => Promise.reject(BROKEN), read: () => Promise.reject(BROKEN) });
-    const without = rig(null);
-    for (const { receiver } of [broken, without]) receiver.stage(METADATA, 0, new Uint8Array(5));
-    broken.receiver.load(METADATA);
-    await settled();
-    expect([broken.fed, broken.failures, without.failures]).toEqual([[], [BROKEN, BROKEN], []]);
+  it('joins the chunks that arrive during a write, up to four times the size of a chunk', async () => {
+    const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
+    const { receiver, fed } = rig({ stage: spy });
+    const chunks = [1, 2, 3, 4, 5, 6].map((byte) => new Uint8Array(10).fill(byte));
+    for (const [at, chunk] of chunks.entries()) {
+      receiver.stage(METADATA, 10 * at, chunk);
+      if (at === 0) await Promise.resolve(); // the first write starts
+    }
+    await receiver.settled();
+    expect(spy.mock.calls.map(([, offset, bytes]) => [offset, bytes])).toEqual([
+      [0, chunks[0]],
+      [10, concatenate(chunks.slice(1, 5))],
+      [50, chunks[5]],
+    ]);
+    expect(fed).toEqual([10, 50, 60].map((bytes) => ({ type: 'partStaged', metadata: METADATA, bytes })));
   });
 
-  it('installs a loaded state once, and none that was forgotten', async () => {
+  it('stops the node if a chunk cannot be stored, but not if the storage has no chunks', async () => {
+    const broken = rig({ stage: () => Promise.reject(BROKEN) });
+    const without = rig(null);
+    for (const { receiver } of [broken, without]) receiver.stage(METADATA, 0, new Uint8Array(5));
+    await settled();
+    expect([broken.fed, broken.failures, without.failures]).toEqual([[], [BROKEN], []]);
+  });
+
+  it('reports a chunk that it cannot decode only after the checksum has matched', async () => {
+    const { receiver, restoring, failures } = rig({ stage });
+    restoring.add.mockImplementationOnce(() => {
+      throw BROKEN;
+    });
+    arrive(receiver);
+    await receiver.settled();
+    expect([restoring.add.mock.calls.length, failures]).toEqual([1, []]);
+    expect(() => receiver.load(METADATA)).toThrow(BROKEN);
+  });
+
+  it('starts anew if the snapshot is sent again', async () => {
+    const { receiver, restoring, fed } = rig({ stage });
+    restoring.add.mockImplementationOnce(() => {
+      throw BROKEN;
+    });
+    arrive(receiver);
+    arrive(receiver);
+    await receiver.settled();
+    receiver.load(METADATA);
+    expect(fed.at(-1)).toEqual({ type: 'stateLoaded', metadata: METADATA, level: FIRST_CLUSTER_VERSION });
+  });
+
+  it('reports a cluster version that is too high, although it cannot decode the state', () => {
+    const { receiver, restoring, fed } = rig({ stage });
+    restoring.add.mockImplementation(() => {
+      throw BROKEN;
+    });
+    receiver.stage(METADATA, 0, encodeVersionOnlySnapshot(CLUSTER_VERSION + 1));
+    receiver.load(METADATA);
+    expect(fed).toEqual([{ type: 'stateLoaded', metadata: METADATA, level: CLUSTER_VERSION + 1 }]);
+  });
+
+  it('installs a loaded state once, and none that was forgotten', () => {
     for (const end of ['install', 'forget'] as const) {
-      const { receiver, restoring } = rig({ read });
+      const { receiver, restoring } = rig({ stage });
+      arrive(receiver);
       receiver.load(METADATA);
-      await settled();
       receiver[end]();
       expect(() => receiver.install()).toThrow('not loaded');
       expect([restoring.add.mock.calls.length, restoring.finish.mock.calls.length]).toEqual([
@@ -173,12 +227,13 @@ describe('the receiver of a snapshot', () => {
     }
   });
 
-  it('stops loading a state that is no longer coming', async () => {
-    const { receiver, restoring, core, fed } = rig({ read });
-    restoring.add.mockImplementation(() => (core.isComing = false));
+  it('loads no state that is no longer coming', async () => {
+    const { receiver, core, fed } = rig({ stage });
+    arrive(receiver);
+    core.isComing = false;
     receiver.load(METADATA);
     await settled();
-    expect([restoring.add.mock.calls.length, fed]).toEqual([1, []]);
+    expect(fed).toEqual([]);
   });
 });
 
