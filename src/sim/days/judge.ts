@@ -1,7 +1,7 @@
 import { configurationInForce } from '../../core/raft/state.ts';
 import { Shown } from './shown.ts';
 import { Table } from './table.ts';
-import type { Invariant } from '../tabs/referee.ts';
+import type { Invariant } from '../workload/referee.ts';
 import type { Room, Visit } from './room.ts';
 
 /** A member that has come and gone waits up to 30 seconds for a vote. */

@@ -6,7 +6,7 @@ import { TabNetwork } from '../tabs/platform/network.ts';
 import type { SimTab } from '../tabs/platform/tab.ts';
 import type { Thread } from '../tabs/platform/thread.ts';
 import type { Span } from '../tabs/platform/virtual-time.ts';
-import { Referee } from '../tabs/referee.ts';
+import { Referee } from '../workload/referee.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];

@@ -6,7 +6,7 @@ import { INJECT, type Stage } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
-import { AFTERMATH_MS, Referee } from './referee.ts';
+import { AFTERMATH_MS, Referee } from '../workload/referee.ts';
 import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 

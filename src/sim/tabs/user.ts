@@ -1,10 +1,10 @@
-import { App } from './app.ts';
-import { BankClient, type Tally } from './bank-client.ts';
-import { KeyClient, stayPresent, writeBulk } from './key-client.ts';
-import { LockClient, type Grants } from './lock-client.ts';
+import { App } from '../workload/app.ts';
+import { BankClient, type Tally } from '../workload/bank-client.ts';
+import { KeyClient, stayPresent, writeBulk } from '../workload/key-client.ts';
+import { LockClient, type Grants } from '../workload/lock-client.ts';
 import type { SimTab } from './platform/tab.ts';
-import type { Referee } from './referee.ts';
-import { WatchClient } from './watch-client.ts';
+import type { Referee } from '../workload/referee.ts';
+import { WatchClient } from '../workload/watch-client.ts';
 import { ClusterError, type Quorum } from '../../cluster/index.ts';
 
 /** What all users of a run share. */

@@ -3,7 +3,7 @@ import { electorates, isQuorum, voters } from '../../core/raft/configuration.ts'
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Replica } from '../../node/replica.ts';
 import type { Thread } from './platform/thread.ts';
-import type { Referee } from './referee.ts';
+import type { Referee } from '../workload/referee.ts';
 
 /** Checks that stand-ins, goodbyes and hand-overs leave Raft's quorums as they are. */
 export class VoteChecks {

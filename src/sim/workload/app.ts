@@ -1,8 +1,8 @@
 import { ClusterError, type Cluster } from '../../cluster/index.ts';
 import { nextFraction } from '../../core/random.ts';
-import type { SimTab } from './platform/tab.ts';
-import type { Thread } from './platform/thread.ts';
-import type { Span } from './platform/virtual-time.ts';
+import type { SimTab } from '../tabs/platform/tab.ts';
+import type { Thread } from '../tabs/platform/thread.ts';
+import type { Span } from '../tabs/platform/virtual-time.ts';
 import type { Referee } from './referee.ts';
 
 /** The documented codes that a valid call can end with, among tabs of one release. */

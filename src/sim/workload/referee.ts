@@ -2,7 +2,7 @@ import { TraceHash } from '../../trace/hash.ts';
 import type { Violation } from '../invariants.ts';
 import type { Mutant } from '../mutants.ts';
 import { Ledger } from './ledger.ts';
-import type { VirtualTime } from './platform/virtual-time.ts';
+import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 
 /** The guarantees of docs/library.md and docs/library-reference.md. */
 const INVARIANTS = {
