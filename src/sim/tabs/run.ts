@@ -19,7 +19,7 @@ export async function runTabs(options: RunOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;
   await referee.watch(() => run.play(), options.mutant);
-  const { violation, coverage, time, hash, ledger } = referee;
+  const { violation, coverage, time, hash, oracle } = referee;
   return {
     seed: options.seed,
     violation,
@@ -29,7 +29,7 @@ export async function runTabs(options: RunOptions): Promise<RunResult> {
     operations: coverage.get('call') ?? 0,
     acknowledged: coverage.get('answer') ?? 0,
     elections: Math.max(...run.users.map(({ tab }) => tab.worker?.replica?.raft.term ?? 1)) - 1,
-    committed: ledger.latest.revision,
+    committed: oracle.latest.revision,
     isLost: false,
     faults: run.faults,
     coverage,
@@ -79,7 +79,7 @@ class TabRun implements Stage {
     this.network = new TabNetwork({
       ...drawNetwork(seed, this.#voters, hasBulk),
       onReplica: (replica, worker) => {
-        this.referee.ledger.follow(replica);
+        this.referee.oracle.follow(replica);
         this.#votes.follow(replica, worker);
       },
     });
@@ -122,7 +122,7 @@ class TabRun implements Stage {
 
   async play(): Promise<void> {
     const { referee } = this;
-    const { time, ledger } = referee;
+    const { time, oracle } = referee;
     for (const user of this.users) await time.run(user.open());
     const voters = ({ app }: User): number =>
       app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
@@ -146,7 +146,7 @@ class TabRun implements Stage {
     await this.#advance(AFTERMATH_MS + 2000);
     for (const check of referee.finalChecks) check();
     this.#checkCopies();
-    const { requests } = ledger.latest;
+    const { requests } = oracle.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
   }
 

@@ -85,7 +85,7 @@ export class BankClient {
     const isShown = shown >= Number(result.value) || !app.isOpen || !referee.isCalmSince(calledAt);
     referee.check(isShown, 'ownWrites', `${app.name} has written ${result.value}, and sees ${shown}`);
     referee.finalChecks.push(() => {
-      const count = Number(referee.ledger.latest.values.get(COUNTER));
+      const count = Number(referee.oracle.latest.values.get(COUNTER));
       const detail = `the counter is ${count} after ${tally.certain} to ${tally.possible} increments`;
       referee.check(count >= tally.certain && count <= tally.possible, 'outcome', detail);
     });
@@ -120,7 +120,7 @@ export class BankClient {
     const { referee } = app;
     const people = app.cluster.presence(PEOPLE);
     referee.finalChecks.push(() => {
-      const { length } = [...referee.ledger.latest.values].filter(
+      const { length } = [...referee.oracle.latest.values].filter(
         ([key, value]) => key.startsWith(PEOPLE) && value === app.name,
       );
       referee.check(length === Number(app.isOpen), 'presence', `${app.name} has ${length}`);

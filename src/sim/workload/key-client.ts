@@ -1,6 +1,6 @@
 import { ClusterError, type Change, type TransactionResult } from '../../cluster/index.ts';
 import type { App } from './app.ts';
-import { describeKeys, type Version } from './ledger.ts';
+import { describeKeys, type Version } from './oracle.ts';
 
 export const KEYS = 'key/';
 const KEY_COUNT = 4;
@@ -53,18 +53,18 @@ export class KeyClient {
       { put: `${KEYS}last`, value: `${value}!` },
       { put: key, value, ephemeral },
     ];
-    const conditions = [{ key, value: referee.ledger.latest.values.get(key) ?? null }];
+    const conditions = [{ key, value: referee.oracle.latest.values.get(key) ?? null }];
     return this.#write(key, value, cluster.transact({ if: conditions, then }, options), timeoutMs);
   }
 
   async #read(prefix: string, read: Promise<string>, timeoutMs: number): Promise<void> {
-    const { ledger } = this.app.referee;
+    const { oracle } = this.app.referee;
     const effect = this.#begin(`read ${prefix}`, false);
-    const first = ledger.versions.length - 1;
+    const first = oracle.versions.length - 1;
     const found = await this.app.call(effect.what, read, timeoutMs);
     if (found instanceof ClusterError) return;
     const fits = ({ values }: Version): boolean => describeKeys(values, prefix) === found;
-    effect.revisions = ledger.versions
+    effect.revisions = oracle.versions
       .slice(first)
       .filter(fits)
       .map(({ revision }) => revision);
@@ -81,12 +81,12 @@ export class KeyClient {
     const result = await this.app.call(effect.what, write, timeoutMs);
     if (!(result instanceof ClusterError)) effect.revisions = [result.revision ?? 0];
     referee.finalChecks.push(() => {
-      const found = referee.ledger.changes
+      const found = referee.oracle.changes
         .filter((change) => value !== null && change.value === value)
         .map(({ revision }) => revision);
       let isTrue: boolean;
       if (result instanceof ClusterError) isTrue = found.length <= Number(result.outcome === 'unknown');
-      else if (value === null) isTrue = !referee.ledger.at(result.revision ?? 0).values.has(key);
+      else if (value === null) isTrue = !referee.oracle.at(result.revision ?? 0).values.has(key);
       else isTrue = found.join() === (result.applied === false ? '' : String(result.revision));
       referee.check(
         isTrue,
@@ -119,7 +119,7 @@ export class KeyClient {
 export async function stayPresent(app: App): Promise<void> {
   const { cluster, referee } = app;
   const key = `here/${app.name}`;
-  const isThere = (): boolean => referee.ledger.latest.values.has(key);
+  const isThere = (): boolean => referee.oracle.latest.values.has(key);
   referee.finalChecks.push(() =>
     referee.check(isThere() === app.isOpen, 'ephemeral', `${key} exists: ${isThere()}`),
   );

@@ -152,7 +152,7 @@ export class LockClient {
       const written = await app.call('mark', app.cluster.delete('mark'));
       return written instanceof ClusterError
         ? null
-        : (app.referee.ledger.at(written.revision).requests.get(name) ?? 0);
+        : (app.referee.oracle.at(written.revision).requests.get(name) ?? 0);
     }
     const found = await app.call('query', app.cluster.locks.query());
     return found instanceof ClusterError

@@ -1,7 +1,7 @@
 import { TraceHash } from '../../trace/hash.ts';
 import type { Violation } from '../invariants.ts';
 import type { Mutant } from '../mutants.ts';
-import { Ledger } from './ledger.ts';
+import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 
 /** The guarantees of docs/library.md and docs/library-reference.md. */
@@ -45,7 +45,7 @@ export const AFTERMATH_MS = 20_000;
 /** Collects what happens in one run, and keeps the first violation. */
 export class Referee {
   violation: Violation | null = null;
-  readonly ledger = new Ledger();
+  readonly oracle = new Oracle();
   readonly hash = new TraceHash();
   readonly coverage = new Map<string, number>();
   /** False: clients start nothing new. */

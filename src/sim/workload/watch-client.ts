@@ -1,7 +1,7 @@
 import type { KeyChange } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { KEYS } from './key-client.ts';
-import { describeKeys } from './ledger.ts';
+import { describeKeys } from './oracle.ts';
 
 const describe = (changes: readonly KeyChange<string>[]): string =>
   changes.map(({ revision, key, previous, value }) => `${revision}:${key}:${previous}>${value}`).join(' ');
@@ -28,7 +28,7 @@ export class WatchClient {
   async run(): Promise<void> {
     const { app } = this;
     try {
-      await (app.chance(0.5) || app.referee.ledger.changes.length === 0
+      await (app.chance(0.5) || app.referee.oracle.changes.length === 0
         ? this.#readBatches()
         : this.#readChanges());
       app.referee.check(
@@ -53,7 +53,7 @@ export class WatchClient {
 
   async #readBatches(): Promise<void> {
     const { cluster, referee } = this.app;
-    const { ledger } = referee;
+    const { oracle } = referee;
     const options = { batch: true, previous: true, signal: this.#end.signal } as const;
     let reached: number | null = null;
     for await (const { type, revision, changes } of cluster.watch(this.#scope, options)) {
@@ -67,11 +67,11 @@ export class WatchClient {
         if (reached !== null) this.#onMissed();
         this.#mirror.clear();
       } else {
-        this.#compare(describe(changes), describe(ledger.between(this.#prefix, revision, revision)));
-        this.#compare('', describe(ledger.between(this.#prefix, (reached ?? 0) + 1, revision - 1)));
+        this.#compare(describe(changes), describe(oracle.between(this.#prefix, revision, revision)));
+        this.#compare('', describe(oracle.between(this.#prefix, (reached ?? 0) + 1, revision - 1)));
       }
       for (const { key, value } of changes) this.#mirror.set(key, value);
-      this.#compare(describeKeys(this.#mirror), describeKeys(ledger.at(revision).values, this.#prefix));
+      this.#compare(describeKeys(this.#mirror), describeKeys(oracle.at(revision).values, this.#prefix));
       reached = revision;
       if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
     }
@@ -80,11 +80,11 @@ export class WatchClient {
   /** Resumes with a mirror of an earlier revision, as a reloaded tab does. */
   async #readChanges(): Promise<void> {
     const { cluster, referee } = this.app;
-    const { ledger } = referee;
+    const { oracle } = referee;
     // The history starts with the first change.
-    const first = ledger.changes[0]?.revision ?? ledger.latest.revision;
-    let reached = referee.time.draw([first, ledger.latest.revision]);
-    for (const [key, value] of ledger.at(reached).values) this.#mirror.set(key, value);
+    const first = oracle.changes[0]?.revision ?? oracle.latest.revision;
+    let reached = referee.time.draw([first, oracle.latest.revision]);
+    for (const [key, value] of oracle.at(reached).values) this.#mirror.set(key, value);
     let expected: KeyChange<string>[] = [];
     let stateAt = 0;
     let isFirst = true;
@@ -100,8 +100,8 @@ export class WatchClient {
       isFirst = false;
       this.#mirror.set(change.key, change.value);
       if (change.revision <= stateAt) continue;
-      expected.push(...ledger.between(this.#prefix, reached + 1));
-      reached = ledger.latest.revision;
+      expected.push(...oracle.between(this.#prefix, reached + 1));
+      reached = oracle.latest.revision;
       this.#compare(describe([change]), describe(expected.splice(0, 1)));
       if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
     }
@@ -122,7 +122,7 @@ export class WatchClient {
     const { referee, page, name, isClosed } = this.app;
     if (this.#hasEnded || !page.isAlive) return;
     referee.check(!isClosed && !this.#end.signal.aborted, 'settles', `a watch of ${name} does not end`);
-    const [found, state] = [this.#mirror, referee.ledger.latest.values].map((keys) =>
+    const [found, state] = [this.#mirror, referee.oracle.latest.values].map((keys) =>
       describeKeys(keys, this.#prefix),
     );
     referee.note('mirror checked');

@@ -10,7 +10,7 @@ export interface Version {
 }
 
 /** What the committed log has done. It applies each entry to a machine of its own, when the first node applies it. */
-export class Ledger {
+export class Oracle {
   readonly changes: StoredChange[] = [];
   latest: Version = { revision: 0, values: new Map(), requests: new Map() };
   readonly versions = [this.latest];
