@@ -29,7 +29,7 @@ export type {
 // The node in the worker
 export { NodeGone, nullIfGone } from './supervisor/node-calls.ts';
 export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
-export { ENDED, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
+export { ENDED, OperationCalls, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks
@@ -38,7 +38,7 @@ export { TEXT } from './data/codec.ts';
 export { consistencyOf, timeoutOf } from './data/call-options.ts';
 export type { DataCalls } from './data/data-calls.ts';
 export { originalName } from './data/lock-arguments.ts';
-export type { SharedData } from './data/shared-data.ts';
+export { SharedData } from './data/shared-data.ts';
 export { checkKey, checkValue, checkWrite } from '../runtime/text-checks.ts';
 
 // Invitations and connections between pages

@@ -12,7 +12,7 @@ const WATCH_RETRY_MS = 100;
 export class Subscriptions {
   /** Sends an event to the page. */
   post: (event: NodeEvent) => void = () => undefined;
-  readonly #watches: Watches;
+  readonly watches: Watches;
   readonly #releases = new Map<number, Release>();
 
   constructor(
@@ -21,8 +21,8 @@ export class Subscriptions {
     /** Whether the node is still joining, or its tab has shown a newer state than this copy has. */
     private readonly isBehind: () => boolean,
   ) {
-    this.#watches = new Watches(replica.values, (callback) => clock.soon(callback));
-    replica.values.listener = this.#watches;
+    this.watches = new Watches(replica.values, (callback) => clock.soon(callback));
+    replica.values.listener = this.watches;
     replica.lease.onTerm = (term, session) => this.post({ type: 'lease', session, term });
   }
 
@@ -46,7 +46,7 @@ export class Subscriptions {
   }
 
   close(): void {
-    this.#watches.close();
+    this.watches.close();
   }
 
   #onLock(id: number, message: LockMessage): void {
@@ -63,13 +63,13 @@ export class Subscriptions {
     const { scope, port, isResumed } = request;
     const { calls, values, driver } = this.replica;
     if (scope.from !== undefined && values.hasRevisions) {
-      this.#watches.add(scope, port);
+      this.watches.add(scope, port);
       return;
     }
     calls.read(WATCH_READ_MS, (failure) => {
       const takesCopy = !isResumed && scope.from === undefined && !this.isBehind();
       if (driver.stoppedReason !== null) return;
-      if (failure === null || takesCopy) this.#watches.add(scope, port);
+      if (failure === null || takesCopy) this.watches.add(scope, port);
       else this.clock.after(WATCH_RETRY_MS, () => this.#watch(request));
     });
   }

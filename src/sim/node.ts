@@ -12,10 +12,9 @@ import type { FaultRule } from '../faults/rule.ts';
 import { Instruments } from '../instruments/instruments.ts';
 import { createReplica, createState, type RegisterPart, type Replica } from '../node/replica.ts';
 import { withRegisters } from '../node/registers.ts';
-import { Watches } from '../node/watches.ts';
+import { Subscriptions } from '../node/subscriptions.ts';
 import type { Driver, DriverEvent } from '../runtime/driver.ts';
 import type { RegisterRouter } from '../runtime/register-router.ts';
-import type { HeldLocks } from '../runtime/held-locks.ts';
 import type { Lease } from '../runtime/lease.ts';
 import type { NodeSession } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
@@ -143,14 +142,6 @@ export class SimNode {
     return this.#run.node.lease;
   }
 
-  get locks(): HeldLocks {
-    return this.#run.node.locks;
-  }
-
-  get watches(): Watches {
-    return this.#run.watches;
-  }
-
   get replica(): Replica {
     return this.#run.node;
   }
@@ -257,9 +248,7 @@ export class SimNode {
       instruments.record(node.registers?.registers ?? null, MAX_RECORDED_BYTES);
       traces.add(this.id, instruments.recording);
     }
-    const watches = new Watches(node.values, (callback) => process.soon(callback));
-    node.values.listener = watches;
-    const assembled = { process, node, watches };
+    const assembled = { process, node, subscriptions: new Subscriptions(node, process, () => false) };
     mutant?.assembled?.(assembled);
     observer.onAssembled(this, assembled);
     return { ...assembled, instruments, rules: { nemesis: [], person: [] } };

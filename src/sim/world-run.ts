@@ -48,10 +48,11 @@ export async function playWorld(world: World, seed: number): Promise<RunResult> 
   let isLost = false;
   if (world.invariants.violation === null) {
     isLost = !hasQuorum(world, world.members());
-    if (!isLost) await checkLiveness(world, seed);
+    if (isLost) world.coordination?.finish([]);
+    else await checkLiveness(world, seed);
   }
   const violation = world.invariants.violation ?? judgeHistory(world.history);
-  const clients = [...world.clients, ...(world.coordination?.clients ?? [])];
+  const clients = [...world.clients, ...(world.coordination === null ? [] : [world.coordination])];
   return {
     seed,
     violation,
@@ -88,7 +89,7 @@ function hasQuorum(world: World, there: readonly SimNode[]): boolean {
 async function checkLiveness(world: World, seed: number): Promise<void> {
   const { scheduler, nemesis, invariants } = world;
   for (const client of world.clients) client.stop();
-  world.coordination?.stop();
+  if (world.coordination !== null) world.coordination.isBusy = false;
   nemesis.healAll();
   world.settleRegisters();
   // Moves the registers to the voters first, because a set of two replicas cannot lose one.
@@ -207,9 +208,8 @@ async function checkCoordination(world: World, healthy: () => readonly SimNode[]
   while (healthy().some(({ values }) => !values.hasRevisions) && scheduler.now < deadline)
     await world.runUntil(scheduler.now + POLL_MS);
   const nodes = healthy();
-  coordination.settle(nodes);
   await world.runUntil(scheduler.now + OWNED_MS);
-  coordination.check(nodes);
+  coordination.finish(nodes);
 }
 
 /** A node that is cut off must neither disturb a working majority (§9.6) nor keep raising its term. */

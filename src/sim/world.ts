@@ -142,7 +142,10 @@ export class World {
         options.steering?.hold(Math.min(timeMs, scheduler.nextAt), scheduler.nextAt <= timeMs) ?? null;
       if (held !== null) await held;
       else if (!scheduler.step(timeMs)) return;
-      else if (this.#hasSettledPromises) await this.#drainPromises();
+      else {
+        if (this.#hasSettledPromises) await this.#drainPromises();
+        if (this.coordination !== null) await this.coordination.idle();
+      }
     }
   }
 
@@ -150,6 +153,7 @@ export class World {
   async settle(): Promise<void> {
     this.scheduler.settle();
     await this.#drainPromises();
+    if (this.coordination !== null) await this.coordination.idle();
   }
 
   narrate(line: string): void {
@@ -171,9 +175,9 @@ export class World {
 
   #coordinate(): Coordination {
     return new Coordination({
+      seed: this.options.seed,
       history: this.history,
       scheduler: this.scheduler,
-      random: this.#random,
       isQuiet: this.options.mix.clients === 0,
       nodes: () => this.members().filter(({ isUp }) => isUp),
       count: (what) => this.#count(this.coverage, what),
@@ -493,7 +497,8 @@ export class World {
       onReset: (node, index) => invariants.onReset(node, index),
       onEvent: (node, event) => this.#onEvent(node, event),
       onStop: (node, reason) => this.#onStop(node, reason),
-      onAssembled: (_, parts) => this.coordination?.onAssembled(parts),
+      onAssembled: ({ id, incarnation }, parts) =>
+        this.coordination?.onAssembled(`${nameOf(id)}/${incarnation + 1}`, parts),
     };
   }
 

@@ -1,82 +1,120 @@
+import type { Recorder } from '../../check/recorder.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
+import type { AssembledChunks } from '../assembled-chunks.ts';
 import type { Process } from '../scheduler.ts';
+import { STOLEN, Tokens } from '../workload/tokens.ts';
 
-/** A client believes that it holds a lock. */
-export interface Claim {
+/** A node believes that it holds a lock. */
+interface Claim {
   readonly name: string;
   readonly mode: LockMode;
   readonly token: number;
-  /** The run of the node that told it so. */
   readonly process: Process;
-  /** From now on, the lock may be free. Called again, it does nothing. */
-  mayEnd(how: 'release' | 'lose'): void;
+  /** Records the end of the claim in the history. Null: it is recorded. */
+  recorder: Recorder | null;
 }
 
-/** Anybody may steal this lock. So who held it may learn of that after the thief does. */
-export const STOLEN = 'stolen';
+interface ClaimsParts {
+  readonly createRecorder: () => Recorder;
+  readonly count: (what: string) => void;
+  readonly violate: (invariant: string, detail: string) => void;
+}
 
-/** What clients and nodes must agree on about locks. */
+/**
+ * Checks and records what nodes tell their pages about locks. A page gives up a lock earlier than its node, so the checks
+ * of the clients alone would miss a node that is late.
+ */
 export class Claims {
   readonly #claims = new Set<Claim>();
-  /** The highest token of each lock, and of its exclusive holders. */
-  readonly #newest = new Map<string, { any: number; exclusive: number }>();
+  readonly #tokens = new Tokens();
   /** The request that got a lock with a token. */
   readonly #holders = new Map<string, number>();
 
-  constructor(private readonly violate: (invariant: string, detail: string) => void) {}
+  constructor(private readonly parts: ClaimsParts) {}
 
-  /** Clients in tabs that run. Others cannot know that they have lost their locks. */
+  /** The claims of running nodes. A dead or frozen node cannot know that it has lost its locks. */
   get active(): Claim[] {
-    for (const claim of this.#claims) if (!claim.process.isAlive) this.#claims.delete(claim);
-    return [...this.#claims].filter(({ process }) => !process.isFrozen);
+    return [...this.#claims].filter(({ process }) => process.isAlive && !process.isFrozen);
   }
 
-  grant(claim: Claim): void {
-    const { name, mode, token } = claim;
-    for (const held of this.#claims) if (!held.process.isAlive || held.process.isFrozen) held.mayEnd('lose');
-    if (name !== STOLEN) {
-      const other = this.active.find(
-        (held) => held.name === name && (held.mode === 'exclusive' || mode === 'exclusive'),
-      );
-      if (other !== undefined)
-        this.violate(
-          'a lock has one holder',
-          `"${name}" is held with the tokens ${other.token} and ${token} at once`,
-        );
-      this.#checkRise(claim);
-    }
-    this.#claims.add(claim);
-  }
-
-  leave(claim: Claim): void {
-    this.#claims.delete(claim);
-  }
-
-  #checkRise({ name, mode, token }: Claim): void {
-    const newest = this.#newest.get(name) ?? { any: 0, exclusive: 0 };
-    if (token <= (mode === 'exclusive' ? newest.any : newest.exclusive))
-      this.violate('tokens rise', `"${name}" was held with ${newest.any} before ${token}`);
-    newest.any = Math.max(newest.any, token);
-    if (mode === 'exclusive') newest.exclusive = Math.max(newest.exclusive, token);
-    this.#newest.set(name, newest);
+  follow({ process, node: { locks } }: AssembledChunks): void {
+    const request = locks.request.bind(locks);
+    locks.request = (name, wish, timeoutMs, notify) => {
+      // Without a response, the request stays open in the history, because it may still be in the queue.
+      const asked = { f: 'acquire', key: name, value: wish } as const;
+      const recorder = this.parts.createRecorder();
+      recorder.record('invoke', asked);
+      let claim: Claim | null = null;
+      let isReleased = false;
+      const release = request(name, wish, timeoutMs, (message) => {
+        this.parts.count(`lock ${message.type}`);
+        if (message.type === 'unavailable') recorder.record('ok', asked, { value: null, applied: false });
+        if (message.type !== 'granted') this.#end(claim, 'lose');
+        else if (!isReleased) {
+          claim = { name, mode: wish.mode, token: message.token, process, recorder };
+          this.#recordLosses();
+          recorder.record('ok', asked, { value: message.token });
+          this.#grant(claim);
+        }
+        notify(message);
+      });
+      return (done) => {
+        isReleased = true;
+        this.#end(claim, 'release');
+        release(done);
+      };
+    };
   }
 
   /** A node has applied an entry that has changed this lock. */
   checkQueue(name: string, queue: readonly LockRequest[]): void {
+    const { violate } = this.parts;
     const holders = queue.filter(({ token }) => token !== null);
     const isShared = holders.every(({ mode }) => mode === 'shared');
     if (holders.length > 1 && !isShared)
-      this.violate('a lock has one holder', `${holders.length} requests hold "${name}"`);
+      violate('a lock has one holder', `${holders.length} requests hold "${name}"`);
     for (const [at, { id, token, mode }] of queue.entries()) {
       const before = queue[at - 1];
       if (token === null && before?.token === null && before.id > id)
-        this.violate('first come, first served', `request ${before.id} for "${name}" is ahead of ${id}`);
+        violate('first come, first served', `request ${before.id} for "${name}" is ahead of ${id}`);
       if (token === null || mode === 'shared') continue;
       const known = this.#holders.get(`${name} ${token}`) ?? id;
       this.#holders.set(`${name} ${token}`, known);
       if (known !== id)
-        this.violate('one holder a token', `requests ${known} and ${id} got "${name}" with ${token}`);
+        violate('one holder a token', `requests ${known} and ${id} got "${name}" with ${token}`);
     }
   }
+
+  #grant(claim: Claim): void {
+    const { violate } = this.parts;
+    const { name, mode, token } = claim;
+    const other = this.active.find((held) => held.name === name && [held.mode, mode].includes('exclusive'));
+    if (other !== undefined && name !== STOLEN)
+      violate(
+        'a lock has one holder',
+        `"${name}" is held with the tokens ${other.token} and ${token} at once`,
+      );
+    const rival = this.#tokens.rivalOf(claim);
+    if (token <= rival) violate('tokens rise', `"${name}" was held with ${rival} before ${token}`);
+    this.#tokens.add(claim);
+    this.#claims.add(claim);
+  }
+
+  #recordLosses(): void {
+    for (const claim of this.#claims) {
+      if (!claim.process.isAlive) this.#end(claim, 'lose');
+      else if (claim.process.isFrozen) recordEnd(claim, 'lose');
+    }
+  }
+
+  #end(claim: Claim | null, how: 'release' | 'lose'): void {
+    if (claim !== null && this.#claims.delete(claim)) recordEnd(claim, how);
+  }
+}
+
+/** The lock may become free at any later time, so the operation gets no response. */
+function recordEnd(claim: Claim, how: 'release' | 'lose'): void {
+  claim.recorder?.record('invoke', { f: how, key: claim.name, value: claim.token });
+  claim.recorder = null;
 }

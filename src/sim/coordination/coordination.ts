@@ -1,84 +1,109 @@
 import type { HistoryEvent } from '../../check/history.ts';
-import type { Random } from '../../core/random.ts';
+import { Recorder } from '../../check/recorder.ts';
+import type { Lock } from '../../cluster/index.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
+import { nextTask } from '../../storage/tasks.ts';
 import type { AssembledChunks } from '../assembled-chunks.ts';
 import type { SimNode } from '../node.ts';
-import type { Scheduler } from '../scheduler.ts';
+import type { Process, Scheduler } from '../scheduler.ts';
+import { VirtualTime } from '../tabs/platform/virtual-time.ts';
+import { App } from '../workload/app.ts';
+import { KeyClient, KEYS } from '../workload/key-client.ts';
+import { LockClient } from '../workload/lock-client.ts';
+import { INVARIANTS, Referee, type Invariant } from '../workload/referee.ts';
+import { Tokens } from '../workload/tokens.ts';
+import { WatchClient } from '../workload/watch-client.ts';
 import { Claims } from './claims.ts';
-import { KeyClient } from './key-client.ts';
-import { LockClient } from './lock-client.ts';
-import { RangeClient } from './range-client.ts';
-import { Truth } from './truth.ts';
-import { Watcher } from './watcher.ts';
+import { NodePage } from './page.ts';
+import { recorded } from './recorded.ts';
 
 export interface CoordinationParts {
-  /** What the clients saw. */
+  readonly seed: number;
+  /** The calls of the clients, and their outcomes. */
   readonly history: HistoryEvent[];
   readonly scheduler: Scheduler;
-  readonly random: Random;
-  /** Now and then nobody wants anything, and nothing lives for long. So the log has long gaps. */
+  /** Clients use only locks, and rest most of the time. So the log has long gaps. */
   readonly isQuiet: boolean;
-  /** Something has happened that counts for coverage. */
-  count(what: string): void;
-  /** All nodes that run. */
+  /** Counts an event for the coverage of a sweep. */
+  readonly count: (what: string) => void;
+  /** All running nodes. */
   nodes(): readonly SimNode[];
   readonly violate: (invariant: string, detail: string) => void;
 }
 
-/** Clients of locks, of keys that go with a tab, and of watches, and what the cluster promises them. */
-export class Coordination {
-  readonly clients: readonly (LockClient | KeyClient | RangeClient)[];
-  readonly #truth: Truth;
+/** The holder of a lock writes its token to this prefix and the lock's name. */
+const GUARDED = 'guarded/';
+const POLL_MS = 200;
+/** Lock clients pause this many times longer than in whole tabs, because there are more nodes than tabs. */
+const SLOWDOWN = 4;
+/** In a quiet run, clients rest for the first part of each period. */
+const QUIET_MS = { period: 30_000, rest: 22_000 };
+
+/** The invariants of the clients that have another name here. */
+const NAMES: Partial<Record<Invariant, string>> = {
+  watch: 'a watch sees exactly the committed changes',
+  mirror: 'a watch sees exactly the committed changes',
+  outcome: 'an answer names the revision',
+};
+
+/** Gives each node a page with the library's clients, and checks locks, leases and revisions inside the nodes. */
+export class Coordination extends Referee {
   readonly #claims: Claims;
-  readonly #watchers: readonly Watcher[];
-  /** Locks that the entry has changed which a node applies now. */
+  readonly #tokens = new Tokens();
+  readonly #pages = new Map<Process, NodePage>();
+  /** For each node's state, the locks that its current entry has changed. */
   readonly #changed = new Map<object, Set<string>>();
+  #hasPageRun = false;
+  #recorders = 0;
 
   constructor(private readonly parts: CoordinationParts) {
-    const { violate } = parts;
-    this.#truth = new Truth(violate);
-    this.#claims = new Claims(violate);
-    const common = {
-      ...parts,
-      truth: this.#truth,
-      claims: this.#claims,
-      // Until the level has risen, nobody can use any of this.
-      nodes: () => parts.nodes().filter(({ values }) => values.hasRevisions),
-    };
-    this.clients = [
-      ...['l1', 'l2', 'l3'].map((name) => new LockClient({ ...common, name })),
-      ...(parts.isQuiet ? [] : ['a', 'b'].map((name) => new KeyClient({ ...common, name }))),
-      ...(parts.isQuiet ? [] : [new RangeClient({ ...common, prefix: 'key/' })]),
-    ];
-    this.#watchers = ['', 'key/'].map((prefix) => new Watcher({ ...common, prefix }));
+    super(new VirtualTime(parts.seed ^ 0xc00d, undefined, parts.scheduler));
+    this.time.fail = (error) => this.check(false, 'uncaught', String(error));
+    // Any call may fail, because a minority may stay faulty until the end.
+    this.onFault(Infinity);
+    this.oracle.onChange = (change) => this.#checkFence(change);
+    this.#claims = new Claims({ ...parts, createRecorder: () => this.#createRecorder('lock') });
   }
 
-  onAssembled({ process, node: { values }, watches }: AssembledChunks): void {
-    const { parts } = this;
-    values.listener = {
-      onSet: (key, value, previous) => {
-        this.#truth.onSet(process, values.revision, key, value);
-        watches.onSet(key, value, previous);
-      },
-      onRestored: (before) => watches.onRestored(before),
-    };
+  get operations(): number {
+    return (this.coverage.get('call') ?? 0) + (this.coverage.get('lock requested') ?? 0);
+  }
+
+  get acknowledged(): number {
+    return (this.coverage.get('answer') ?? 0) + (this.coverage.get('lock granted') ?? 0);
+  }
+
+  override check(holds: boolean, invariant: Invariant, detail: string): void {
+    if (!holds) this.parts.violate(NAMES[invariant] ?? INVARIANTS[invariant], detail);
+  }
+
+  /** `name` is unique to this run of the node. */
+  onAssembled(name: string, assembled: AssembledChunks): void {
+    const { values } = assembled.node;
+    this.oracle.follow(assembled.node);
+    this.#claims.follow(assembled);
     const upgrade = values.upgrade.bind(values);
-    const end = values.end.bind(values);
-    const { onLock } = values;
     values.upgrade = (from, to, revision) => {
       upgrade(from, to, revision);
-      if (values.hasRevisions) this.#truth.onUpgraded(revision);
-      if (values.hasRevisions) parts.count('revisions begin');
+      if (values.hasRevisions) this.parts.count('revisions begin');
     };
+    const end = values.end.bind(values);
     values.end = (sessions, revision) => {
       this.#onEnd(sessions);
       end(sessions, revision);
     };
+    const { onLock } = values;
     const changed = new Set<string>();
     this.#changed.set(values, changed);
-    values.onLock = (name) => {
-      if (name !== null) changed.add(name);
-      onLock(name);
+    values.onLock = (lock) => {
+      if (lock !== null) changed.add(lock);
+      onLock(lock);
     };
+    const page = new NodePage(this.time, assembled, () => (this.#hasPageRun = true));
+    this.#pages.set(assembled.process, page);
+    // The clients need a cluster version with revisions and locks.
+    const start = (): unknown => (values.hasRevisions ? this.#start(name, page) : page.after(POLL_MS, start));
+    page.after(0, start);
   }
 
   /** A node has applied a whole entry. */
@@ -88,30 +113,36 @@ export class Coordination {
     changed?.clear();
   }
 
-  stop(): void {
-    for (const client of this.clients) client.stop();
-  }
-
-  /** The faults have ended for these nodes. */
-  settle(healthy: readonly SimNode[]): void {
-    for (const watcher of this.#watchers) watcher.settle(healthy);
+  /**
+   * Await this after each event. A page's chain of promises can have any length, so only a new task is certain to follow
+   * it. A node needs one microtask to send its responses to its page.
+   */
+  idle(): Promise<void> {
+    if (!this.#hasPageRun) return Promise.resolve();
+    this.#hasPageRun = false;
+    return 'setImmediate' in globalThis ? new Promise((resolve) => setImmediate(resolve)) : nextTask();
   }
 
   /**
-   * The faults ended long ago, and nobody has asked for anything since. What is left belongs to tabs that run and can be
-   * reached, and everybody knows everything.
+   * Runs the final checks. The `healthy` nodes have had no faults and no new calls for a long time. So they must have
+   * applied everything, and have released what the other nodes owned.
    */
-  check(healthy: readonly SimNode[]): void {
+  finish(healthy: readonly SimNode[]): void {
     const { violate } = this.parts;
     const alive = new Set(healthy.map(({ lease }) => lease.id));
     for (const { id, values } of healthy) {
       if (!values.hasRevisions) violate('liveness', `${id} does not know revisions`);
       for (const [key] of values.entries()) {
-        const item = values.item(key);
-        if (item === null) continue;
-        this.#truth.checkItem(id, key, item);
-        if (item.owner !== 0 && !alive.has(item.owner))
-          violate('what a tab owns goes with it', `"${key}" outlives session ${item.owner}`);
+        const { owner = 0, value, created, modified, version } = values.item(key) ?? {};
+        const found = JSON.stringify({ value, created, modified, version });
+        const known = JSON.stringify(this.oracle.items.get(key));
+        if (found !== known)
+          violate(
+            'each key knows its revisions',
+            `${id} has "${key}" as ${found}, and the log says ${known}`,
+          );
+        if (owner !== 0 && !alive.has(owner))
+          violate('what a tab owns goes with it', `"${key}" outlives session ${owner}`);
       }
       for (const [name, queue] of values.locks.queues())
         for (const { owner } of queue)
@@ -120,14 +151,45 @@ export class Coordination {
             `session ${owner} still ${alive.has(owner) ? 'keeps' : 'outlives its tab with'} "${name}"`,
           );
     }
-    for (const { name, token } of this.#claims.active)
+    for (const { name, token } of healthy.length > 0 ? this.#claims.active : [])
       violate('who has lost a lock is told', `"${name}" is free, and somebody holds it with ${token}`);
-    for (const { missing } of this.#watchers)
-      if (missing !== null)
-        violate('a watch sees exactly the committed changes', `${JSON.stringify(missing)} was not told`);
+    // The clients of other nodes may wait forever.
+    for (const [process, page] of this.#pages)
+      if (!healthy.some((node) => node.process === process)) page.kill();
+    for (const check of this.finalChecks) check();
   }
 
-  /** The tab must have given its session up before, as far as it can know the time. */
+  #start(name: string, page: NodePage): void {
+    const cluster = recorded(page.cluster, () => this.#createRecorder(name));
+    const app = new App(name, page, cluster, this);
+    for (const prefix of ['', KEYS]) void app.repeat([1, 3000], () => new WatchClient(app, prefix).run());
+    // Bursts would leave more unknown outcomes than the checker can search.
+    const keys = new KeyClient(app);
+    if (!this.parts.isQuiet) void app.repeat([1, 2500], () => keys.call());
+    const holder = new App(name, page, cluster, this);
+    holder.stretch = (pauseMs) => this.#stretch(pauseMs);
+    // Some seeds allow only one request in flight.
+    holder.isFinal = ({ code }) => code === 'overloaded';
+    new LockClient(holder, this.#tokens, (lock) => writeGuarded(holder, lock));
+  }
+
+  #stretch(drawnMs: number): number {
+    const pauseMs = SLOWDOWN * drawnMs;
+    const restMs = QUIET_MS.rest - ((this.time.now + pauseMs) % QUIET_MS.period);
+    return pauseMs + (this.parts.isQuiet ? Math.max(0, restMs) : 0);
+  }
+
+  #createRecorder(client: string): Recorder {
+    this.#recorders += 1;
+    return new Recorder(`${client} (${this.#recorders})`, this.parts.history, () => this.time.now);
+  }
+
+  #checkFence({ key, value, previous }: StoredChange): void {
+    if (key.startsWith(GUARDED) && Number(value) < Number(previous))
+      this.parts.violate('tokens keep late writers out', `"${key}" was ${previous}, and then ${value}`);
+  }
+
+  /** A node must give up its session before the log ends it. Only a frozen node cannot know the time. */
   #onEnd(sessions: readonly number[]): void {
     this.parts.count('session ended');
     for (const node of this.parts.nodes()) {
@@ -136,4 +198,10 @@ export class Coordination {
       this.parts.violate('a session lives as long as its tab', `${node.id} still relies on session ${id}`);
     }
   }
+}
+
+function writeGuarded(app: App, { name, mode, token }: Lock): void {
+  if (mode === 'shared') return;
+  const then = [{ put: `${GUARDED}${name}`, value: String(token) }];
+  void app.call(`write under ${name}`, app.cluster.transact({ if: [{ lock: name, token }], then }));
 }

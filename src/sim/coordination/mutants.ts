@@ -130,7 +130,7 @@ export const COORDINATION_MUTANTS: readonly CoordinationMutant[] = [
   {
     name: 'watch-skips-snapshot',
     bug: 'a watch skips the changes that its node gets in a snapshot',
-    assembled: ({ watches }) => {
+    assembled: ({ subscriptions: { watches } }) => {
       watches.onRestored = () => undefined;
     },
   },
@@ -142,7 +142,7 @@ export const COORDINATION_MUTANTS: readonly CoordinationMutant[] = [
   {
     name: 'watch-tells-again',
     bug: 'a watch that goes on at a node that is behind tells changes a second time',
-    assembled: ({ watches, node: { values } }) => {
+    assembled: ({ subscriptions: { watches }, node: { values } }) => {
       const add = watches.add.bind(watches);
       watches.add = ({ from, ...keys }, port) =>
         add(from === undefined ? keys : { ...keys, from: Math.min(from, values.revision + 1) }, port);

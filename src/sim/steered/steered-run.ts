@@ -51,6 +51,7 @@ const OF_THE_SEED = [
   'stable terms',
   'linearizability',
   'what a tab owns goes with it',
+  'every call settles',
 ];
 
 /** What can end an advance. `election`: a node begins to ask for votes. */

@@ -7,6 +7,7 @@ import { INJECT_ON_PATHS } from './path-faults.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
 import { AFTERMATH_MS, Referee } from '../workload/referee.ts';
+import { Tokens } from '../workload/tokens.ts';
 import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 
@@ -91,7 +92,7 @@ class TabRun implements Stage {
     };
     this.#gathering = {
       referee: this.referee,
-      grants: new Map(),
+      tokens: new Tokens(),
       tally: { certain: 0, possible: 0 },
       hasBulk,
       quorum,

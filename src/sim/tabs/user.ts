@@ -1,16 +1,17 @@
 import { App } from '../workload/app.ts';
 import { BankClient, type Tally } from '../workload/bank-client.ts';
-import { KeyClient, stayPresent, writeBulk } from '../workload/key-client.ts';
-import { LockClient, type Grants } from '../workload/lock-client.ts';
+import { KeyClient, KEYS, stayPresent, writeBulk } from '../workload/key-client.ts';
+import { LockClient } from '../workload/lock-client.ts';
+import type { Tokens } from '../workload/tokens.ts';
 import type { SimTab } from './platform/tab.ts';
 import type { Referee } from '../workload/referee.ts';
 import { WatchClient } from '../workload/watch-client.ts';
-import { ClusterError, type Quorum } from '../../cluster/index.ts';
+import { ClusterError, type Cluster, type Quorum } from '../../cluster/index.ts';
 
 /** What all users of a run share. */
 export interface Gathering {
   readonly referee: Referee;
-  readonly grants: Grants;
+  readonly tokens: Tokens;
   readonly tally: Tally;
   readonly hasBulk: boolean;
   readonly quorum: Quorum;
@@ -20,7 +21,7 @@ export interface Gathering {
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
 export class User {
   /** Null: the cluster is not open. */
-  app: App | null = null;
+  app: App<Cluster> | null = null;
   hasQuit = false;
   #openings = 0;
 
@@ -32,7 +33,7 @@ export class User {
 
   async open(): Promise<void> {
     const { tab, gathering } = this;
-    const { referee, grants, hasBulk, quorum, invitation } = gathering;
+    const { referee, tokens, hasBulk, quorum, invitation } = gathering;
     this.#openings += 1;
     const name = `${this.name}${this.#openings}`;
     const cluster = await tab
@@ -43,18 +44,23 @@ export class User {
       });
     if (cluster === null) return;
     gathering.invitation = cluster.invitation;
-    const app = new App(name, tab, cluster, referee);
+    const app = new App(name, tab.page, cluster, referee);
+    app.isFinal = () => cluster.status.phase === 'stopped';
     this.app = app;
     cluster.addEventListener('change', () => {
       const { phase, role } = cluster.status;
       referee.note(`phase ${phase}`, `${name} ${role}`);
       referee.setRestarting(this.name, phase === 'starting');
     });
-    new KeyClient(app);
-    new LockClient(app, grants);
+    const keys = new KeyClient(app);
+    void app.repeat([1, 2500], () => keys.burst());
+    const locks = new LockClient(app, tokens);
+    void app.repeat([1000, 12_000], () => locks.probeOrder());
     new BankClient(app, gathering.tally);
     void stayPresent(app);
-    void app.repeat([1, 3000], () => new WatchClient(app, hasBulk).run());
+    void app.repeat([1, 3000], () =>
+      new WatchClient(app, app.chance(0.25) ? `${KEYS}1` : KEYS, hasBulk).run(),
+    );
     if (hasBulk) void writeBulk(app);
   }
 

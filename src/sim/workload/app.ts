@@ -1,6 +1,5 @@
-import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { ClusterError, type Shared } from '../../cluster/index.ts';
 import { nextFraction } from '../../core/random.ts';
-import type { SimTab } from '../tabs/platform/tab.ts';
 import type { Thread } from '../tabs/platform/thread.ts';
 import type { Span } from '../tabs/platform/virtual-time.ts';
 import type { Referee } from './referee.ts';
@@ -24,9 +23,12 @@ const GRACE_MS = 3000;
 const DEFAULT_TIMEOUT_MS = 5000;
 
 /** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
-export class App {
-  readonly page: Thread;
+export class App<C extends Shared = Shared> {
   isClosed = false;
+  /** Whether this error may end a waiting lock request or a watch. */
+  isFinal: (error: ClusterError) => boolean = () => false;
+  /** Changes the length of each pause of `repeat`. */
+  stretch = (pauseMs: number): number => pauseMs;
   /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
   /** The holders of locks work at least until this virtual time. */
@@ -35,12 +37,10 @@ export class App {
 
   constructor(
     readonly name: string,
-    readonly tab: SimTab,
-    readonly cluster: Cluster,
+    readonly page: Thread,
+    readonly cluster: C,
     readonly referee: Referee,
-  ) {
-    this.page = tab.page;
-  }
+  ) {}
 
   get isOpen(): boolean {
     return this.page.isAlive && !this.isClosed;
@@ -61,10 +61,10 @@ export class App {
 
   /** Runs `act` after each pause, while the app is open and the run is busy. */
   async repeat(pauseMs: Span, act: () => unknown): Promise<void> {
-    await this.pause(pauseMs);
-    while (this.isOpen && this.referee.isBusy) {
+    for (;;) {
+      await this.page.sleep(this.stretch(this.referee.time.draw(pauseMs)));
+      if (!this.isOpen || !this.referee.isBusy) return;
       await act();
-      await this.pause(pauseMs);
     }
   }
 

@@ -1,4 +1,4 @@
-import { ClusterError, type Entry } from '../../cluster/index.ts';
+import { ClusterError, type Cluster, type Entry } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 
 const PURSES = 'purse/';
@@ -24,7 +24,7 @@ export class BankClient {
   readonly #purses;
 
   constructor(
-    private readonly app: App,
+    private readonly app: App<Cluster>,
     private readonly tally: Tally,
   ) {
     const { cluster, referee } = app;

@@ -13,26 +13,26 @@ interface Effect {
   revisions: number[] | null;
 }
 
-/** Makes bursts of reads and writes without awaiting them, and checks that the log has them in call order. */
+/** Reads and writes keys. It checks that each outcome is true, and that the log has the calls in their order. */
 export class KeyClient {
   readonly #effects: Effect[] = [];
 
   constructor(private readonly app: App) {
-    const { referee } = app;
-    referee.finalChecks.push(() => this.#checkOrder());
-    void app.repeat([1, 2500], () => {
-      for (let left = referee.time.draw([1, 6]); left > 0; left -= 1) void this.#call();
-    });
+    app.referee.finalChecks.push(() => this.#checkOrder());
   }
 
-  async #call(): Promise<void> {
+  /** Makes several calls without awaiting them. Some have a short timeout. */
+  burst(): void {
+    for (let left = this.app.referee.time.draw([1, 6]); left > 0; left -= 1) void this.call(true);
+  }
+
+  async call(mayHurry = false): Promise<void> {
     const { app } = this;
     const { cluster, referee } = app;
-    const drawKey = (): string => `${KEYS}${referee.time.draw([1, KEY_COUNT])}`;
-    const key = drawKey();
+    const key = `${KEYS}${referee.time.draw([1, KEY_COUNT])}`;
     const value = app.uniqueName();
     const ephemeral = app.chance(0.2);
-    const timeoutMs = app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
+    const timeoutMs = mayHurry && app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
     const options = { timeoutMs };
     if (app.chance(0.35)) {
       const prefix = app.chance(0.5) ? key : KEYS;
@@ -53,8 +53,19 @@ export class KeyClient {
       { put: `${KEYS}last`, value: `${value}!` },
       { put: key, value, ephemeral },
     ];
-    const conditions = [{ key, value: referee.oracle.latest.values.get(key) ?? null }];
-    return this.#write(key, value, cluster.transact({ if: conditions, then }, options), timeoutMs);
+    const { value: expected = null, modified = 0, version = 0 } = referee.oracle.items.get(key) ?? {};
+    const kind = this.#effects.length % 3;
+    if (kind === 0)
+      return this.#write(
+        key,
+        value,
+        cluster.transact({ if: [{ key, value: expected }], then }, options),
+        timeoutMs,
+      );
+    const condition = kind === 1 ? { key, revision: modified } : { key, version };
+    const otherwise = `else/${key}`;
+    const transaction = { if: [condition], then, else: [{ put: otherwise, value }] };
+    return this.#write(key, value, cluster.transact(transaction, options), timeoutMs, otherwise);
   }
 
   async #read(prefix: string, read: Promise<string>, timeoutMs: number): Promise<void> {
@@ -70,11 +81,13 @@ export class KeyClient {
       .map(({ revision }) => revision);
   }
 
+  /** `otherwise`: the key that gets the value if a condition does not hold. */
   async #write(
     key: string,
     value: string | null,
     write: Promise<Partial<TransactionResult>>,
     timeoutMs: number,
+    otherwise?: string,
   ): Promise<void> {
     const { referee } = this.app;
     const effect = this.#begin(`write ${key}=${value}`, true);
@@ -83,15 +96,18 @@ export class KeyClient {
     referee.finalChecks.push(() => {
       const found = referee.oracle.changes
         .filter((change) => value !== null && change.value === value)
-        .map(({ revision }) => revision);
+        .map((change) => `${change.key} at ${change.revision}`);
       let isTrue: boolean;
       if (result instanceof ClusterError) isTrue = found.length <= Number(result.outcome === 'unknown');
       else if (value === null) isTrue = !referee.oracle.at(result.revision ?? 0).values.has(key);
-      else isTrue = found.join() === (result.applied === false ? '' : String(result.revision));
+      else {
+        const written = result.applied === false ? otherwise : key;
+        isTrue = found.join() === (written === undefined ? '' : `${written} at ${result.revision}`);
+      }
       referee.check(
         isTrue,
         'outcome',
-        `${effect.what} gave ${JSON.stringify(result)}, and is at [${found.join()}]`,
+        `${effect.what} gave ${JSON.stringify(result)}, and the log has [${found.join()}]`,
       );
     });
   }

@@ -1,14 +1,10 @@
 import { ClusterError, type Lock, type LockOptions } from '../../cluster/index.ts';
 import type { App } from './app.ts';
+import { STOLEN, type Tokens } from './tokens.ts';
 
-/** Only this lock is ever stolen, so the others can be checked for a second holder. */
-const STOLEN = 'stolen';
 const WORK_STEP_MS = 100;
 /** A page that wakes up fires the abort event within this time. */
 const WAKE_MS = 500;
-
-/** The highest token with which any tab has held each lock, and that of an exclusive holder. */
-export type Grants = Map<string, { any: number; exclusive: number }>;
 
 /** Requests locks with all options, works while it holds them, and checks that no other tab has them meanwhile. */
 export class LockClient {
@@ -19,7 +15,8 @@ export class LockClient {
 
   constructor(
     private readonly app: App,
-    private readonly grants: Grants,
+    private readonly tokens: Tokens,
+    private readonly onGrant?: (lock: Lock) => void,
   ) {
     const { referee } = app;
     referee.finalChecks.push(() => {
@@ -30,7 +27,6 @@ export class LockClient {
       for (let left = referee.time.draw([1, 2]); left > 0 && this.#pending.size < 4; left -= 1)
         void this.#request();
     });
-    void app.repeat([1000, 12_000], () => this.#probeOrder());
   }
 
   #drawOptions(name: string): LockOptions {
@@ -91,20 +87,19 @@ export class LockClient {
   #checkRejection(label: string, { signal, ifAvailable = false }: LockOptions, error: unknown): void {
     const { app } = this;
     if (error === signal?.reason || (app.isClosed && error instanceof DOMException)) return;
-    const { code, message } = app.documented(label, error);
-    const isFinal = code === 'too-large' || app.isClosed || app.cluster.status.phase === 'stopped';
-    app.referee.check(ifAvailable || isFinal, 'waits', `${label}: ${message}`);
+    const known = app.documented(label, error);
+    const isFinal = known.code === 'too-large' || app.isClosed || app.isFinal(known);
+    app.referee.check(ifAvailable || isFinal, 'waits', `${label}: ${known.message}`);
   }
 
-  async #work({ name, mode, token, signal }: Lock, label: string): Promise<void> {
-    const { app } = this;
+  async #work(lock: Lock, label: string): Promise<void> {
+    const { app, tokens } = this;
     const { referee, page } = app;
-    const highest = this.grants.get(name) ?? { any: 0, exclusive: 0 };
-    if (name !== STOLEN) this.grants.set(name, highest);
-    const rival = (): number => (mode === 'shared' ? highest.exclusive : highest.any);
+    const { token, signal } = lock;
+    const rival = (): number => tokens.rivalOf(lock);
     referee.check(token > rival(), 'tokens', `${label} got ${token} after ${rival()}`);
-    highest.any = Math.max(highest.any, token);
-    if (mode === 'exclusive') highest.exclusive = token;
+    tokens.add(lock);
+    this.onGrant?.(lock);
     // Some holders poll the signal, and the others rely on its event.
     const isPolling = app.chance(0.5);
     let hasFired = false;
@@ -126,7 +121,7 @@ export class LockClient {
   }
 
   /** Requests, aborts and releases a lock of its own. Queries and writes in between must see each step. */
-  async #probeOrder(): Promise<void> {
+  async probeOrder(): Promise<void> {
     const { cluster, referee } = this.app;
     const name = this.app.uniqueName();
     const calledAt = referee.time.now;

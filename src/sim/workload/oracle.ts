@@ -1,4 +1,5 @@
 import type { StoredChange } from '../../core/kv/history.ts';
+import type { Item } from '../../core/kv/item.ts';
 import { createState, type Replica } from '../../node/replica.ts';
 
 /** The keys and the lock queues after one log entry. */
@@ -14,6 +15,11 @@ export class Oracle {
   readonly changes: StoredChange[] = [];
   latest: Version = { revision: 0, values: new Map(), requests: new Map() };
   readonly versions = [this.latest];
+  /** The latest keys. Their revisions and versions are computed here, and not taken from a state machine. */
+  readonly items = new Map<string, Pick<Item, 'value' | 'created' | 'modified' | 'version'>>();
+  /** The entry from which on the cluster has revisions. */
+  revisionsFrom = Infinity;
+  onChange: (change: StoredChange) => void = () => undefined;
   readonly #state = createState();
 
   follow({ machine }: Replica): void {
@@ -44,16 +50,33 @@ export class Oracle {
     const values = new Map(this.latest.values);
     this.#state.values.listener = {
       onSet: (key, value) => {
-        this.changes.push({ revision, key, value, previous: values.get(key) ?? null });
+        this.#onChange({ revision, key, value, previous: values.get(key) ?? null });
         if (value === null) values.delete(key);
         else values.set(key, value);
       },
       onRestored: () => undefined,
     };
     apply();
+    if (this.#state.values.hasRevisions && revision < this.revisionsFrom) this.#startRevisions(revision);
     const queues = [...this.#state.values.locks.queues()];
     this.latest = { revision, values, requests: new Map(queues.map(([name, { length }]) => [name, length])) };
     this.versions.push(this.latest);
+  }
+
+  #onChange(change: StoredChange): void {
+    const { revision, key, value } = change;
+    const { created = revision, version = 0 } = this.items.get(key) ?? {};
+    if (value === null) this.items.delete(key);
+    else this.items.set(key, { value, created, modified: revision, version: version + 1 });
+    this.changes.push(change);
+    this.onChange(change);
+  }
+
+  /** The keys that exist count as created by this entry. */
+  #startRevisions(revision: number): void {
+    this.revisionsFrom = revision;
+    for (const [key, { value }] of this.items)
+      this.items.set(key, { value, created: revision, modified: revision, version: 1 });
   }
 }
 

@@ -5,7 +5,7 @@ import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 
 /** The guarantees of docs/library.md and docs/library-reference.md. */
-const INVARIANTS = {
+export const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',
   tokens: 'each holder has a higher token',

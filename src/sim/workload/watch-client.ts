@@ -1,6 +1,5 @@
 import type { KeyChange } from '../../cluster/index.ts';
 import type { App } from './app.ts';
-import { KEYS } from './key-client.ts';
 import { describeKeys } from './oracle.ts';
 
 const describe = (changes: readonly KeyChange<string>[]): string =>
@@ -10,16 +9,15 @@ const describe = (changes: readonly KeyChange<string>[]): string =>
 export class WatchClient {
   readonly #mirror = new Map<string, string | null>();
   readonly #end = new AbortController();
-  readonly #prefix: string;
   readonly #startedAt: number;
   #hasEnded = false;
 
-  /** `hasBulk`: some writes of this run are larger than the cluster's history. */
+  /** A `prefix` that ends in a digit is a single key. `hasBulk`: some writes are larger than the cluster's history. */
   constructor(
     private readonly app: App,
-    private readonly hasBulk: boolean,
+    private readonly prefix: string,
+    private readonly hasBulk = false,
   ) {
-    this.#prefix = app.chance(0.25) ? `${KEYS}1` : KEYS;
     this.#startedAt = app.referee.time.now;
     app.referee.finalChecks.push(() => this.#checkEnd());
     if (app.chance(0.4)) void app.pause([0, 20_000]).then(() => this.#end.abort());
@@ -37,18 +35,14 @@ export class WatchClient {
         `a watch of ${app.name} has ended`,
       );
     } catch (error) {
-      const { message } = app.documented(`${app.name}: watch`, error);
-      app.referee.check(
-        app.cluster.status.phase === 'stopped',
-        'watch',
-        `a watch of ${app.name} threw: ${message}`,
-      );
+      const known = app.documented(`${app.name}: watch`, error);
+      app.referee.check(app.isFinal(known), 'watch', `a watch of ${app.name} threw: ${known.message}`);
     }
     this.#hasEnded = true;
   }
 
   get #scope(): { key: string } | { prefix: string } {
-    return this.#prefix === KEYS ? { prefix: KEYS } : { key: this.#prefix };
+    return /\d$/.test(this.prefix) ? { key: this.prefix } : { prefix: this.prefix };
   }
 
   async #readBatches(): Promise<void> {
@@ -67,11 +61,11 @@ export class WatchClient {
         if (reached !== null) this.#onMissed();
         this.#mirror.clear();
       } else {
-        this.#compare(describe(changes), describe(oracle.between(this.#prefix, revision, revision)));
-        this.#compare('', describe(oracle.between(this.#prefix, (reached ?? 0) + 1, revision - 1)));
+        this.#compare(describe(changes), describe(oracle.between(this.prefix, revision, revision)));
+        this.#compare('', describe(oracle.between(this.prefix, (reached ?? 0) + 1, revision - 1)));
       }
       for (const { key, value } of changes) this.#mirror.set(key, value);
-      this.#compare(describeKeys(this.#mirror), describeKeys(oracle.at(revision).values, this.#prefix));
+      this.#compare(describeKeys(this.#mirror), describeKeys(oracle.at(revision).values, this.prefix));
       reached = revision;
       if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
     }
@@ -81,8 +75,8 @@ export class WatchClient {
   async #readChanges(): Promise<void> {
     const { cluster, referee } = this.app;
     const { oracle } = referee;
-    // The history starts with the first change.
-    const first = oracle.changes[0]?.revision ?? oracle.latest.revision;
+    // The history starts with the first change that has a revision.
+    const first = Math.max(oracle.changes[0]?.revision ?? oracle.latest.revision, oracle.revisionsFrom);
     let reached = referee.time.draw([first, oracle.latest.revision]);
     for (const [key, value] of oracle.at(reached).values) this.#mirror.set(key, value);
     let expected: KeyChange<string>[] = [];
@@ -100,7 +94,7 @@ export class WatchClient {
       isFirst = false;
       this.#mirror.set(change.key, change.value);
       if (change.revision <= stateAt) continue;
-      expected.push(...oracle.between(this.#prefix, reached + 1));
+      expected.push(...oracle.between(this.prefix, reached + 1));
       reached = oracle.latest.revision;
       this.#compare(describe([change]), describe(expected.splice(0, 1)));
       if (this.app.chance(0.03)) await this.app.pause([1, 1500]);
@@ -123,7 +117,7 @@ export class WatchClient {
     if (this.#hasEnded || !page.isAlive) return;
     referee.check(!isClosed && !this.#end.signal.aborted, 'settles', `a watch of ${name} does not end`);
     const [found, state] = [this.#mirror, referee.oracle.latest.values].map((keys) =>
-      describeKeys(keys, this.#prefix),
+      describeKeys(keys, this.prefix),
     );
     referee.note('mirror checked');
     referee.check(found === state, 'mirror', `${name} has "${found}", not "${state}"`);

@@ -9,7 +9,6 @@ const LIMIT_MS = 120_000;
 
 /** The event loop of all simulated pages and workers. Each event is one task, followed by all its microtasks. */
 export class VirtualTime {
-  readonly scheduler = new Scheduler();
   readonly random: Random;
   readonly #uncaught: unknown[] = [];
   readonly #realWork: Promise<unknown>[] = [];
@@ -18,6 +17,7 @@ export class VirtualTime {
   constructor(
     seed: number,
     private readonly nextTask: (callback: () => void) => unknown = (callback) => setImmediate(callback),
+    readonly scheduler = new Scheduler(),
   ) {
     this.random = createRandom(seed);
   }

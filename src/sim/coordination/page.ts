@@ -1,0 +1,55 @@
+import { OperationCalls, SharedData, TEXT } from '../../cluster/extend.ts';
+import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.ts';
+import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { NodeOperations } from '../../node/node-operations.ts';
+import { serveOperations } from '../../node/operation-port.ts';
+import type { AssembledChunks } from '../assembled-chunks.ts';
+import { createChannel } from '../tabs/platform/port.ts';
+import { Thread } from '../tabs/platform/thread.ts';
+import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
+
+/** A page for one run of a simulated node. It freezes and ends with the node, and its ports have no delay. */
+export class NodePage extends Thread {
+  readonly cluster: Shared;
+
+  /** `onTask` is called before each task of the page. */
+  constructor(
+    time: VirtualTime,
+    private readonly parts: AssembledChunks,
+    onTask: () => void,
+  ) {
+    const { process, node, subscriptions } = parts;
+    // Tasks that have waited for a thaw stay separate tasks.
+    const whenAwake = (task: () => void): void => {
+      if (process.isFrozen) process.run(() => time.after(0, () => whenAwake(task)));
+      else if (process.isAlive) {
+        onTask();
+        task();
+      }
+    };
+    super(time, {
+      get awakeMs() {
+        return time.now;
+      },
+      get dateMs() {
+        return time.now;
+      },
+      whenAwake,
+    });
+    const platform = { clock: this, createChannel: () => createChannel(this, this, () => 0) };
+    const { port1, port2 } = platform.createChannel();
+    serveOperations(port2, new NodeOperations({ ...node, clock: process, follow: null }), subscriptions);
+    const data = new SharedData({
+      codec: TEXT,
+      config: APP_DEFAULTS,
+      platform,
+      errorOf: ({ code, outcome, reason }) => new ClusterError(code as ErrorCode, outcome, reason),
+    });
+    data.setNode(new OperationCalls(port1, this), null);
+    this.cluster = data;
+  }
+
+  override get isAlive(): boolean {
+    return super.isAlive && this.parts.process.isAlive;
+  }
+}

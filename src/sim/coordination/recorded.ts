@@ -1,0 +1,61 @@
+import type { Answer, Asked, Recorder } from '../../check/recorder.ts';
+import type { RequestedChange } from '../../check/store/request.ts';
+import { ClusterError, type Change, type Shared, type Transaction } from '../../cluster/index.ts';
+
+/** Adds the reads and writes of a page to the history. Calls overlap, so each one gets a new recorder. */
+export function recorded(cluster: Shared, createRecorder: () => Recorder): Shared {
+  function follow<T>(asked: Asked, call: Promise<T>, responseOf: (result: T) => Answer): Promise<T> {
+    const recorder = createRecorder();
+    recorder.record('invoke', asked);
+    call.then(
+      (result) => recorder.record('ok', asked, responseOf(result)),
+      (error: unknown) => recorder.fail(asked, error instanceof ClusterError ? error.outcome : 'unknown'),
+    );
+    return call;
+  }
+
+  function write<T extends Answer>(transaction: Transaction<string>, call: Promise<T>): Promise<T> {
+    // An ephemeral key may be deleted at any later time, unless it has been overwritten.
+    for (const change of transaction.then ?? []) {
+      if (change.put === undefined || change.ephemeral !== true) continue;
+      const expiry = { if: [{ key: change.put, value: change.value }], then: [{ delete: change.put }] };
+      createRecorder().record('invoke', askedOf(expiry));
+    }
+    return follow(askedOf(transaction), call, (result) => result);
+  }
+
+  return {
+    get: (key, options) =>
+      follow({ f: 'get', key, value: null }, cluster.get(key, options), (entry) => ({
+        value: entry?.value ?? null,
+      })),
+    entries: (range, options) =>
+      follow(
+        { f: 'entries', key: range?.prefix ?? '', value: null },
+        cluster.entries(range, options),
+        (all) => ({
+          value: all.map(({ key, value, revision }) => ({ key, value, revision })),
+        }),
+      ),
+    put: (key, value, options) =>
+      write(
+        { then: [{ put: key, value, ephemeral: options?.ephemeral === true }] },
+        cluster.put(key, value, options),
+      ),
+    delete: (key: string, options) => write({ then: [{ delete: key }] }, cluster.delete(key, options)),
+    transact: (transaction, options) => write(transaction, cluster.transact(transaction, options)),
+    watch: cluster.watch.bind(cluster),
+    locks: cluster.locks,
+  };
+}
+
+function askedOf({ if: conditions = [], then = [], else: otherwise = [] }: Transaction<string>): Asked {
+  const value = { if: conditions, then: then.map(changeOf), else: otherwise.map(changeOf) };
+  return { f: 'transact', key: '', value };
+}
+
+function changeOf(change: Change<string>): RequestedChange {
+  if (change.put !== undefined) return { put: change.put, value: change.value };
+  if (change.delete !== undefined) return { delete: change.delete };
+  throw new Error('A history cannot contain the deletion of a prefix.');
+}
