@@ -20,7 +20,7 @@ import type { NodeSession } from '../runtime/session.ts';
 import type { StateMachine } from '../runtime/state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { Stamp, Tracer } from '../trace/tracer.ts';
-import type { AssembledChunks } from './assembled-chunks.ts';
+import type { AssembledParts } from './assembled-parts.ts';
 import type { CrashOutcome, SimDisk } from './disk.ts';
 import { createLaterMachine } from './later-release.ts';
 import type { Mutant } from './mutants.ts';
@@ -78,11 +78,11 @@ export interface SimObserver {
   onReset(node: SimNode, index: number): void;
   onStop(node: SimNode, reason: string): void;
   /** The node is complete, and has not run yet. */
-  onAssembled(node: SimNode, parts: AssembledChunks): void;
+  onAssembled(node: SimNode, parts: AssembledParts): void;
 }
 
 /** One run of a member, from its start to its crash. */
-interface Run extends AssembledChunks {
+interface Run extends AssembledParts {
   readonly instruments: Instruments;
   readonly rules: Record<'nemesis' | 'person', readonly FaultRule[]>;
 }

@@ -1,7 +1,7 @@
 import type { Recorder } from '../../check/recorder.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
-import type { AssembledChunks } from '../assembled-chunks.ts';
+import type { AssembledParts } from '../assembled-parts.ts';
 import type { Process } from '../scheduler.ts';
 import { STOLEN, Tokens } from '../workload/tokens.ts';
 
@@ -38,7 +38,7 @@ export class Claims {
     return [...this.#claims].filter(({ process }) => process.isAlive && !process.isFrozen);
   }
 
-  follow({ process, node: { locks } }: AssembledChunks): void {
+  follow({ process, node: { locks } }: AssembledParts): void {
     const request = locks.request.bind(locks);
     locks.request = (name, wish, timeoutMs, notify) => {
       // Without a response, the request stays open in the history, because it may still be in the queue.

@@ -3,7 +3,7 @@ import { Recorder } from '../../check/recorder.ts';
 import type { Lock } from '../../cluster/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import { nextTask } from '../../storage/tasks.ts';
-import type { AssembledChunks } from '../assembled-chunks.ts';
+import type { AssembledParts } from '../assembled-parts.ts';
 import type { SimNode } from '../node.ts';
 import type { Process, Scheduler } from '../scheduler.ts';
 import { VirtualTime } from '../tabs/platform/virtual-time.ts';
@@ -78,7 +78,7 @@ export class Coordination extends Referee {
   }
 
   /** `name` is unique to this run of the node. */
-  onAssembled(name: string, assembled: AssembledChunks): void {
+  onAssembled(name: string, assembled: AssembledParts): void {
     const { values } = assembled.node;
     this.oracle.follow(assembled.node);
     this.#claims.follow(assembled);

@@ -4,7 +4,7 @@ import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
 import type { LockRules } from '../../runtime/held-locks.ts';
 import { resultOf } from '../../runtime/session.ts';
-import type { AssembledChunks } from '../assembled-chunks.ts';
+import type { AssembledParts } from '../assembled-parts.ts';
 
 /** What a mutant can change of locks, sessions and watches. */
 export interface CoordinationMutant {
@@ -13,11 +13,11 @@ export interface CoordinationMutant {
   readonly bug: string;
   readonly lockRules?: LockRules;
   /** Changes what a node is made of, before it runs. */
-  readonly assembled?: (parts: AssembledChunks) => void;
+  readonly assembled?: (parts: AssembledParts) => void;
 }
 
 /** Sends requests for locks outside of the node's session, so that a copy of one counts again. */
-function askWithoutSession({ node: { session, driver } }: AssembledChunks): void {
+function askWithoutSession({ node: { session, driver } }: AssembledParts): void {
   const command = session.command.bind(session);
   session.command = (bytes, timeoutMs, onResult) => {
     if (!decodeTransaction(bytes).some(({ op }) => op === 'LOCK')) {
@@ -33,7 +33,7 @@ function askWithoutSession({ node: { session, driver } }: AssembledChunks): void
 }
 
 /** Frees all locks at the first command after an election, at the new leader alone. */
-function freeLocksWhenElected({ node: { values, raft } }: AssembledChunks): void {
+function freeLocksWhenElected({ node: { values, raft } }: AssembledParts): void {
   const apply = values.apply.bind(values);
   let ledTerm = 0;
   values.apply = (command, at) => {
@@ -45,7 +45,7 @@ function freeLocksWhenElected({ node: { values, raft } }: AssembledChunks): void
   };
 }
 
-function forgetHistoryWhenRestored({ node: { values } }: AssembledChunks): void {
+function forgetHistoryWhenRestored({ node: { values } }: AssembledParts): void {
   const restoring = values.restoring.bind(values);
   const changesFrom = values.changesFrom.bind(values);
   let restoredAt = 0;

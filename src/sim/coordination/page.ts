@@ -3,7 +3,7 @@ import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.t
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { NodeOperations } from '../../node/node-operations.ts';
 import { serveOperations } from '../../node/operation-port.ts';
-import type { AssembledChunks } from '../assembled-chunks.ts';
+import type { AssembledParts } from '../assembled-parts.ts';
 import { createChannel } from '../tabs/platform/port.ts';
 import { Thread } from '../tabs/platform/thread.ts';
 import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
@@ -15,7 +15,7 @@ export class NodePage extends Thread {
   /** `onTask` is called before each task of the page. */
   constructor(
     time: VirtualTime,
-    private readonly parts: AssembledChunks,
+    private readonly parts: AssembledParts,
     onTask: () => void,
   ) {
     const { process, node, subscriptions } = parts;
