@@ -77,7 +77,11 @@ export class WatchClient {
     const { oracle } = referee;
     // The history starts with the first change that has a revision.
     const first = Math.max(oracle.changes[0]?.revision ?? oracle.latest.revision, oracle.revisionsFrom);
-    let reached = referee.time.draw([first, oracle.latest.revision]);
+    // The tab's node may not have the latest revision yet.
+    let reached = referee.time.draw([
+      this.app.chance(0.5) ? first : oracle.latest.revision,
+      oracle.latest.revision,
+    ]);
     for (const [key, value] of oracle.at(reached).values) this.#mirror.set(key, value);
     let expected: KeyChange<string>[] = [];
     let stateAt = 0;
