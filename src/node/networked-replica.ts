@@ -31,6 +31,7 @@ import { raftOptions } from './options.ts';
 import { takeBootstrapState, type BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';
 import type { WorkerPlatform } from './platform.ts';
+import { roleOf } from './role.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 const PING_PERIOD_MS = 1000;
@@ -369,14 +370,9 @@ export class NetworkedReplica<S = never> {
 
   #role(): Role {
     const { raft, driver } = this.core;
-    if (driver.stoppedReason !== null || raft.membership.isRemoved) return 'stopped';
-    if (raft.role === 'leader') return 'leader';
-    if (raft.role !== 'follower') return 'candidate';
-    const kind = findMember(configurationInForce(raft).configuration, raft.id)?.kind;
-    if (raft.observers.parent !== null)
-      return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';
-    if (kind === undefined) return 'joining';
-    return kind === 'voter' ? 'follower' : 'learner';
+    const role = driver.stoppedReason === null ? roleOf(raft) : 'stopped';
+    if (role === 'stopped' || raft.role !== 'follower' || raft.observers.parent === null) return role;
+    return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';
   }
 }
 

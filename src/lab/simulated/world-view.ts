@@ -1,7 +1,7 @@
 import { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
-import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce, snapshotIndex } from '../../core/raft/state.ts';
+import { roleOf } from '../../node/role.ts';
 import type { SimNode } from '../../sim/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import type { SteeredRun } from '../../sim/steered/steered-run.ts';
@@ -11,7 +11,6 @@ import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from
 import { momentOf, Moments } from '../common/playback/moments.ts';
 import { flightKind, type Flight } from '../diagram/ring/flights.ts';
 import { detailOf } from '../node/detail.ts';
-import type { LiveRole } from '../node/live-role.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { describeEvent } from '../node/notices.ts';
 import type { LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
@@ -83,7 +82,7 @@ export class WorldView {
       clusterId: `simulated ${this.#id}`,
       memberId: node?.id ?? '',
       name,
-      role: node === undefined ? 'stopped' : roleOf(node),
+      role: node?.isUp === true ? roleOf(node.raft) : 'stopped',
       term: raft?.term ?? 0,
       leader: leader === null ? null : nameOf(leader),
       commitIndex: raft?.commitIndex ?? 0,
@@ -210,7 +209,7 @@ export class WorldView {
     const leader = raft.leader === null ? null : nameOf(raft.leader);
     return {
       memberId: id,
-      role: roleOf(node),
+      role: isUp ? roleOf(raft) : 'stopped',
       term: raft.term,
       leader,
       detail,
@@ -239,14 +238,6 @@ export class WorldView {
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
     return { members, index: null, term: null, ...violation.about };
   }
-}
-
-function roleOf({ id, raft, isUp }: SimNode): LiveRole {
-  if (!isUp || raft.membership.isRemoved) return 'stopped';
-  if (raft.role === 'leader') return 'leader';
-  if (raft.role !== 'follower') return 'candidate';
-  const kind = findMember(configurationInForce(raft).configuration, id)?.kind;
-  return kind === undefined ? 'joining' : kind === 'voter' ? 'follower' : 'learner';
 }
 
 function stateOf(node: SimNode | undefined): NodeState {
