@@ -70,11 +70,7 @@ export class RegisterClient {
       this.acknowledged += 1;
       this.#recorder.record('ok', asked, asked.f === 'get' ? { value: result.value } : {});
       if (asked.f === 'put' && result.tag !== null) this.parts.onAcknowledged(asked.key, result.tag, node);
-    } else {
-      // A read changes nothing, so every other outcome counts as a failure.
-      const isUndone = asked.f === 'get' || result.outcome === 'failed';
-      this.#recorder.record(isUndone ? 'fail' : 'info', asked);
-    }
+    } else this.#recorder.fail(asked, result.outcome);
   }
 
   /** The node may die, so the client has a slightly longer timeout of its own. */

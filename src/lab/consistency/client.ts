@@ -81,9 +81,8 @@ export class Client {
     const result = await this.#try<ReadResult>(true, ({ raft, abd }, timeoutMs) =>
       algorithm === 'abd' ? abd.get(key, { timeoutMs }) : raft.get(key, { timeoutMs, consistency }),
     );
-    // A read changes nothing, so an unanswered one counts as one that never happened.
     if (result.outcome === 'ok') recorder?.record('ok', asked, { value: result.value });
-    else recorder?.record('fail', asked);
+    else recorder?.fail(asked, result.outcome);
     return this.#ended(result);
   }
 
@@ -116,7 +115,8 @@ export class Client {
     const result = await run(attempts);
     const isOther = result.outcome === 'failed' && result.code === 'assertion';
     if (isOther) recorder?.record('ok', asked, { applied: false });
-    else recorder?.record(EVENT_TYPES[result.outcome], asked);
+    else if (result.outcome === 'ok') recorder?.record('ok', asked);
+    else recorder?.fail(asked, result.outcome);
     const { tries, digest } = attempts;
     if (result.outcome === 'unknown' && call !== undefined)
       this.parts.openWrites?.push({ call, tries, digest: digest?.() ?? null });
@@ -224,9 +224,6 @@ export class Client {
     return result;
   }
 }
-
-/** The type of the history event that records each outcome. */
-export const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
 
 function isOk<R extends { outcome: string }>(result: R | Failure): result is Exclude<R, Failure> {
   return result.outcome === 'ok';

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../check/history.ts';
-import type { Asked } from '../../check/recorder.ts';
+import type { Answer, Asked } from '../../check/recorder.ts';
 import type { Condition, RequestedChange, Transaction } from '../../check/store/request.ts';
 import { originalName } from '../../cluster/extend.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
@@ -18,7 +18,7 @@ export interface TimedOperation {
   readonly ending: {
     readonly at: Moment;
     readonly type: 'ok' | 'fail';
-    readonly answer?: Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
+    readonly answer?: Answer;
   } | null;
 }
 

@@ -2,7 +2,6 @@ import type { HistoryEvent } from '../../../check/history.ts';
 import { Recorder, type Asked } from '../../../check/recorder.ts';
 import type { Transaction } from '../../../check/store/request.ts';
 import type { TransactionResult } from '../../../cluster/index.ts';
-import { EVENT_TYPES } from '../client.ts';
 import type { TestRun } from '../test-run.ts';
 import type { AgentCalls } from './agent.ts';
 
@@ -53,9 +52,8 @@ export class Caller {
   ): Promise<Answer<V>> {
     this.recorder.record('invoke', asked);
     const response = await call();
-    const isRead = asked.f === 'get' || asked.f === 'entries';
     if (response.outcome === 'ok') this.recorder.record('ok', asked, describe(response.value));
-    else this.recorder.record(isRead ? 'fail' : EVENT_TYPES[response.outcome], asked);
+    else this.recorder.fail(asked, response.outcome);
     return response;
   }
 
