@@ -7,8 +7,8 @@ const UNKNOWN = -1;
 const KEPT_CHUNKS = 64;
 
 /**
- * Holds a number from 0 for each index, if it is known. It forgets those that are more than about 262,144 indexes away
- * from the one set last.
+ * Maps indexes to non-negative numbers. It forgets the indexes that are more than about 262,144 away from the one set
+ * last.
  */
 export class Column {
   readonly #chunks = new Map<number, Float64Array>();

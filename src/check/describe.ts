@@ -9,7 +9,8 @@ import { casParts } from './models.ts';
 import type { RequestedChange, Condition } from './store/request.ts';
 
 /**
- * Describes an operation for people. `key` is the one that they know of already. Other keys and locks are named.
+ * Describes an operation for people. The text omits `key`, which the reader already knows, and names other keys and
+ * locks.
  */
 export function describeOperation(operation: Operation, key: string): string {
   if (!isOfRegister(operation)) return describeOfStore(operation);

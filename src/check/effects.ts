@@ -16,8 +16,8 @@ export const CAS_UNKNOWN = 5;
 export const NONE = -1;
 export const INITIAL_STATE = 0;
 /**
- * All values that no operation can tell apart: nobody read one of them or expected it, and, if the key has appends, it
- * is not the start of a value that somebody read or expected.
+ * The state for all values that no operation can distinguish. No operation has read or expected them. If the key has
+ * appends, they are not a prefix of a read or expected value either.
  */
 export const UNSEEN = 1;
 
@@ -26,7 +26,7 @@ const OVERHEAD_BYTES = 250;
 /** Limits the memory. Forgotten results are computed again. */
 const MAX_APPENDED = 1_000_000;
 
-/** The effects of the operations of one key, with a small number, a state, for each value. */
+/** The effects of the operations of one key. Each value is represented by a small number, its state. */
 export class Effects {
   readonly kinds: Uint8Array;
   /** The state that a get has read, or that a cas expects. */
@@ -61,7 +61,7 @@ export class Effects {
     return this.#values.length;
   }
 
-  /** The state after the operation. `NONE`: it cannot have given its answer at this state. */
+  /** The state after the operation. `NONE`: its response is impossible in this state. */
   after(operation: number, state: number): number {
     const isExpected = state === this.expected[operation];
     switch (this.kinds[operation]) {
@@ -80,7 +80,7 @@ export class Effects {
     }
   }
 
-  /** Whether appends alone can turn the one value into the other. */
+  /** Whether appends alone can turn the value `from` into the value `to`. */
   mayGrow(from: number, to: number): boolean {
     if (from === to) return true;
     return from !== UNSEEN && this.#values[to]?.startsWith(this.#values[from] ?? '') === true;
@@ -90,7 +90,7 @@ export class Effects {
     return this.#values[state]?.length ?? 0;
   }
 
-  /** The states that appends alone may turn into this one, of those whose values have one of these lengths. */
+  /** The states that appends alone may turn into this one. Only values with one of these lengths count. */
   startsOf(state: number, lengths: readonly number[]): number[] {
     const value = this.#values[state] ?? null;
     if (value === null) return [state];

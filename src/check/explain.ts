@@ -38,7 +38,7 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   ];
 }
 
-/** All events may stand in one line. */
+/** The column is needed, because all events may be in one line. */
 function placeOf({ line, column }: Operation): string {
   return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
 }

@@ -1,6 +1,6 @@
-/** A point of the search. All of it is in numbers, because millions of them are kept. */
+/** A point of the search. It consists only of numbers, because the search keeps millions of them. */
 export interface Configuration {
-  /** The operation whose return is the first that is left. All operations that returned before it are placed. */
+  /** The unplaced operation that returns first. All operations that returned before it are placed. */
   first: number;
   state: number;
   /** The operations that were called before that return and are not placed, as bits. */
@@ -10,14 +10,17 @@ export interface Configuration {
 }
 
 const MIN_ENTRIES = 1024;
-/** Configurations within so many operations are never forgotten, because the search meets them again and again. */
+/**
+ * Configurations within this many operations of the current one are never forgotten, because the search meets them
+ * often.
+ */
 const NEAR = 1000;
 const FARTHEST = 2 ** 20;
 
 /**
- * Remembers configurations from which no order leads to the end. When they need too much memory, it forgets all but
- * those near the current one and some of the others. A search that meets a forgotten one again goes on only up to the
- * next one that is kept.
+ * Remembers configurations from which no order leads to the end. At its memory limit, it keeps only those near the
+ * current one, and a sample of the others. A search that meets a forgotten one repeats its work only up to the next
+ * kept one.
  */
 export class FailedConfigurations {
   /** For each configuration: the next one of its bucket, `first`, `state`, and the words of `open` and `spent`. */
@@ -37,8 +40,8 @@ export class FailedConfigurations {
   }
 
   /**
-   * Whether this configuration has failed, or one that differs only in fewer spent operations. Every order that goes on
-   * from here would also go on from that one.
+   * Whether this configuration has failed, or one that differs only in fewer spent operations. Every continuation of
+   * this one would also continue that one.
    */
   has(configuration: Configuration): boolean {
     if (this.#count === 0) return false;

@@ -6,9 +6,9 @@ const STARTS_WITH_ZERO =
   'each register holds 0 at first, because 0 was read before it was written; a read of nil tells nothing';
 
 /**
- * Jepsen's registers hold nil at first, and some of Knossos's hold 0. A history does not say which. It is 0 if somebody
- * saw 0 before any client had asked to write it. Each register then begins with a write of 0. `chosen` tells the choice
- * in words.
+ * Chooses the initial value of the registers, which a history does not state. Jepsen's start as nil, and some of
+ * Knossos's as 0. The value is 0 if a client saw 0 before any client invoked a write of 0. Each register then begins
+ * with such a write. `chosen` describes the choice.
  */
 export function withFirstValue(operations: readonly RegisterOperation[]): {
   readonly operations: readonly RegisterOperation[];

@@ -1,15 +1,15 @@
 import { INVALID, INVALID_REASON } from '../text/decode.ts';
 import { TextError, type TextPlace } from '../text/place.ts';
 
-/** No event is nested deeper. Parsers call themselves for each level. */
+/** The maximum nesting of an event. It bounds the recursion of the parsers. */
 const MAX_DEPTH = 64;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')' };
 const BLANK = /[\s,]/;
 
 /**
- * Cuts a text that comes in pieces into the maps of its events, so that only one of them is in memory. The maps stand
- * one after the other, or in one vector, list or array. This class knows as much of JSON and EDN as it needs to find
- * the brackets: texts, and the comments and characters of EDN.
+ * Splits a chunked text into the maps of its events, so that only one is in memory at a time. The maps follow each
+ * other, or are in one vector, list or array. To find the brackets, this class recognises strings, and the comments and
+ * characters of EDN.
  */
 export class FormSplitter {
   #mode: 'code' | 'text' | 'escape' | 'character' | 'comment' = 'code';
@@ -19,11 +19,11 @@ export class FormSplitter {
   #wrapper: { readonly bracket: string; readonly place: TextPlace; isOpen: boolean } | null = null;
   /** Where the current event begins. Null: none has begun. */
   #begun: TextPlace | null = null;
-  /** What earlier pieces have of the current event. */
+  /** The part of the current event that earlier chunks contained. */
   #text = '';
   #hasEvents = false;
   #line = 1;
-  /** The offset of the line's first character in this piece. */
+  /** The offset of the line's first character in this chunk. */
   #lineStart = 0;
   #wasReturn = false;
 
@@ -50,7 +50,7 @@ export class FormSplitter {
       if (this.#mode !== 'code') {
         this.#mode = nextMode(this.#mode, character);
       } else if (character === ';' && this.isEdn) {
-        // The parser never sees comments, because it knows only one end of a line.
+        // The parser never sees comments, because it knows only one kind of line ending.
         if (this.#begun !== null) this.#text += piece.slice(from, at);
         this.#mode = 'comment';
       } else if (this.#begun === null) {

@@ -2,7 +2,7 @@ import { TextError, type TextPlace } from '../text/place.ts';
 import type { Item, LockParameters, Transaction } from './store/request.ts';
 
 /**
- * Histories: what clients requested, and what answers they got. The events are similar to Jepsen's
+ * Histories: the requests of clients, and their responses. The events are similar to Jepsen's
  * (docs/testing/checker.md), and their order in a file is their order in time.
  */
 
@@ -30,13 +30,13 @@ interface EventBase {
   readonly type: (typeof EVENT_TYPES)[number];
   /** The prefix of `entries`, the name of a lock, or empty for `transact`. */
   readonly key: string;
-  /** False for an `ok` operation that was refused: a comparison failed, or the lock was not available. */
+  /** False for an `ok` operation that was rejected: a comparison failed, or the lock was not available. */
   readonly applied?: boolean;
   /** The revision that an `ok` transact or entries has named. */
   readonly revision?: number;
 }
 
-/** What an operation asks for, and what an `ok` one has read or got. */
+/** The request of an operation, and the result of an `ok` one. */
 interface RegisterRequest {
   readonly f: OperationName;
   readonly value: OperationValue;
@@ -45,7 +45,7 @@ export type StoreRequest =
   | { readonly f: 'transact'; readonly value: Transaction | null }
   /** Null until the entries are read. */
   | { readonly f: 'entries'; readonly value: readonly Item[] | null }
-  /** The answer is the token. */
+  /** The response is the token. */
   | { readonly f: 'acquire'; readonly value: LockParameters | number | null }
   /** The value is the token. */
   | { readonly f: 'release' | 'lose'; readonly value: number | null };
@@ -59,7 +59,7 @@ interface OperationBase {
   readonly id: number;
   readonly process: string;
   readonly key: string;
-  /** False: the answer of an `ok` operation was a refusal. */
+  /** False: the response of an `ok` operation was a rejection. */
   readonly applied: boolean;
   /** Null: the operation has not returned, or has named no revision. */
   readonly revision: number | null;
@@ -104,7 +104,7 @@ export type ParsedHistory =
   | {
       readonly ok: true;
       readonly operations: readonly Operation[];
-      /** Where models differ: what was chosen, in words. */
+      /** A description of the choices that were made where models differ. */
       readonly chosen?: string;
     }
   | ({ readonly ok: false; readonly reason: string } & TextPlace);
@@ -133,7 +133,7 @@ interface Open extends Writable<OperationBase> {
 }
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The operations whose answers have a value that the call had not. */
+/** The operations whose response has a value that their call lacks. */
 const ANSWERED: readonly HistoryEvent['f'][] = ['get', 'entries', 'acquire'];
 
 /** Joins every completion to its call. Throws a `TextError` if the events contradict each other. */

@@ -7,12 +7,12 @@ import { isOneOf } from './parse-event.ts';
 const FUNCTIONS = { read: 'get', write: 'put', cas: 'cas' } as const;
 /** The key of a history that has only one register. */
 const ONLY_KEY = 'register';
-/** Texts that look like other values of EDN are written with quotes, so that "1" is not 1. */
+/** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
 const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
 
 /**
- * Turns the operations of Jepsen and Knossos into events. Their values are EDN of any type. Here they are texts, and
- * different values are different texts.
+ * Converts the operations of Jepsen and Knossos to events. Their values are EDN of any type. Each distinct value
+ * becomes a distinct string.
  */
 export class JepsenEvents {
   /** Whether each value is a pair of a key and a value, as `jepsen.independent` has them. Null: not known yet. */
@@ -22,7 +22,7 @@ export class JepsenEvents {
   #time = 0;
   #index = 0;
 
-  /** Null: the text is no operation of a client. Throws an `EventError`. */
+  /** Returns null if the text is not a client's operation. Throws an `EventError`. */
   parse(text: string): HistoryEvent | null {
     const fields = fieldsOf(text);
     if (fields === null) return null;
@@ -40,7 +40,7 @@ export class JepsenEvents {
     const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
     if (isVital && !fields.has('value')) throw new EventError(':value: it is missing');
     const given = fields.get('value') ?? null;
-    // What failed or is unknown may have an error as its value. A read is called with nil, or with any hint.
+    // A failed or unknown operation may have an error as its value. A read is called with nil, or with any hint.
     const hasValue = type === 'ok' || (type === 'invoke' && f !== 'get');
     const began = this.#keys.get(Number(process));
     const { key, value } =
@@ -99,7 +99,7 @@ function pairOf(value: unknown): OperationValue {
   return [textOf(value[0]), textOf(value[1])];
 }
 
-/** The value as EDN has it. Texts have quotes only if they look like another value. Nil is null. */
+/** The value as EDN text. Strings are quoted only if they look like another value. Nil becomes null. */
 function textOf(value: unknown): string | null {
   if (value === null) return null;
   if (typeof value === 'string') return LOOKS_LIKE_OTHER.test(value) ? JSON.stringify(value) : value;

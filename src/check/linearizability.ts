@@ -18,7 +18,7 @@ export interface CheckOptions {
   readonly explainLimitMs?: number;
 }
 
-/** The verdict on a key, or on a lock or several keys that only make sense together. */
+/** The verdict on one key, on one lock, or on keys and locks that must be checked together. */
 export interface KeyResult {
   /** The key, or the title if there is not exactly one. */
   readonly key: string;
@@ -37,7 +37,7 @@ export interface Failure {
   readonly error: Operation;
   /** False: the explanation reached a limit, so an earlier operation may be the first error. */
   readonly isFirst: boolean;
-  /** The operations called before that return. They alone already have no explanation. */
+  /** The operations called before that return. No order explains even these. */
   readonly prefix: readonly Operation[];
   /** The longest orders found that explain a part of the prefix. */
   readonly longest: readonly (readonly Operation[])[];
@@ -50,17 +50,17 @@ export interface CheckResult {
 }
 
 const MAX_BYTES = 256 * 1024 * 1024;
-/** An explanation searches the history again, about as often as it can be halved. */
+/** An explanation repeats the search about log2(length of the history) times. */
 const EXPLAIN_LIMIT_MS = { always: 500, eachOperation: 0.1 };
-/** The part of this time in which the first error is searched. The rest is for the longest orders. */
+/** The share of this time for finding the first error. The rest is for the longest orders. */
 const ERROR_PART = 0.75;
 
 type Search<O> = (operations: readonly O[], limits: SearchLimits, unexplained?: O) => SearchResult;
 
 /**
- * Judges a history key by key. A history is linearizable exactly if the history of each key is (P-compositionality).
- * Keys that an operation joins are judged together, and so are locks. What cannot be judged within the limits is
- * `unknown`.
+ * Checks a history key by key. A history is linearizable if and only if the history of each key is
+ * (P-compositionality). Keys and locks that one operation joins are checked together. A check that exceeds the limits
+ * has the verdict `unknown`.
  */
 export function checkOperations(operations: readonly Operation[], options: CheckOptions): CheckResult {
   const deadline = options.now() + options.timeLimitMs;
@@ -106,7 +106,7 @@ function worst(keys: readonly KeyResult[]): Verdict {
   return has('unknown') ? 'unknown' : 'linearizable';
 }
 
-/** A failed operation never happened, and a read without an answer proves nothing. */
+/** A failed operation never happened, and a read without a response proves nothing. */
 function isRelevant({ f, outcome }: Operation): boolean {
   return outcome === 'ok' || (outcome === 'info' && f !== 'get' && f !== 'entries');
 }

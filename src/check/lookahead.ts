@@ -3,11 +3,11 @@ import { Groups } from './groups.ts';
 import type { RegisterOperation } from './history.ts';
 
 /**
- * Predicts whether all values that were seen can still appear. An observation is a read, or a cas that applied. A
- * source of a value is an operation that may leave it whatever was there before, or a cas.
+ * Predicts whether all observed values can still appear. An observation is a read, or a cas that applied. A source of a
+ * value is a cas, or an operation that may leave this value regardless of the previous one.
  *
- * Without appends, a value that the register loses comes back only through a source that is not placed yet. So the
- * register must not lose it if an observation of it is left and no source can be called in time.
+ * Without appends, only an unplaced source can bring back an overwritten value. So the search must not overwrite a
+ * value if an observation of it remains, and no source can be called in time.
  *
  * With appends, a value may also grow into the observed one. Then only the next observation counts.
  */
@@ -39,7 +39,7 @@ export class Lookahead {
     this.#lengths = hasAppends ? [...new Set(Array.from(left, (state) => effects.lengthOf(state)))] : [];
   }
 
-  /** Whether every value that was seen can appear at all. */
+  /** Whether every observed value can appear at all. */
   isPossible(): boolean {
     if (this.effects.hasAppends) return true;
     for (let state = 0; state < this.effects.stateCount; state += 1)

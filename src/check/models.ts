@@ -1,8 +1,8 @@
 import { FUNCTIONS, STORE_FUNCTIONS, type Operation, type RegisterOperation } from './history.ts';
 
 /**
- * The effect of an operation on a register's value; null means no value. `allowed` is false if the operation cannot
- * have given its answer then.
+ * The effect of an operation on a register's value. Null means no value. `allowed` is false if the operation's response
+ * is impossible at that value.
  */
 export interface Transition {
   readonly allowed: boolean;
@@ -36,7 +36,8 @@ export function casParts({
 }
 
 /**
- * The sequential specification. If the outcome of an operation is unknown, only its effect counts, not its answer.
+ * The sequential specification. If the outcome of an operation is unknown, only its effect counts, and not its
+ * response.
  */
 export function transition(value: string | null, operation: RegisterOperation): Transition {
   const { f, input, output, applied, outcome } = operation;

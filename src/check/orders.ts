@@ -1,4 +1,4 @@
-/** An operation that the search has placed. The ones before it stay the same, so that it stands for the order up to it. */
+/** An operation that the search has placed. Its predecessors never change, so it represents the whole order up to it. */
 export interface Placed {
   readonly operation: number;
   readonly depth: number;
@@ -13,7 +13,7 @@ const COMPARED = 200;
 export class LongestOrders {
   readonly #longest = new Map<number, Placed>();
 
-  /** The search cannot go on after `end`. */
+  /** Adds an order that the search cannot extend after `end`. */
   add(end: Placed): void {
     for (
       let placed: Placed | null = end;

@@ -16,7 +16,7 @@ const VALUES: Record<OperationName, string> = {
   append: 'a text',
 };
 
-/** The operations that can be refused, although they return. */
+/** The operations that can return with `applied: false`. */
 const REJECTABLE: readonly HistoryEvent['f'][] = ['cas', 'transact', 'acquire'];
 
 /** Checks an event that was parsed from JSON. `position` is its number if it has none. Throws an `EventError`. */
@@ -63,8 +63,8 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
       ...requestOf(f, type, written ?? null, applied !== false),
     };
   }
-  // The value must be written out here. If a missing one counted as null, it would mean a delete or a missing key,
-  // which the client never claimed.
+  // The value is required here. A missing one would count as null, which means a deletion or a missing key. The client
+  // never claimed that.
   const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
   const value = written ?? null;
   if ((written === undefined && isVital) || !isValueOf(f, type, value))

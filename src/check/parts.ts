@@ -13,8 +13,8 @@ export type Part =
     };
 
 /**
- * Divides a history. Each key and each lock is a part of its own, unless an operation joins it with others: a
- * transaction joins all that it names, and a read of entries joins all keys with its prefix.
+ * Divides a history into parts. Each key and each lock is a separate part, unless an operation joins it with others. A
+ * transaction joins all that it names, and `entries` joins all keys with its prefix.
  */
 export function partsOf(operations: readonly Operation[]): Part[] {
   const others = operations.filter((operation) => !isOfRegister(operation));
@@ -90,7 +90,7 @@ function firstName(operation: Operation): string {
   return key === undefined ? nameOfLock(lock ?? '') : nameOfKey(key);
 }
 
-/** The keys and locks of which the operation tells. */
+/** The keys and locks that the operation reads or changes. */
 export function namesIn(operation: Operation): {
   readonly keys: readonly string[];
   readonly locks: readonly string[];
@@ -106,7 +106,9 @@ export function namesIn(operation: Operation): {
   };
 }
 
-/** Groups of names that belong together. Each name knows one that stands for its group, perhaps through others. */
+/**
+ * Disjoint sets of names (union-find). Each name points to the representative of its set, perhaps through other names.
+ */
 class JoinedNames {
   readonly #parents = new Map<string, string>();
 

@@ -3,7 +3,7 @@ import type { KeyResult } from './linearizability.ts';
 import { describeOperation } from './describe.ts';
 import { replay } from './replay.ts';
 
-/** Draws the history of one key as the text of an SVG, for a page of its own or as a part of another one. */
+/** Draws the history of one key as SVG text, for a separate page or for embedding. */
 
 const LANE_HEIGHT = 34;
 const BAR_HEIGHT = 20;
@@ -17,7 +17,7 @@ const MARGIN = 12;
 /** Longer names of processes are cut. */
 const MAX_NAME = 18;
 const CHARACTER_WIDTH = 6.8;
-/** Browsers draw so many bars without a delay. Of a longer history, only the part with the error is drawn. */
+/** Browsers draw this many bars without a delay. A longer history is cut to the part with the error. */
 const MAX_DRAWN = 2000;
 const NOTE_HEIGHT = 18;
 

@@ -8,7 +8,7 @@ import { JepsenEvents } from './jepsen.ts';
 import { EventError } from './event-error.ts';
 import { eventOf } from './parse-event.ts';
 
-/** One way to write a history. Both functions throw a `TextError`. */
+/** The parser of one history format. Both functions throw a `TextError`. */
 interface Format {
   add(piece: string): void;
   finish(): void;
@@ -23,7 +23,7 @@ export function parseHistory(text: string): ParsedHistory {
   return reader.finish();
 }
 
-/** Reads a history piece by piece. Only its operations stay in memory. */
+/** Reads a history chunk by chunk. Only its operations stay in memory. */
 export class HistoryReader {
   readonly #builder = new OperationsBuilder();
   #format: Format | null = null;
@@ -86,7 +86,7 @@ function formatOf(text: string, onEvent: OnEvent): Format | null {
   return first === '[' || SPREAD.test(text) ? new JsonMaps(onEvent) : new JsonLines(onEvent);
 }
 
-/** The first three characters that are no blanks. EDN counts commas as blanks. */
+/** The first three characters that are not whitespace. EDN counts commas as whitespace. */
 const FIRST_SIGNS = /([^\s,])[\s,]*([^\s,])?[\s,]*([^\s,])?/;
 
 /** An event whose first line has only the bracket. */

@@ -23,7 +23,7 @@ export class Recorder {
     const process = this.#generation === 0 ? name : `${name}.${this.#generation}`;
     const time = Math.round(atMs * 1e6);
     const index = history.length;
-    // The value of an answer belongs to what was asked.
+    // The response's value has the type that the operation requires.
     history.push({ index, time, process, type, ...asked, ...more } as HistoryEvent);
     // After an unknown outcome, the client continues as another process.
     if (type === 'info') this.#generation += 1;

@@ -6,13 +6,13 @@ import { namesIn } from './parts.ts';
 import { Names } from './store/names.ts';
 import { EMPTY, step, type State } from './store/state.ts';
 
-/** What an operation of an order finds, and what it leaves, in words. */
+/** Describes the state before and after one operation of an order. */
 export interface Replayed {
   readonly found: string;
   readonly left: string;
 }
 
-/** Does the operations of an order one by one, as the checker has. */
+/** Applies the operations of an order one by one, as the checker did. */
 export function replay({ operations }: KeyResult, order: readonly Operation[]): Replayed[] {
   return operations.every(isOfRegister) ? replayRegister(order.filter(isOfRegister)) : replayStore(order);
 }
@@ -35,8 +35,8 @@ function replayStore(order: readonly Operation[]): Replayed[] {
 }
 
 /**
- * The states before, between and after the operations. Where a revision is not known, it tries what it may be, until the
- * end can be reached.
+ * The states before, between and after the operations. For an unknown revision, it tries each candidate until one leads
+ * to the end.
  */
 function statesAlong(order: readonly Operation[]): State[] {
   const names = new Names(order, true);

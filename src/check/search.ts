@@ -9,10 +9,7 @@ import { UnknownOutcomes } from './unknown-outcomes.ts';
 export interface SearchLimits {
   /** Called regularly. False ends the search without a verdict. */
   mayGoOn(): boolean;
-  /**
-   * The limit for the memory of tried configurations, as far as it can be estimated. Reaching it ends the search
-   * without a verdict.
-   */
+  /** The limit for the estimated memory of tried configurations. Reaching it ends the search without a verdict. */
   readonly maxBytes: number;
 }
 
@@ -23,7 +20,7 @@ export type SearchResult =
       readonly verdict: 'not linearizable' | 'unknown';
       /** The longest orders found, each with an operation that longer ones lack. Only if the search was asked for it. */
       readonly longest: readonly (readonly number[])[];
-      /** A return. All operations that returned before it can be explained. */
+      /** The position of a return. All operations that returned before it can be explained. */
       readonly stuckAt: number;
     };
 
@@ -196,9 +193,9 @@ class Search {
   }
 
   /**
-   * Whether the operation after an operation with an unknown outcome can notice that one, which leaves `state`. A put
-   * cannot, and neither can an operation that is not allowed there. An order with as few unknown outcomes as possible
-   * has none that goes unnoticed.
+   * Whether this operation can observe the preceding one, which has an unknown outcome and leaves `state`. A put
+   * cannot, and neither can an operation that is not allowed there. An order with the fewest unknown outcomes has no
+   * unobserved one.
    */
   #isOfUse(operation: number, state: number): boolean {
     const count = this.operations.length;

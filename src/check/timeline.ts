@@ -9,7 +9,7 @@ export class Timeline {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #head: number;
-  /** A number for each operation that no other one has while both are open. */
+  /** Each operation's slot. Operations that are open at the same time have different slots. */
   readonly #slots: Int32Array;
   /** The operations that returned, in the order of their returns. */
   readonly returned: Int32Array;
@@ -49,7 +49,10 @@ export class Timeline {
     return this.operations[this.firstReturning()]?.return ?? 0;
   }
 
-  /** Sets the bits of the operations that were called before the first return that is left. Returns who returns there. */
+  /**
+   * Sets the bits of the operations that were called before the first remaining return. Returns the operation of that
+   * return.
+   */
   readOpen(open: Uint32Array): number {
     open.fill(0);
     let node = this.first();
@@ -65,7 +68,7 @@ export class Timeline {
     this.#lift(this.#count + operation);
   }
 
-  /** Calls must come in the opposite order of `place`, so that the neighbours are the same as then. */
+  /** Call this in the reverse order of `place`, so that the operation finds its former neighbours. */
   takeBack(operation: number): void {
     this.#unlift(this.#count + operation);
     this.#unlift(operation);

@@ -88,7 +88,7 @@ interface KnownEntry {
 interface KnownVote {
   readonly candidate: MemberId;
   readonly by: EventReference;
-  /** A message has told somebody of the vote, so it was durable. */
+  /** A message has announced the vote, so it was durable. */
   isTold: boolean;
 }
 
@@ -262,7 +262,7 @@ export class TraceInvariants {
     if (vote !== undefined) vote.isTold = true;
   }
 
-  /** A node may end before a vote is durable. It has told nobody then, and may vote for another candidate. */
+  /** A node may end before a vote is durable. It has not announced that vote, so it may vote for another candidate. */
   #forgetUntold(node: MemberId): void {
     const votes = this.#votes.get(node);
     for (const [term, { isTold }] of votes ?? []) if (!isTold) votes?.delete(term);
@@ -322,7 +322,7 @@ export class TraceInvariants {
       const text = `the commit index of ${nameOf(event)} falls from ${Math.max(event.from, known ?? 0)} to ${event.to}`;
       this.#violate('commitMonotonic', text, [referenceTo(event)]);
     }
-    // `within` returns only known indexes. A damaged event from a file or another tab may name a huge range.
+    // `within` returns only known indexes. A corrupt event from a file or another tab may name a huge range.
     for (const index of node.terms.within(event.from + 1, event.to)) this.#commitEntry(node, event, index);
     node.commitIndex = event.to;
   }

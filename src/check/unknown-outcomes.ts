@@ -2,9 +2,9 @@ import { APPEND, NONE, type Effects } from './effects.ts';
 import type { RegisterOperation } from './history.ts';
 
 /**
- * The operations of unknown outcome of one key. They stay open to the end, so there may be hundreds of them. Equal ones
- * are interchangeable: of these, the one called first is placed first. So each kind of operation counts once, and all
- * puts whose values nobody saw are of one kind.
+ * The operations of unknown outcome of one key. They stay open to the end, so there may be hundreds. Equal ones are
+ * interchangeable, and are placed in the order of their calls. So the search tries each kind of operation once. All
+ * puts of unobserved values are one kind.
  */
 export class UnknownOutcomes {
   /** The placed operations, as bits. */
@@ -21,7 +21,7 @@ export class UnknownOutcomes {
    */
   readonly #next = new Map<number, number>();
   readonly #previous = new Map<number, number>();
-  /** The cas by the value that they expect. They change no other value. */
+  /** The cas operations, by the value that they expect. They change no other value. */
   readonly #cas = new Map<number, number[]>();
 
   constructor(
@@ -113,7 +113,7 @@ export class UnknownOutcomes {
     }
   }
 
-  /** Calls must come in the opposite order of `spend`. */
+  /** Call this in the reverse order of `spend`. */
   giveBack(operation: number): void {
     this.#flip(operation);
     if (this.operations[operation]?.f === 'cas') return;

@@ -5,12 +5,12 @@ import { StoredChunks, type StoredChunk } from '../storage/chunks.ts';
 import type { WriteBatch } from '../storage/storage.ts';
 import { TraceHash } from '../trace/hash.ts';
 
-/** The pieces of large snapshots on a simulated disk, as a browser's database holds them. */
+/** The chunks of large snapshots on a simulated disk, as a browser's database holds them. */
 export class SimChunks {
   readonly #stored = new Map<number, Uint8Array>();
-  /** The pieces that the stored snapshot names. */
+  /** The chunks that the stored snapshot names. */
   #named: readonly StoredChunk[] = [];
-  /** What the running process knows of them. */
+  /** What the running process knows of the chunks. */
   #known: StoredChunks;
 
   /** A mutant may change what the process knows. */
@@ -28,7 +28,7 @@ export class SimChunks {
     );
   }
 
-  /** Stores the piece, unless it is there already. Returns its checksum. */
+  /** Stores the chunk, unless it is there already. Returns its checksum. */
   stage(index: number, offset: number, chunk: Uint8Array): number {
     const digest = digestOf(chunk);
     const stored = this.#known.withDigest(digest) ?? this.#put(chunk, digest);
@@ -49,7 +49,7 @@ export class SimChunks {
     return [...this.#stored.values()].reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** The stored snapshot is in pieces. */
+  /** The stored snapshot is in chunks. */
   get areNamed(): boolean {
     return this.#named.length > 0;
   }
@@ -60,7 +60,7 @@ export class SimChunks {
     return ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#chunk(chunk).subarray(from, to)));
   }
 
-  /** The process dies while it stores a piece, which may have become durable. */
+  /** The process dies while it stores a chunk, which may have become durable. */
   leave(chunk: Uint8Array): void {
     if (this.#known.withDigest(digestOf(chunk)) === null) this.#stored.set(this.#known.newId(), chunk);
   }
@@ -79,7 +79,7 @@ export class SimChunks {
     return { ...batch, snapshot: { metadata, data: concatenate(chunks) } };
   }
 
-  /** Carries out the part of a write that concerns pieces. Returns the batch with the whole snapshot. */
+  /** Carries out the part of a write that concerns chunks. Returns the batch with the whole snapshot. */
   apply(batch: WriteBatch): WriteBatch {
     const { snapshot, inTransfer } = batch;
     if (snapshot === null) return batch;
@@ -91,7 +91,7 @@ export class SimChunks {
     return data === null ? { ...batch, snapshot: { metadata, data: this.#read() } } : batch;
   }
 
-  /** Throws if the pieces of the stored snapshot are no longer what they were. */
+  /** Throws if the chunks of the stored snapshot have changed. */
   check(snapshot: Snapshot | null): void {
     if (this.#named.length === 0 || snapshot === null) return;
     if (crc32(this.#read()) !== snapshot.metadata.checksum)

@@ -24,7 +24,7 @@ export interface ClientParts {
   onAcknowledged(index: number, term: number): void;
   onRetry(): void;
   onExpired(): void;
-  /** A write was refused, because the state is at its limit. */
+  /** A write was rejected, because the state is at its limit. */
   onFull(): void;
   /** The first attempt at a command has failed, so the command must never take effect. */
   onFailed(command: Uint8Array): void;
@@ -41,12 +41,12 @@ interface Cas {
 
 const ATTEMPT_MS = 1500;
 const MAX_ATTEMPTS = 4;
-/** The part of the writes that use a node's own session. A tab uses it for all of its writes. */
+/** The share of the writes that use a node's own session. A tab uses it for all of its writes. */
 const LEFT_TO_NODE = 0.25;
 
 /**
- * A client that runs one operation after the other, at random nodes. It retries unanswered writes at other nodes. Its
- * session ensures that each write takes effect at most once. It records every call and answer.
+ * A client that runs one operation at a time, at random nodes. If a write gets no response, it retries at another node.
+ * Its session ensures that each write takes effect at most once. It records every call and response.
  */
 export class SimClient {
   operations = 0;
@@ -131,7 +131,7 @@ export class SimClient {
     });
   }
 
-  /** One node retries the write in its own session and answers for all attempts. */
+  /** One node retries the write in its own session, and responds once for all attempts. */
   #writeAtNode(step: Exclude<Step, { f: 'get' }>, key: string): void {
     const command = encodeTransaction(instructions(step, key));
     this.#askNode(

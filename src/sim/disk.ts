@@ -18,32 +18,35 @@ import type { Process, Scheduler } from './scheduler.ts';
 
 export interface DiskOptions {
   readonly latencyMs: readonly [number, number];
-  /** Keeps everything in a log in private files, too. Null: the disk writes each batch whole or not at all. */
+  /** Also keeps everything in an OPFS log. Null: the disk writes each batch atomically. */
   readonly log: SimLogOptions | null;
-  /** Decides how long pieces of snapshots take. */
+  /** Determines how long the chunks of snapshots take. */
   readonly seed: number;
-  /** The time for one piece. Absent: so long that faults often meet a snapshot. */
+  /** The time to write one chunk. Absent: so long that faults often hit a snapshot. */
   readonly chunkMs?: readonly [number, number];
-  /** A mutant may change what a process knows of the pieces on its disk. */
+  /** A mutant may change what a process knows of the chunks on its disk. */
   readonly createChunks?: () => StoredChunks;
   /** A batch broke the contract of a store, or the store broke it. */
   onBreach(error: unknown): void;
 }
 
-/** The time for one piece. Simulated snapshots have few of them, and would be taken too quickly to be disturbed. */
+/** The time to write one chunk. It is long, because simulated snapshots have few chunks, and faults should hit them. */
 const CHUNK_MS = [1, 600] as const;
-/** The same for what is read. A node reads a snapshot of locks in hundreds of parts, and has to be done before the end. */
+/**
+ * The time to read one chunk. A node reads a snapshot with locks in hundreds of chunks, and must finish before the run
+ * ends.
+ */
 const READ_MS = [1, 40] as const;
 
-/** How much of a snapshot a node that starts reads at once. */
+/** How many bytes of a snapshot a starting node reads at once. */
 const READ_BYTES = 70;
 
 /** What a crash did to the write in flight. */
 export type CrashOutcome = 'no-write' | 'lost-write' | 'torn-batch' | 'unacknowledged-write';
 
 /**
- * The durable storage of one member, which outlives the processes that open it. A write is atomic, like an IndexedDB
- * transaction. A crash in the middle leaves all of it or nothing. With a log in private files, the log must see to that.
+ * The durable storage of one member. It outlives the processes that open it. A write is atomic, like an IndexedDB
+ * transaction: a crash leaves all of it or nothing. With an OPFS log, the log's code must ensure that.
  */
 export class SimDisk {
   readonly image = new StoredImage();
@@ -52,7 +55,7 @@ export class SimDisk {
   /** Extra time that every write takes. */
   slowMs = 0;
   #inFlight: WriteBatch | null = null;
-  /** The piece of a snapshot that is being written. */
+  /** The snapshot chunk that is being written. */
   #stagedNow: StagedChunk | null = null;
   readonly #chunks: SimChunks;
   readonly #chunkRandom: Random;
@@ -75,7 +78,7 @@ export class SimDisk {
     return { hardState, snapshot, entries: [...entries] };
   }
 
-  /** Gives a new state machine the state of the stored snapshot, piece by piece. */
+  /** Restores the stored snapshot into a new state machine, chunk by chunk. */
   restore({ metadata: { index, bytes } }: HeldSnapshot, machine: Pick<StateMachine, 'restoring'>): void {
     const restoring = machine.restoring();
     try {
@@ -87,7 +90,7 @@ export class SimDisk {
     }
   }
 
-  /** As `StagingStorage.read`, at once. */
+  /** A synchronous `StagingStorage.read`. */
   read(...range: Parameters<StagingStorage['read']>): Uint8Array | null {
     try {
       return this.#log === null ? this.#chunks.read(...range) : this.#log.read(...range);
@@ -126,7 +129,7 @@ export class SimDisk {
     return this.#inFlight !== null;
   }
 
-  /** Stores what a new member begins with. */
+  /** Stores the initial state of a founding member. */
   found(batch: WriteBatch): void {
     this.#apply(batch);
   }
@@ -204,7 +207,7 @@ export class SimDisk {
     }
   }
 
-  /** Pieces are written between the batches of the log. */
+  /** Chunks are written between the batches of the log. */
   async #stage(
     process: Process,
     [index, offset, chunk, isNeeded = false]: Parameters<StagingStorage['stage']>,
@@ -217,7 +220,7 @@ export class SimDisk {
       () => {
         this.#stagedNow = null;
         if (this.#chunks.isDiscarded(index, offset)) return null;
-        // Room can be made once, as with a reserve of space.
+        // A retry can succeed once, as if a reserve of space were freed.
         if (!this.failNext || isNeeded) {
           this.#log?.stage(index, offset, chunk);
           return this.#chunks.stage(index, offset, chunk);

@@ -1,7 +1,7 @@
 import { createRandom, nextInteger, type Random } from '../core/random.ts';
 import type { LogFile } from '../storage/wal/file.ts';
 
-/** The process has died. Thrown in place of the call that it did not live to make. */
+/** Thrown by the first call after the process has died. */
 export class Crash extends Error {}
 
 /** Counts the calls that change a file. The process dies after `allowed` of them. */
@@ -20,7 +20,7 @@ type Change = { readonly at: number; readonly bytes: Uint8Array } | { readonly s
 /** A disk writes at least this much at once. A crash tears a write only between such parts. */
 const SECTOR_BYTES = 16;
 
-/** A file in memory, over a disk that is only sure to have what was flushed. */
+/** A file in memory. Only its flushed data is certain to survive a crash. */
 export class FakeFile implements LogFile {
   #bytes: Uint8Array<ArrayBuffer>;
   #durable: Uint8Array<ArrayBuffer>;
@@ -76,7 +76,7 @@ export class FakeFile implements LogFile {
     this.#isClosed = true;
   }
 
-  /** What the disk has after a power failure. Of the changes that were not flushed, it has any part. */
+  /** The file's content after a power failure. It may have any part of the unflushed changes. */
   crashed(random: Random): Uint8Array {
     let bytes = this.#durable;
     for (const change of this.#pending) {

@@ -11,7 +11,7 @@ import { VoteInvariants } from './vote-invariants.ts';
 export interface Violation {
   readonly invariant: string;
   readonly detail: string;
-  /** The entry in question, or the term whose votes are. Absent: the detail names neither. */
+  /** The entry or the election that the violation concerns. Absent: the detail names neither. */
   readonly about?: About;
 }
 
@@ -33,12 +33,12 @@ interface Seen {
 }
 
 /**
- * Checks the invariants after every step of every run: those of Figure 3, and those behind them. Each check looks
- * only at what has changed, which is fast enough for every step.
+ * Checks the invariants after every step: those of Figure 3, and those that they rest on. Each check examines only what
+ * has changed, so it is fast enough.
  */
 export class Invariants {
   violation: Violation | null = null;
-  /** Invariants that no longer hold by right, because a person adds faults to the run. */
+  /** Invariants that may break without a bug, because a person has added faults to the run. */
   readonly excused = new Set<string>();
   /** The leader of each term of the run (§5.2). */
   readonly #leaders = new Map<number, MemberId>();
@@ -57,7 +57,7 @@ export class Invariants {
   readonly #acknowledged: { readonly index: number; readonly term: number }[] = [];
   readonly #seen = new Map<MemberId, Seen>();
 
-  /** What the state machines and the votes of all nodes must keep. */
+  /** The invariants of all state machines and votes. */
   readonly machines = new MachineInvariants((invariant, detail) => this.violate(invariant, detail));
   readonly votes: VoteInvariants;
   readonly time = new TimeInvariants((invariant, detail) => this.violate(invariant, detail));
@@ -142,7 +142,7 @@ export class Invariants {
     const isFirst = raft.commitIndex >= this.#committed.length;
     for (let index = seen.checkedIndex + 1; index <= raft.commitIndex; index += 1) {
       const term = raft.log.termAt(index) ?? seen.terms.get(index);
-      if (term === undefined) continue; // The entry came in a snapshot.
+      if (term === undefined) continue; // The entry arrived in a snapshot.
       this.#committed[index] ??= term;
       this.#committedIn[index] ??= raft.term;
       this.#committedTerm = Math.max(this.#committedTerm, term);
@@ -168,7 +168,7 @@ export class Invariants {
   }
 
   /**
-   * A snapshot stands for the entries up to its last one (§7), so it has that entry's term. With a later term, a server
+   * A snapshot replaces the entries up to its last one (§7), so it has that entry's term. With a later term, a node
    * that restarts from it would look more up-to-date than it is.
    */
   #onSnapshot({ id, raft }: SimNode, seen: Seen): void {
@@ -187,7 +187,7 @@ export class Invariants {
     this.violate('a snapshot has the log time of its last command', `${detail}, not ${expectedMs}`);
   }
 
-  /** What a server takes for durable in its own log is on its disk. A leader counts itself by that. */
+  /** The entries that a node regards as durable are on its disk. A leader relies on that when it counts itself. */
   #checkOwnLog({ id, raft, disk }: SimNode): void {
     const { log } = raft;
     const index = raft.disk.durableIndex;
@@ -242,7 +242,7 @@ export class Invariants {
     }
   }
 
-  /** The leader counts exactly the bytes of the unanswered appends, and has no more of these than allowed. */
+  /** The leader counts exactly the bytes of the appends in flight, and stays within its limit of them. */
   #checkWindow({ id: leader, raft }: SimNode, id: MemberId, { inflight, inflightBytes }: Progress): void {
     let bytes = 0;
     for (const append of inflight) bytes += append.bytes;

@@ -3,8 +3,9 @@ import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
 
 /**
- * A release that comes after this one. Some runs have tabs of both. From its level on, its state machine keeps something
- * that this release knows nothing of, so a node that goes on without it has another state.
+ * The cluster version of an imaginary later release. Some runs have tabs of both releases. From this version on, the
+ * state machine has a field that the current release does not know. So an old node that continues has a different
+ * state.
  */
 
 export const LATER_CLUSTER_VERSION = CLUSTER_VERSION + 1;

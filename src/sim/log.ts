@@ -9,7 +9,7 @@ import { isDeepEqual } from './deep-equal.ts';
 import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
 import { digestOf } from './chunks.ts';
 
-/** Index and offset of a piece, and its bytes. */
+/** Index and offset of a chunk, and its bytes. */
 export type StagedChunk = readonly [number, number, Uint8Array];
 
 const IDENTITY = { clusterId: 'simulated', memberId: 'simulated' };
@@ -25,8 +25,8 @@ export interface SimLogOptions {
 }
 
 /**
- * The log of one member in private files. A crash loses or tears what was not flushed. `image` holds what was
- * acknowledged, and the log must hold the same.
+ * The OPFS log of one member. A crash loses or tears unflushed data. `image` holds the acknowledged writes, and the log
+ * must hold the same.
  */
 export class SimLog {
   readonly #random: Random;
@@ -53,14 +53,14 @@ export class SimLog {
     return this.#log.read(...range);
   }
 
-  /** Throws if the log refuses the batch. */
+  /** Throws if the log rejects the batch. */
   append(batch: WriteBatch): void {
     this.#log.append(batch);
   }
 
   /**
-   * The process dies, in the middle of `batch`, of a piece or of nothing. `whole` is the batch with the data of its snapshot.
-   * Returns whether the batch has become durable. Throws if the log has lost anything else.
+   * Crashes the process while it writes `batch`, a chunk or nothing. `whole` is the batch with the data of its
+   * snapshot. Returns whether the batch has become durable. Throws if the log has lost anything else.
    */
   crash(batch: WriteBatch | null, whole: WriteBatch | null, chunk: StagedChunk | null): boolean {
     if (batch !== null) this.#interrupt(() => this.#log.append(batch));
@@ -86,7 +86,7 @@ export class SimLog {
     }
   }
 
-  /** If the newest head is damaged, the log must be refused. An older log must not take its place. */
+  /** If the newest head is corrupt, opening the log must fail. An older log must not take its place. */
   #checkDamaged(files: readonly Uint8Array[]): void {
     const generations = fakeFiles(files).map((file) => {
       const found = readHead(new FileReader(file));
@@ -107,7 +107,7 @@ export class SimLog {
   }
 
   #open(files: LogFiles, mustExist: boolean): Log {
-    // So little that a log moves over several calls.
+    // The limits are so low that a rewrite of the log takes several calls.
     const options = { identity: IDENTITY, mustExist, maxDeadBytes: this.#maxDeadBytes, copiedBytes: 1 };
     return Log.open(this.options.files(files), options);
   }

@@ -1,13 +1,13 @@
 import { crc32 } from '../core/raft/checksum.ts';
 import type { Applied, SimNode } from './node.ts';
 
-/** Checks what the nodes apply: all of them do the same, with the same result, and in the order of log time. */
+/** Checks that all nodes apply the same commands, with the same results, and in the order of log time. */
 export class MachineInvariants {
-  /** The answer to each applied command, from the first node that applied it. */
+  /** The result of each applied command, from the first node that applied it. */
   readonly #responses = new Map<number, Applied>();
   /** The newest command that any node has applied. */
   #newest = { index: 0, timeMs: 0 };
-  /** The checksum of the state after an entry, from the first node that told it. */
+  /** The checksum of the state after an entry, from the first node that reported it. */
   readonly #states = new Map<number, number>();
   /** Commands that were reported to a client as failed, by their bytes. */
   readonly #failed = new Set<string>();
@@ -37,7 +37,7 @@ export class MachineInvariants {
       this.violate('deterministic state machine', `${node.id} answers otherwise at ${index} than others`);
   }
 
-  /** Compares the whole state, also what shows in no answer. */
+  /** Compares the whole state, including the parts that no result shows. */
   onState({ id }: SimNode, index: number, snapshot: Uint8Array): void {
     const checksum = crc32(snapshot);
     const known = this.#states.get(index);

@@ -21,8 +21,8 @@ import { DAY_MUTANTS } from './days/mutants.ts';
 import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
- * A bug that a real implementation has had, as the smallest change that reproduces it. Only the simulator uses
- * mutants, also where the page runs it. No real node contains them.
+ * A bug, as the smallest change that causes it. Many occurred in real implementations. Only the simulator uses mutants,
+ * including the one in the lab's page. No real node contains them.
  */
 export interface Mutant extends CoordinationMutant {
   /** Changes the code of whole tabs. Returns the function that changes it back. */
@@ -36,7 +36,7 @@ export interface Mutant extends CoordinationMutant {
   /** Changes what the two files of a log do. Some runs have such logs. */
   readonly files?: (files: LogFiles) => LogFiles;
   readonly machine?: (inner: InnerMachine) => SessionMachine;
-  /** Changes what a node knows of the pieces of its snapshots. Some runs have such pieces. */
+  /** Changes what a node knows of the chunks of its snapshots. Only some runs have chunks. */
   readonly pieces?: () => StoredChunks;
   /** Rules of the registers. The simulator looks for such a bug in runs that use registers. */
   readonly registerRules?: Partial<RegisterRules>;
@@ -105,7 +105,7 @@ function stampWithOwnTerm(raft: Raft): void {
   });
 }
 
-/** Confirms the reads of an observer by its own commit index, without a question to its parent. */
+/** Confirms an observer's reads by its own commit index, without a request to its parent. */
 function readAsObserver(raft: Raft): void {
   const { reads } = raft;
   let { inFlight } = reads;
@@ -194,7 +194,7 @@ class ForgetfulOfVersion extends SessionMachine {
   }
 }
 
-/** Encodes each piece from the state of that moment. */
+/** Encodes each chunk from the state of that moment. */
 class ChangesInFlight extends SessionMachine {
   override *capture(chunkBytes: number): ReturnType<SessionMachine['capture']> {
     for (let at = 0; ; at += 1) {
@@ -205,7 +205,7 @@ class ChangesInFlight extends SessionMachine {
   }
 }
 
-/** Gives the pieces of each snapshot the same keys. */
+/** Gives the chunks of each snapshot the same keys. */
 class ReusedKeys extends StoredChunks {
   #newest = 0;
 
@@ -220,7 +220,7 @@ class ReusedKeys extends StoredChunks {
   }
 }
 
-/** Removes all pieces of the former snapshot, also those that the new one has, too. */
+/** Removes all chunks of the former snapshot, including those that the new one shares. */
 class RemovesShared extends StoredChunks {
   readonly #shared = new Set<number>();
 
@@ -237,7 +237,7 @@ class RemovesShared extends StoredChunks {
   }
 }
 
-/** Says that a piece is durable before it is. */
+/** Reports a chunk as durable too early. */
 function stageLater(storage: Storage): Storage {
   const { staging } = storage;
   if (staging === undefined) return storage;

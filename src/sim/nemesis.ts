@@ -25,14 +25,14 @@ export interface NemesisDeps {
   moveRegisters(pick: number): void;
   /** Whether the registers survive the loss of these members' disks. */
   readonly canLoseReplicas: (gone: ReadonlySet<MemberId>) => boolean;
-  /** Whether the registers survive that the cluster removes these members. */
+  /** Whether the registers survive the removal of these members. */
   readonly canRemoveReplicas: (gone: ReadonlySet<MemberId>) => boolean;
   onFault(kind: FaultKind | CrashOutcome): void;
 }
 
 type Cut = (from: MemberId, to: MemberId) => boolean;
 
-/** How long the leader is cut off. It steps down before this time is over. */
+/** How long the leader is cut off. It steps down within this time. */
 const QUESTION_MS = 2500;
 
 /** Runs a schedule of faults. It also ends each fault, or all of them in `healAll`. */
@@ -77,7 +77,7 @@ export class Nemesis {
     if (this.#begin(fault)) this.deps.onFault(fault.kind);
   }
 
-  /** False: the fault is impossible at this time, or would destroy the quorum for good. */
+  /** Returns false if the fault is impossible now, or would destroy the quorum permanently. */
   #begin(fault: Fault): boolean {
     const members = this.deps.members();
     const node = members[fault.pick % Math.max(1, members.length)];

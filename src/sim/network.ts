@@ -11,7 +11,7 @@ export interface Parcel {
   readonly stamp: Stamp | null;
 }
 
-/** A message that has left and not arrived. Its number counts the messages of the run. */
+/** A message in flight. Messages are numbered within the run. */
 export interface Flight {
   readonly id: number;
   readonly message: Message;
@@ -42,18 +42,18 @@ const MAX_HELD = 500;
 
 export type NetworkEvent = 'loss' | 'duplicate' | 'reorder' | 'hold' | 'late-delivery' | 'cut';
 
-/** Carries messages between members. It may delay, drop or duplicate them, as `weather` says. */
+/** Carries messages between members. It may delay, drop or duplicate them, according to its current faults. */
 export class SimNetwork {
   faults: NetworkFaults = { ...NO_NETWORK_FAULTS };
   /** Whether a directed link is cut. */
   isCut: (from: MemberId, to: MemberId) => boolean = () => false;
-  /** Messages to hold in any weather. */
+  /** Selects messages that are always held. */
   isHeld: (message: Message) => boolean = () => false;
-  /** By number. It is kept only for a network that is watched. */
+  /** The messages in flight, by number. Only a watched network keeps them. */
   readonly flights = new Map<number, Flight>();
   #lastFlight = 0;
   #held: Parcel[] = [];
-  /** The arrival time of the last message on each link. Links keep their order unless the weather disturbs it. */
+  /** The arrival time of the last message on each link. Links keep their order unless a fault reorders them. */
   readonly #lastArrival = new Map<MemberId, Map<MemberId, number>>();
 
   constructor(

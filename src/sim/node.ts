@@ -71,7 +71,7 @@ export interface SimObserver {
   onTurn(node: SimNode): void;
   onEvent(node: SimNode, event: DriverEvent): void;
   onApply(node: SimNode, applied: Applied): void;
-  /** The state machine's snapshot after entry `index`. Told at some indexes only. */
+  /** The state machine's snapshot after entry `index`. It is called at some indexes only. */
   onState(node: SimNode, index: number, snapshot: Uint8Array): void;
   onAppend(node: SimNode, entry: Entry, prevTerm: number): void;
   onTruncated(node: SimNode, from: number): void;
@@ -93,7 +93,7 @@ export class SimNode {
   #staysDown = false;
   /** How often this member has restarted. */
   incarnation = 0;
-  /** The level that this member reads. A change counts from its next start on. */
+  /** The highest cluster version that this member supports. A change applies from its next start on. */
   level: number;
 
   constructor(private readonly parts: SimNodeParts) {

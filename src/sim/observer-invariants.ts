@@ -1,7 +1,7 @@
 import type { MemberId } from '../core/ids.ts';
 import type { SimNode } from './node.ts';
 
-/** An observer gets nothing that a member has not committed before (docs/decisions/0041). */
+/** Checks that an observer gets only entries that a member has committed (docs/decisions/0041). */
 export class ObserverInvariants {
   /** The highest commit index of any member. */
   #committed = 0;

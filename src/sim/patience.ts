@@ -1,8 +1,8 @@
 import type { Scheduler } from './scheduler.ts';
 
 /**
- * Asks a node that may die before it answers. Calls `done` once: with the node's answer, or with what is known after
- * `patienceMs`.
+ * Sends a request to a node that may die before it responds. Calls `done` once: with the node's response, or with
+ * `unknown` after `patienceMs`.
  */
 export function askWithPatience<R>(
   scheduler: Scheduler,

@@ -25,7 +25,7 @@ export interface RunResult {
   readonly acknowledged: number;
   readonly elections: number;
   readonly committed: number;
-  /** The cluster lost its quorum for good, so liveness was not checked. */
+  /** The cluster lost its quorum permanently, so liveness was not checked. */
   readonly isLost: boolean;
   readonly faults: ReadonlyMap<string, number>;
   readonly coverage: ReadonlyMap<string, number>;

@@ -83,9 +83,9 @@ export interface Fault {
 }
 
 /**
- * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks, keys
- * that go with a tab, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs.
- * `days`: whole tabs, whose users come and go for several days.
+ * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
+ * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
+ * tabs, whose users come and go for several days.
  */
 export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days'] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
@@ -98,10 +98,13 @@ export function isOfTabs(algorithm: Algorithm | null): algorithm is 'tabs' | 'da
 export interface Mix {
   readonly algorithm: Exclude<Algorithm, 'tabs' | 'days'>;
   readonly nodes: number;
-  /** Learners at the start. Only a large cluster has some, and links only its voters to everybody. */
+  /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
   readonly learners: number;
   readonly spares: number;
-  /** In some runs, the cluster is full with the first members. All other nodes are observers then. Null: it is never. */
+  /**
+   * In some runs, the first members fill the cluster, and all other nodes are observers. Null: the default limits
+   * apply.
+   */
   readonly limits: { readonly maxMembers: number; readonly maxChildren: number } | null;
   readonly clients: number;
   /** One more client makes several writes at a time at one node. */
@@ -117,15 +120,15 @@ export interface Mix {
   readonly removeLearnerMs: number;
   readonly sessionMs: number;
   readonly pendingRequests: number;
-  /** The largest state. In some runs it is so small that the cluster refuses writes. */
+  /** The size limit of the state. In some runs it is so low that the cluster rejects writes. */
   readonly maxStateBytes: number;
-  /** The size of the pieces in which snapshots are taken and stored. Null: they are taken at once. */
+  /** The size of the chunks in which snapshots are taken and stored. Null: they are taken at once. */
   readonly chunkBytes: number | null;
   /** Messages cross the network as bytes, encoded by the production codec. */
   readonly codec: boolean;
-  /** The nodes keep their logs in private files, as with `storage.kind: "opfs"`. */
+  /** The nodes keep their logs in OPFS, as with `storage.kind: "opfs"`. */
   readonly privateFiles: boolean;
-  /** The oldest and the newest level that nodes read at first. All are reloaded with a release that reads the newest. */
+  /** The range of cluster versions that nodes support at first. Each node is later reloaded with the newest one. */
   readonly levels: readonly [number, number];
   /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
   readonly isForPeople?: true;
@@ -269,7 +272,7 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
  */
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
-/** In some runs, tabs of two releases meet. Half of the runs with locks begin without them, with release 0.0.1. */
+/** In some runs, tabs of two releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks. */
 function versionsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
   if (algorithm === 'coordination')
     return [seed % 16 < 8 ? FIRST_CLUSTER_VERSION : CLUSTER_VERSION, CLUSTER_VERSION];
@@ -315,7 +318,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     codec: nextFraction(random) < 0.1,
     // In some runs, sessions are so short that they expire while a client is cut off or slow.
     sessionMs: nextFraction(random) < 0.4 ? nextInteger(random, 1000, 6000) : 120_000,
-    // In some runs, the limit is so low that nodes refuse requests.
+    // In some runs, the limit is so low that nodes reject requests.
     pendingRequests: nextFraction(random) < 0.3 ? 1 : 256,
     privateFiles: nextFraction(random) < 0.25,
     // In most runs, the leader keeps learners for an hour, as in the product. A run is shorter. An early removal would

@@ -14,7 +14,7 @@ export class Scheduler {
   now = 0;
   /** The number of events that have run. */
   steps = 0;
-  /** Lets a clock that rests know that there is something to do. */
+  /** Wakes an idle clock when an event is scheduled. */
   onScheduled: (() => void) | null = null;
   #heap: ScheduledEvent[] = [];
   #order = 0;

@@ -4,7 +4,7 @@ import { createLaterMachine } from './later-release.ts';
 import { sameBytes } from './machine-invariants.ts';
 import type { SimNode } from './node.ts';
 
-/** What commands in flight may add to a state that is at its limit: they were accepted before it was. */
+/** How much commands in flight may add to a full state. The leader accepted them before the state was full. */
 const IN_FLIGHT_BYTES = 200;
 
 /** Checks that no state grows past its limit, and that every snapshot can be read. */
@@ -15,10 +15,10 @@ export class SizeInvariants {
   ) {}
 
   onState({ id, machine }: SimNode, index: number, snapshot: Uint8Array): void {
-    // A leader takes an eighth more of what other nodes forward to it.
+    // For forwarded commands, a leader lets the state exceed its limit by an eighth.
     if (machine.bytes > 1.125 * this.maxStateBytes + IN_FLIGHT_BYTES)
       this.violate('the state has a limit', `${id} has ${machine.bytes} bytes after entry ${index}`);
-    // It reads the snapshots of both releases.
+    // This machine reads the snapshots of both releases.
     const copy = createLaterMachine(new KeyValueMachine());
     try {
       copy.restore(snapshot);

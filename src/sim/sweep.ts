@@ -20,7 +20,7 @@ export interface SweepOptions {
   readonly from: number;
   readonly seeds: number;
   readonly nodes: number | null;
-  /** Null: one seed in eight uses the registers, and one locks and what belongs to them. */
+  /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
   readonly algorithm: Algorithm | null;
   readonly mutant: Mutant | null;
   /** Called after every seed. False ends the sweep. */
@@ -35,7 +35,7 @@ export interface SweepResult {
   readonly acknowledged: number;
   readonly elections: number;
   readonly committed: number;
-  /** How many clusters lost their quorum for good. Their liveness was not checked. */
+  /** How many clusters lost their quorum permanently. Their liveness was not checked. */
   readonly lost: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly coverage: Readonly<Record<string, number>>;

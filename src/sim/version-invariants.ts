@@ -4,8 +4,8 @@ import { configurationInForce } from '../core/raft/state.ts';
 import type { SimNode } from './node.ts';
 
 /**
- * Why a leader must not raise the cluster to this level now. Null: it may. Every member must read the level, unless it
- * has been silent for so long that a voter would lose its place.
+ * Why a leader must not upgrade the cluster to this version now. Null: it may. Every member must support the version,
+ * unless it has been silent for so long that a voter would be replaced.
  */
 export function whyTooEarly(
   leader: SimNode,

@@ -10,7 +10,7 @@ const REVIEW_MS = 1000;
 export interface VoterLinksDeps {
   readonly scheduler: Scheduler;
   nodes(): readonly SimNode[];
-  /** Other nodes are linked than before. */
+  /** The links have changed. */
   onChange(): void;
 }
 
@@ -24,7 +24,7 @@ export class VoterLinks {
     return this.#voters.has(one) || this.#voters.has(other);
   }
 
-  /** Looks again and again at who votes. */
+  /** Polls the voters, and updates the links. */
   review(): void {
     const { scheduler } = this.deps;
     const known = this.deps.nodes().map(({ raft }) => configurationInForce(raft).configuration);

@@ -19,7 +19,7 @@ const SETTLE_MS = 3000;
 const POLL_MS = 250;
 /** How long the majority must then keep its leader. */
 const CALM_MS = 8000;
-/** How much longer what belongs to tabs may live that are gone, or no longer want it. */
+/** The extra time in which the cluster must free the keys and locks that tabs have left or released. */
 const OWNED_MS = 5000;
 
 /** The cluster of a seed, with its clients and faults, before anything has run. */
@@ -83,8 +83,8 @@ function hasQuorum(world: World, there: readonly SimNode[]): boolean {
 }
 
 /**
- * Ends the faults for a majority. It must elect a leader, commit a write, answer a read and converge. Then it must
- * keep its leader, even if a minority is still faulty.
+ * Ends the faults for a majority. It must elect a leader, commit a write, serve a read and converge. Then it must keep
+ * its leader, even if a minority is still faulty.
  */
 async function checkLiveness(world: World, seed: number): Promise<void> {
   const { scheduler, nemesis, invariants } = world;
@@ -181,7 +181,7 @@ async function checkReads(world: World, nodes: readonly SimNode[]): Promise<void
     invariants.violate('liveness', `${nameOf(silent.id)} answers no linearizable read`);
 }
 
-/** The registers have moved to the current voters. Every node must answer a read of them. */
+/** The registers have moved to the current voters. Every node must serve a read of them. */
 async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<void> {
   const { scheduler, invariants } = world;
   const answered = new Set<SimNode>();
@@ -199,7 +199,7 @@ async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<
   invariants.violate('liveness', `${nameOf(node.id)} reads no register (${world.describeEpochs()})`);
 }
 
-/** What tabs own that are gone must go, even if nobody writes. */
+/** The cluster must free the keys and locks of dead tabs, even if no client writes. */
 async function checkCoordination(world: World, healthy: () => readonly SimNode[]): Promise<void> {
   const { coordination, scheduler, invariants } = world;
   if (coordination === null || invariants.violation !== null) return;

@@ -51,9 +51,9 @@ const TICK_MS = 50;
 const REJOIN_MS = 2000;
 /** How long a page may take to greet another one. */
 const GREETING_MS = 500;
-/** All tabs have the later release after this time. Locks and what belongs to them exist only from then on. */
+/** All tabs have the later release after this time. Locks and ephemeral keys exist only from then on. */
 const RELOADED_MS = { raft: 50_000, abd: 50_000, coordination: 20_000 };
-/** No chain of promises from a storage to its driver is longer. */
+/** The maximum length of a chain of promises from a storage to its driver. */
 const LONGEST_CHAIN = 16;
 const TYPE_CODE = new Map<string, number>(MESSAGE_TYPES.map((type, code) => [type, code]));
 
@@ -74,7 +74,7 @@ export class World {
   readonly #random: Random;
   /** Draws which release a node runs, and when it is reloaded. Other runs do not use it. */
   readonly #releases: Random;
-  /** Null: nobody uses locks and what belongs to them. */
+  /** Null: the clients use no locks, ephemeral keys or watches. */
   readonly coordination: Coordination | null;
   readonly #bursts: BurstClient | null;
   readonly #nodes = new Map<MemberId, SimNode>();
@@ -149,7 +149,7 @@ export class World {
     }
   }
 
-  /** Runs what follows at once from an action that came from outside. */
+  /** Runs the immediate consequences of an action from outside. */
   async settle(): Promise<void> {
     this.scheduler.settle();
     await this.#drainPromises();
@@ -274,7 +274,9 @@ export class World {
     return oldest < newest;
   }
 
-  /** The other node's page says what its node reads. Messages between the nodes may come earlier. */
+  /**
+   * The other page announces the cluster version that its node supports. Messages between the nodes may arrive earlier.
+   */
   #greetSoon(node: SimNode, other: SimNode): void {
     this.scheduler.at(this.scheduler.now + nextInteger(this.#releases, 0, GREETING_MS), () => {
       if (node.isUp)
@@ -406,7 +408,7 @@ export class World {
     return replicas.filter((id) => !gone.has(id) && isReady(id)).length;
   }
 
-  /** Where a leader wants the registers: as the voters are, it names only members. */
+  /** Where a leader wants the registers. Like the voters, the result contains only members. */
   #replicasFor(voters: readonly MemberId[]): readonly MemberId[] {
     const { members } = this.configuration();
     const areThere = this.#replicas?.every((replica) => members.some(({ id }) => id === replica)) === true;
@@ -561,8 +563,8 @@ export class World {
   }
 
   /**
-   * Runs everything that waits for a promise. No chain may be left over: it would continue wherever the run is held, so
-   * the run would depend on its pace.
+   * Runs all pending promise handlers. A leftover chain would continue wherever the run is held, so the run would
+   * depend on its pace.
    */
   async #drainPromises(): Promise<void> {
     while (this.#hasSettledPromises) {
@@ -582,7 +584,7 @@ export class World {
     return newest.configuration;
   }
 
-  /** Whether the node must have all data, and answer. Where there are observers, all nodes do. */
+  /** Whether the node must have all data, and serve requests. In a run with observers, all nodes must. */
   isServed(node: SimNode): boolean {
     return this.options.mix.limits !== null || this.isMember(node);
   }
@@ -631,7 +633,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     commitsOnResponses: true,
     offersCommit: true,
     memberNames: [],
-    // What only large states have in a browser.
+    // In a browser, only large states use chunks and packed entries.
     ...(mix.chunkBytes !== null && { chunkBytes: mix.chunkBytes, runEntries: 4 }),
     ...mix.limits,
   };

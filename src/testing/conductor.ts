@@ -14,9 +14,9 @@ const POLL_MS = 20;
 /** How long `leader` and `ready` wait. */
 const PATIENCE_MS = 60_000;
 
-/** The faults and the verdict of a test, for both kits. `H` is what the test has in hand of a tab. */
+/** The faults and the verdict of a test, for both kits. `H` is the test's handle of a tab. */
 export abstract class Conductor<H extends object, S extends SessionTab = SessionTab> implements T.Faults<H> {
-  /** Every nemesis of this test, also those that have ended. */
+  /** Every nemesis of this test, including those that have ended. */
   readonly nemesisRuns: TabNemesis[] = [];
   protected readonly handles = new Map<H, S>();
   readonly #faults: BookedFault[] = [];
@@ -84,7 +84,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
         book.block(`blockDirect(between ${names.join(', ')})`, { one: names, other: names }),
       );
     }
-    // An array would read like a pair, but block more than that.
+    // An array would look like a pair, but would block more paths.
     if (given.some((each) => Array.isArray(each)))
       throw new TypeError('blockDirect: expected tabs, or { between: [a, b] } for one pair');
     const names = this.#namesOf(given as H[]);
@@ -115,7 +115,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     try {
       for (let round = 0; round === 0 || (deps.now() < endsAt && this.#nemeses.has(nemesis)); round += 1) {
         await work(round);
-        // Work that waits for nothing would keep the time from passing.
+        // Without this, work that never waits would stop virtual time.
         await deps.sleep(1);
       }
     } catch (error) {
@@ -129,7 +129,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     return nemesis.injected;
   }
 
-  /** The nemesis has not started yet. `heal` stops it. */
+  /** Creates a nemesis without starting it. `heal` stops it. */
   createNemesis({ faults, seed }: T.NemesisOptions): TabNemesis {
     const kinds = faultKindsOf(faults, this.actions);
     const chosen =

@@ -18,7 +18,7 @@ export interface DirectBlock {
 
 /** The faults in force. Their rules name tabs, because a member gets its name only once it has joined. */
 export interface FaultView {
-  /** A later view has a higher one. */
+  /** Increases with each view. */
   readonly version: number;
   readonly rules: readonly FaultRule[];
   /** The name of the tab that runs each member, by the member's id. */
@@ -67,7 +67,7 @@ export type NodeReport =
 
 export type Report = CallReport | NodeReport;
 
-/** The way from a page or a worker to the conductor. */
+/** The channel from a page or a worker to the conductor. */
 export interface Uplink {
   /** Resolves once all other nodes know which tab runs this member. */
   register(member: string): Promise<Registration>;

@@ -14,12 +14,12 @@ export class FaultBook {
   readonly #hits = new Set<string>();
   #lastId = 0;
 
-  /** Puts rules into force under new ids. Throws a `TypeError` for a rule that makes no sense. */
+  /** Activates rules under new ids. Throws a `TypeError` for an invalid rule. */
   add(what: string, given: readonly Omit<FaultRule, 'id'>[]): BookedFault {
     const rules = given.map((rule): FaultRule => {
       const { from, to, ...rest } = rule;
       const id = `${rule.kind}:${(this.#lastId += 1)}`;
-      // The names of tabs are checked when they are opened, and are not bound to the form of a member's name.
+      // A tab's name is checked when the tab opens. It need not have the form of a member's name.
       const parsed = parseFaultRule({ ...rest, id });
       if (!parsed.ok) throw new TypeError(`${what}: ${parsed.problems.join('; ').replaceAll('rule.', '')}`);
       return { ...parsed.rule, ...(from !== undefined && { from }), ...(to !== undefined && { to }) };

@@ -7,7 +7,7 @@ import type { DirectBlock } from './contract.ts';
 import type { BookedFault } from './fault-book.ts';
 import type { Session } from './session.ts';
 
-/** A test must ask for these faults. Two stop the app's own code, and one would change what existing seeds do. */
+/** A test must ask for these faults. Two stop the app's own code, and the third would change what existing seeds do. */
 const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
@@ -55,7 +55,7 @@ export class TabNemesis implements NemesisTarget {
   readonly #booked: BookedFault[] = [];
   readonly #undos: Undo[] = [];
   #hasActed = false;
-  /** `soon`: once a fault has had an effect, or else at the end of the current one. */
+  /** `soon`: stop once a fault has had an effect, or else at the end of the current one. */
   #stops: 'now' | 'soon' | null = null;
   #running: Promise<void> = Promise.resolve();
 
@@ -165,7 +165,7 @@ export class TabNemesis implements NemesisTarget {
     return [...fault.ids];
   }
 
-  /** Closed tabs stay in the list if it would get too short for the kinds that were chosen already. */
+  /** Closed tabs stay in the list if the chosen kinds of faults need that many tabs. */
   async #findMembers(): Promise<void> {
     const { session } = this;
     const found = await Promise.all(

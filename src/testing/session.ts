@@ -18,7 +18,7 @@ export interface SessionTab {
   /** The same object for all tabs of one browser. */
   readonly browser: object;
   isOpen(): boolean;
-  /** The agents of its documents that can answer now. */
+  /** The agents of its documents that can respond now. */
   agents(): readonly AgentCalls[];
   /** What only the kit can do to a tab. */
   readonly actions: Partial<Record<MemberAction, () => Promise<void>>>;

@@ -43,7 +43,7 @@ export interface Fault {
 export interface NemesisOptions {
   /** Absent: all kinds except `block-direct`, `freeze` and `reload`. */
   readonly faults?: readonly NemesisFault[];
-  /** The work is repeated until this time is over. Absent: it runs once. */
+  /** The work is repeated for this long. Absent: it runs once. */
   readonly durationMs?: number;
   /** Decides the order and the victims of the faults. */
   readonly seed?: number;
@@ -59,7 +59,7 @@ export interface Verified {
 export interface Faults<T> {
   /** Cuts the groups off from each other. With one group, the other one has all remaining tabs. */
   partition(...groups: (T | readonly T[])[]): Promise<Fault>;
-  /** Cuts each tab off from all others, also from those that are opened later. */
+  /** Cuts each tab off from all others, including those that open later. */
   isolate(...tabs: T[]): Promise<Fault>;
   drop(filter?: MessageFilter<T>): Promise<Fault>;
   delay(delayMs: Milliseconds, filter?: MessageFilter<T>): Promise<Fault>;

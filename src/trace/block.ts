@@ -10,7 +10,7 @@ import {
 } from './event.ts';
 import { FIELDS, type FieldType } from './fields.ts';
 
-/** The first byte of a block, which decides how the others are read. */
+/** The first byte of a block. It determines the format of the rest. */
 const BLOCK_VERSION = 4;
 const MAX_TEXT_BYTES = 64 * 1024;
 const MAX_ITEMS = 100_000;
@@ -32,8 +32,8 @@ const KINDS = new Map<EventKind, Kind>(
 );
 
 /**
- * Encodes consecutive events of one node in few bytes. Values that most events share, or that follow from the event
- * before, are not repeated. A text is written out only once. Each block can be read without any other.
+ * Encodes consecutive events of one node compactly. It omits values that most events share, or that follow from the
+ * previous event, and writes each string only once. Each block can be read on its own.
  */
 export class BlockWriter {
   readonly #writer = new Writer();
@@ -154,7 +154,7 @@ export class BlockWriter {
     }
   }
 
-  /** Terms of entries. There are as many as there are writes. */
+  /** Writes the terms of entries. The list has one number for each write. */
   #writeCounts(counts: readonly number[]): void {
     const { length } = counts;
     this.#writer.integer(length);

@@ -1,22 +1,22 @@
 /**
- * How far one clock is ahead of another, and when that changes.
+ * Estimates how far one clock is ahead of another, and detects when that changes.
  *
- * Each run of a node has its own clock: the device's time when the run began, plus what `performance.now()` has counted
- * since. The clocks of two devices may differ by anything. And while a device sleeps, `performance.now()` stands still
- * in most browsers outside Windows, although its specification wants it to count (w3c/hr-time#115). So the difference
- * between two clocks is not a number but a function of time.
+ * Each run of a node has its own clock: the device's time at the start of the run, plus `performance.now()`. The clocks
+ * of two devices may differ by any amount. Outside Windows, most browsers also stop `performance.now()` while the
+ * device sleeps, against its specification (w3c/hr-time#115). So the difference between two clocks changes over time.
  *
- * Messages in both directions tell it (Cristian 1989; NTP, RFC 5905). A message that left A at `s` by A's clock and came
- * to B at `r` by B's clock has taken some time. So B is ahead of A by at most `r - s`. A message back gives the other
- * limit, and the fastest messages give the closest ones. A message that contradicts the limits seems to have come before
- * it was sent. Then its receiver's clock has stood still since, and only new messages count. Clocks that drift apart
- * contradict the limits from time to time in the same way.
+ * Messages in both directions bound the difference (Cristian 1989; NTP, RFC 5905). Suppose that a message leaves A at
+ * `s` by A's clock, and reaches B at `r` by B's clock. Then B is ahead of A by at most `r - s`. A message from B to A
+ * gives the other bound. The fastest messages give the tightest bounds.
+ *
+ * A message that contradicts the bounds seems to arrive before it was sent. Its receiver's clock has then stopped for a
+ * while, and only new messages count. Clocks that drift apart cause the same contradiction from time to time.
  */
 export class Lead {
   least = Number.NEGATIVE_INFINITY;
   most = Number.POSITIVE_INFINITY;
 
-  /** False: the difference has changed since the earlier messages, which are forgotten. */
+  /** Returns false if the difference has changed. The earlier messages are then forgotten. */
   learn(least: number, most: number): boolean {
     const isSame = least <= this.most + NOISE_MS && most >= this.least - NOISE_MS;
     this.least = isSame ? Math.max(least, this.least) : least;

@@ -1,8 +1,8 @@
 import type { MemberId } from '../core/ids.ts';
 
 /**
- * The number of other nodes in a clock. Beyond it, the nodes that were added first are forgotten. That may lose order
- * between events, but nothing else.
+ * The maximum number of other nodes in a clock. Beyond it, the clock drops the oldest ones. That only loses order
+ * between events.
  */
 const MAX_OTHERS = 100;
 
@@ -57,7 +57,7 @@ export interface ClockReading {
   readonly counts: readonly number[];
 }
 
-/** A reading in the form that events have. */
+/** Converts a reading to the vector clock of an event. */
 export function countsOf({ nodes, counts }: ClockReading): Record<MemberId, number> {
   const told: Record<MemberId, number> = {};
   for (const [place, node] of nodes.entries()) told[node] = counts[place] ?? 0;

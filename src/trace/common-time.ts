@@ -4,9 +4,9 @@ import { firstAt } from './first-at.ts';
 import { SIGN_MS, type Offset } from './offsets.ts';
 
 /**
- * Estimates are not exact, so a message may seem to arrive a little before it was sent. Then its arrival is moved. More
- * than this shows that the next stretch of the receiver's clock has begun, or that a clock is wrong beyond repair. Such
- * a clock must not spoil the times of others.
+ * Estimates are inexact, so a message may seem to arrive shortly before it was sent. Its arrival is then moved by at
+ * most this much. A larger error means that the next stretch of the receiver's clock has begun, or that a clock is
+ * broken. A broken clock must not distort the times of other nodes.
  */
 const MAX_MOVED_MS = 1000;
 const MAX_MOVED_SENDS = 10_000;
@@ -21,13 +21,13 @@ export interface EventTimes {
 
 interface Stretch {
   readonly seq: number;
-  /** The time of that event by the node's own clock. */
+  /** The time of the stretch's first event, by the node's own clock. */
   readonly since: number;
   readonly offsetMs: number;
 }
 
 interface Node {
-  /** In the order of their first events, `seq`. */
+  /** Sorted by the `seq` of their first events. */
   stretches: Stretch[];
   /** The last event, by the node's own clock and by the common one. */
   ownTime: number;
@@ -59,7 +59,7 @@ export class CommonTime {
     }
   }
 
-  /** The time of any event, as far as the clocks tell it. */
+  /** The time of any event, from the offsets alone. */
   of({ node, seq, time }: Place): number {
     const known = this.#nodes.get(node);
     return known === undefined ? time : time - offsetAt(known.stretches, seq);
@@ -74,7 +74,7 @@ export class CommonTime {
       sentAt = this.#sentAt(event.from, event.sent, event.sentAt);
       if (sentAt > time) time = this.#leap(node, event, sentAt - time) ?? time;
       if (this.#nodes.has(event.from)) time = moved(time, sentAt);
-      // The sender's clock is unknown, or wrong. The arrow must not point back all the same.
+      // The sender's clock is unknown or wrong. The message must still not arrive before it was sent.
       sentAt = Math.min(sentAt, time);
     }
     if (event.time >= node.ownTime) time = moved(time, node.time);
@@ -99,8 +99,8 @@ export class CommonTime {
   }
 
   /**
-   * Begins the node's next stretch with this event, if that explains why its message seems to come `earlyMs` before it
-   * was sent. The estimate knows only that the stretch began a little before its first event.
+   * Starts the node's next stretch at this event, if that explains why its message seems `earlyMs` too early. The
+   * estimate only shows that the stretch began shortly before its first event.
    */
   #leap({ stretches }: Node, { seq, time }: TraceEvent, earlyMs: number): number | null {
     const at = stretches.findIndex((stretch) => stretch.seq > seq);
@@ -124,7 +124,7 @@ function offsetAt(stretches: readonly Stretch[], seq: number): number {
   return stretches[Math.max(at, 0)]?.offsetMs ?? 0;
 }
 
-/** The time, or that of a cause if it is a little later. */
+/** Returns the time of the cause if it is slightly later than `time`, and otherwise `time`. */
 function moved(time: number, cause: number): number {
   return cause > time && cause - time <= MAX_MOVED_MS ? cause : time;
 }

@@ -6,9 +6,9 @@ const HEAD_BYTES = 16;
 const TAIL_BYTES = 8;
 
 /**
- * A digest of an entry's content, which tells two different entries of the same index and term apart. It has 30 bits,
- * because the engine would create an object for a larger number. For a command it covers the length, the start (with
- * its session and number) and the end.
+ * A digest of an entry's content. It distinguishes two entries with the same index and term. It has 30 bits, because
+ * the engine would allocate an object for a larger number. It covers a command's length, its start (with session and
+ * number) and its end.
  */
 export function payloadDigest(payload: Payload): number {
   if (payload.kind === 'noop') return NOOP_DIGEST;

@@ -38,7 +38,7 @@ export function effectDigest(effects: readonly AnyEffect[]): string {
   return hash.digest();
 }
 
-/** Like `effectDigest`, but adds to a hash that the caller reuses. */
+/** Adds the effects to a hash that the caller reuses. It covers the same data as `effectDigest`. */
 export function addEffects(hash: TraceHash, effects: readonly AnyEffect[]): void {
   // `forEach`, here and below: in unoptimised code, an iterator creates an object for each element.
   effects.forEach((effect) => addEffect(hash, effect));

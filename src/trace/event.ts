@@ -37,7 +37,7 @@ export function countOf(seq: number): number {
   return seq % RUN_LENGTH;
 }
 
-/** The short contents of a message: indexes, terms, whether a vote was granted. */
+/** The small fields of a message: indexes, terms, and whether a vote was granted. */
 export type MessageFacts = Readonly<Record<string, number | string | boolean | null>>;
 
 /** What the proxy did to a message that was sent. */
@@ -57,7 +57,7 @@ export type TraceDetail =
       readonly lastIndex: number;
       readonly lastTerm: number | null;
     }
-  /** The node stops for good. */
+  /** The node stops permanently. */
   | { readonly kind: 'stop'; readonly reason: string }
   | { readonly kind: 'role'; readonly role: RaftRole; readonly term: number }
   /** The node has learnt who leads, or that no leader is known. */
@@ -139,10 +139,7 @@ export type TraceDetail =
       readonly f: string;
       readonly keys: readonly string[];
     }
-  /**
-   * The operations were answered, all at once and with the same result. The quickest took `leastMs`, the slowest
-   * `mostMs`.
-   */
+  /** The operations ended together, with the same result. The quickest took `leastMs`, and the slowest `mostMs`. */
   | {
       readonly kind: 'result';
       readonly first: number;
@@ -172,7 +169,7 @@ export type TraceDetail =
   /** The cluster has removed this node. */
   | { readonly kind: 'removed'; readonly term: number }
   | { readonly kind: 'link'; readonly peer: MemberId; readonly state: 'open' | 'closed' }
-  /** The node refused an invalid message, or lost something for lack of space. */
+  /** The node rejected an invalid message, or dropped something because a buffer was full. */
   | { readonly kind: 'refused'; readonly what: string; readonly from: string | null; readonly reason: string }
   | { readonly kind: 'error'; readonly message: string };
 

@@ -19,8 +19,8 @@ export const EVER: Span = { from: 0, to: Number.POSITIVE_INFINITY };
 export type Seen = Pick<TraceEvent, 'node' | 'seq' | 'time'>;
 
 /**
- * Merges the traces of several nodes into one text. Each trace consists of JSON lines with increasing numbers. The
- * text has the events within `span`. All times are by the reader's clock if one of the events was `seen` by it.
+ * Merges the traces of several nodes, and returns the events within `span`. Each trace consists of JSON lines with
+ * increasing numbers. If the reader has `seen` one of the events, all times are by the reader's clock.
  */
 export function exportTrace(
   texts: readonly string[],

@@ -73,8 +73,8 @@ export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldTyp
 };
 
 /**
- * The latest time of an event. It is less than half of the latest time that a `Date` can hold. So a time that is
- * corrected by the difference of two others is still valid.
+ * The maximum time of an event. It is less than half of the maximum of a `Date`. So a time stays valid when the
+ * difference of two others is added to it.
  */
 export const MAX_TIME_MS = 4e15;
 

@@ -18,8 +18,8 @@ interface Run {
 }
 
 /**
- * Finds missing events in a trace: numbers that are left out, and events on which others depend. Events before a
- * node's first one are not a gap, because the node's bounded buffer has dropped them.
+ * Finds missing events in a trace: skipped numbers, and absent events on which others depend. Events before a node's
+ * first one are not a gap, because the node's bounded buffer has dropped them.
  */
 export class Gaps {
   readonly #gaps: Gap[] = [];

@@ -3,7 +3,7 @@ const START = [0x811c9dc5, 0x1b873593] as const;
 
 /** A hash of everything that happens in a run, in order. Two runs of one seed must have the same hash. */
 export class TraceHash {
-  /** The low word and the high word. As plain fields, most values would each need an object of their own. */
+  /** The low word and the high word. In plain fields, the engine would allocate an object for most values. */
   readonly #words = Int32Array.from(START);
 
   /** Starts a new hash. */

@@ -6,24 +6,22 @@ import { formatEvent, type TraceDetail, type TraceEvent } from './event.ts';
 import { millis } from './fields.ts';
 import type { TraceChunk, TraceStore } from './store.ts';
 
-/**
- * A new event waits at most this long to be stored together with others. A killed process loses the waiting events.
- */
+/** A new event waits at most this long for a batch. A killed process loses the waiting events. */
 const FLUSH_PERIOD_MS = 250;
 /** At this number of waiting events, a separate task encodes them after the node's current work. */
 const ENOUGH_WAITING = 32;
-/** At this number the waiting events are encoded at once, because the node never becomes idle. */
+/** At this number of waiting events, they are encoded immediately. A busy node may never become idle. */
 const MAX_WAITING = 1000;
 const MAX_BLOCK_BYTES = 48 * 1024;
 /** The newest blocks stay in memory for observers. */
 const MAX_RECENT_BLOCKS = 8;
-/** How many events, and for how long, are kept for an observer. An observer asks again long before that. */
+/** How many events are kept for an observer, and for how long. An observer polls long before these limits. */
 const MAX_WATCHED = 20_000;
 const MAX_WATCHED_MS = 5000;
 /** The length of one page of lines, in characters, so that a data channel can carry it. */
 const MAX_PAGE_LENGTH = 24_000;
 
-/** Whole JSON lines, and the number of the last event in them. Null: nothing is stored behind them for now. */
+/** Whole JSON lines, and the number of their last event. Null: no later events are stored yet. */
 export interface TracePage {
   lines: string;
   next: number | null;
@@ -34,7 +32,7 @@ export interface TraceLogDeps {
   onFailure(reason: string): void;
 }
 
-/** `clock` is a copy of its own, which no longer changes. */
+/** `clock` is a copy that never changes. */
 interface Waiting {
   readonly seq: number;
   readonly name: string | null;
@@ -44,9 +42,8 @@ interface Waiting {
 }
 
 /**
- * The newest events of a node. They are soon encoded to bytes, so that events that nobody reads leave no objects
- * behind. They are not encoded at once, for two reasons: the node's next step would have to wait, and encoding many
- * together is cheaper for the processor's caches.
+ * The newest events of a node. They are soon encoded to bytes, so that unread events leave no objects behind. Encoding
+ * each one immediately would delay the node's next step, and batches make better use of the CPU's caches.
  */
 export class TraceLog {
   #waiting: Waiting[] = [];
@@ -120,8 +117,8 @@ export class TraceLog {
   }
 
   /**
-   * Keeps an event for the observer, in the form that reading its block would give. Forgets the observer if it has
-   * not asked for long.
+   * Keeps an event for the observer, in the same form as after decoding. Drops an observer that has not polled for a
+   * long time.
    */
   #keep(seq: number, name: string | null, time: number, clock: ClockReading, detail: TraceDetail): void {
     if (this.#watched === null) return;

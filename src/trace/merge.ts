@@ -7,7 +7,9 @@ export type EventStream = Iterator<TraceEvent>;
 export interface MergeOptions {
   /** An event's time, comparable between nodes. It decides the order where causality does not. */
   readonly timeOf: (event: TraceEvent) => number;
-  /** Called when the clocks contradict each other, so that no event can be first. The earliest one is taken then. */
+  /**
+   * Called when the clocks contradict each other, so that no event can be first. The merge then takes the earliest one.
+   */
   readonly onContradiction: (event: TraceEvent) => void;
 }
 
@@ -62,9 +64,9 @@ function earliest(heads: readonly Head[]): Head | null {
 }
 
 export interface StreamProblems {
-  /** The event came before, because files overlap. */
+  /** The event is a duplicate, because files overlap. */
   readonly onRepeated: (event: TraceEvent) => void;
-  /** The event follows one with a higher number, and is left out. */
+  /** The event follows one with a higher number, and is skipped. */
   readonly onMisplaced: (event: TraceEvent) => void;
 }
 

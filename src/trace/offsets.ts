@@ -2,22 +2,22 @@ import type { MemberId } from '../core/ids.ts';
 import { RUN_LENGTH, runOf, type TraceEvent } from './event.ts';
 import { Lead } from './clock-offset.ts';
 
-/** For each sender and receiver, only the fastest message of each such period is kept. */
+/** For each sender and receiver, only the fastest message in each period of this length is kept. */
 const CELL_MS = 1000;
-/** But the first message after a sleep is kept, too. It seems faster than those before by this much. */
+/** A message that seems this much faster than the earlier ones follows a sleep. It is always kept. */
 const LEAST_SLEEP_MS = 1000;
-/** A sleep shows with the next message from a device that was awake. It comes within this time after the sleep. */
+/** The next message from a device that was awake reveals a sleep. It arrives within this time after the sleep. */
 export const SIGN_MS = 500;
-/** Contradictions that follow each other within this time may all come from one sleep. */
+/** Contradictions within this time may all result from one sleep. */
 const ONE_SLEEP_MS = 2000;
-/** A node that runs records something more often, unless it is alone. */
+/** A running node records an event more often than this, unless it is alone. */
 const PAUSE_MS = 400;
 /** After a pause, a node may record other events before it notices the pause. */
 const NOTICING_MS = 1000;
 const MAX_ROUNDS = 16;
 /**
- * The uncertainty of what a node itself says about its sleep. It may be wrong altogether, because a device whose clock
- * is set forward looks the same. So any messages are better evidence.
+ * The uncertainty of a sleep that the node itself reports. The report may be wrong, because a clock that is set forward
+ * looks the same. So messages are better evidence.
  */
 const OWN_WORD_MS = 1000;
 
@@ -30,7 +30,9 @@ export interface Offset {
   readonly since: number;
   /** How many milliseconds this clock is ahead of the reference clock. */
   readonly offsetMs: number;
-  /** The largest possible error of `offsetMs`. Null: no messages in both directions tell it. */
+  /**
+   * The largest possible error of `offsetMs`. Null: it is unknown, because messages did not travel in both directions.
+   */
   readonly uncertaintyMs: number | null;
 }
 
@@ -40,7 +42,7 @@ interface Process {
   readonly run: number;
   lastSeq: number;
   lastTime: number;
-  /** The last time without events, by its own clock. */
+  /** The last period without events, by the node's own clock. */
   pause: { readonly from: number; readonly to: number };
   /** When the node noticed that its clock had stood still, and for how long. */
   readonly sleeps: (Jump & { readonly ms: number })[];
@@ -68,9 +70,9 @@ interface Stretch {
   /** The number of its first event, and its time by this clock. 0: the run begins. */
   readonly from: number;
   readonly since: number;
-  /** Later events, by its own clock, may belong to the next stretch already. */
+  /** By this clock, events after this time may already belong to the next stretch. */
   readonly surelyUntil: number;
-  /** How long the clock stood still before, if the node itself noticed it. */
+  /** How long the clock stood still before this stretch, if the node noticed it. */
   readonly sleptMs: number | null;
   readonly links: Link[];
 }
@@ -90,8 +92,8 @@ interface Found {
 const delayOf = ({ sentAt, receivedAt }: Passage): number => receivedAt - sentAt;
 
 /**
- * Estimates how far the clocks of all nodes are apart, from the messages in their traces (`clock-offset.ts` has the method). Where
- * a clock has stood still, it gets another offset. Each stretch between two sleeps counts as a clock of its own.
+ * Estimates the offsets between the clocks of all nodes, from the messages in their traces. `clock-offset.ts` explains
+ * the method. Each stretch between two sleeps counts as a separate clock, with its own offset.
  */
 export class ClockOffsets {
   readonly #processes = new Map<MemberId, Map<number, Process>>();
@@ -134,9 +136,9 @@ export class ClockOffsets {
   }
 
   /**
-   * The offset of every stretch of every clock, along the paths with the least uncertainty from the reference. That is
-   * the process that has exchanged messages with the most others. Among equals it is the one whose clock stands in the
-   * middle, because one device may have a wrong year.
+   * Returns the offset of every stretch of every clock. Each offset follows the path from the reference with the least
+   * uncertainty. The reference is the process that has exchanged messages with the most others. A tie goes to the
+   * median clock, because one device may have the wrong year.
    */
   estimate(): Offset[] {
     const stretches = this.#stretches();
@@ -192,8 +194,8 @@ export class ClockOffsets {
   }
 
   /**
-   * The events before which the clocks of their processes stood still. One sleep shows in the messages with each other
-   * process. So each round takes only the first sign of it, and looks whether that explains the others.
+   * Finds the events before which a clock stood still. One sleep shows in the messages with every other process. So
+   * each round takes only the first sign of a sleep, and checks whether it explains the others.
    */
   #findJumps(): Jumps {
     const jumps = new Map<Process, Jump[]>();
@@ -221,7 +223,9 @@ export class ClockOffsets {
     return jumps;
   }
 
-  /** The messages of each two processes in both directions, in the order of the first one's events. */
+  /**
+   * For each pair of processes, their messages in both directions. They are in the order of the first process's events.
+   */
   #pairs(): [Process, Passage[]][] {
     const pairs: [Process, Passage[]][] = [];
     const done = new Set<Process>();
@@ -238,8 +242,8 @@ export class ClockOffsets {
   }
 
   /**
-   * The offset of a stretch without messages in both directions: that of the same clock after or before it, or else as
-   * little as the messages in one direction allow.
+   * Guesses the offset of a stretch without messages in both directions. It takes the offset of a neighbouring stretch
+   * of the same clock. Without one, it takes the smallest offset that the messages in one direction allow.
    */
   #guess(
     stretch: Stretch,
@@ -272,7 +276,10 @@ function newProcess(node: MemberId, run: number): Process {
   return { node, run, lastSeq: 0, lastTime: 0, pause: { from: 0, to: 0 }, sleeps: [] };
 }
 
-/** A node that was only paused counted that time. If it says that it slept longer, its clock stood still. */
+/**
+ * The clock of a node that was only paused has counted that time. If the node reports a longer sleep, its clock stood
+ * still.
+ */
 function noteSleep(
   { lastTime, pause, sleeps }: Process,
   { seq, time, ms }: TraceEvent & { kind: 'gap' },
@@ -283,9 +290,9 @@ function noteSleep(
     sleeps.push({ seq, time, ms: sleptMs });
 }
 
-/** The messages that seem to have come before they were sent. */
+/** The messages that seem to arrive before they were sent. */
 function* contradictions(one: Process, passages: readonly Passage[], jumps: Jumps): Generator<Passage> {
-  /** How far the other clock is ahead of the first one's, for each two stretches. */
+  /** How far the other clock is ahead of the first one, for each pair of stretches. */
   const leads = new Map<string, Lead>();
   for (const passage of passages) {
     const { from, to, sent, received } = passage;
@@ -302,7 +309,7 @@ function* contradictions(one: Process, passages: readonly Passage[], jumps: Jump
   }
 }
 
-/** How many of the jumps came up to this event. */
+/** The number of jumps up to this event. */
 function placeIn(jumps: readonly Jump[] = [], seq: number): number {
   let place = jumps.length;
   while (place > 0 && (jumps[place - 1]?.seq ?? 0) > seq) place -= 1;
@@ -337,7 +344,7 @@ function stretchAt(stretches: readonly Stretch[] | undefined, seq: number): Stre
   return found;
 }
 
-/** Only the first stretch of a run shows the time of its device, because later ones lack what it slept. */
+/** Only the first stretch of a run has the time of its device. Later ones lack the duration of the sleep. */
 function referenceOf(stretches: readonly Stretch[]): Stretch | undefined {
   const firsts = stretches.filter(({ from }) => from === 0);
   const most = Math.max(...firsts.map(({ links }) => links.length));

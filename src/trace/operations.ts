@@ -2,7 +2,7 @@ import { firstKey } from '../core/kv/instruction.ts';
 import type { TraceDetail } from './event.ts';
 import { millis } from './fields.ts';
 
-/** The answer that a client gets. */
+/** The response that a client gets. */
 interface Answer {
   readonly outcome: string;
   readonly reason?: string;
@@ -39,9 +39,9 @@ interface Answered extends Burst {
 }
 
 /**
- * Records the operations of a node's clients. They come by the thousand, so one event covers many. It covers all
- * operations that are requested within one task of the event loop, if nothing else happens between them. In the same
- * way, one event covers all that get the same answer.
+ * Records the operations of a node's clients. There are thousands, so one event covers many. A request event covers all
+ * operations of one task, if nothing else happens between them. A result event likewise covers all that get the same
+ * response.
  */
 export class OperationTrace {
   #last = 0;
@@ -55,7 +55,7 @@ export class OperationTrace {
   ) {}
 
   /**
-   * Records the start of an operation. The returned function takes its result, records the client's answer and passes
+   * Records the start of an operation. The returned function takes its result, records the client's response and passes
    * that to `done`.
    */
   follow<T, R extends Answer>(
@@ -114,7 +114,7 @@ export class OperationTrace {
     if (asked > open.lastAsked) open.lastAsked = asked;
   }
 
-  /** The event that can still include this answer. Null: there is none. */
+  /** The event that can still include this response. Null: there is none. */
   #answeredLike(number: number, f: string, outcome: Outcome, reason: string | null): Answered | null {
     const open = this.#answered;
     if (open === null || number !== open.first + open.operations) return null;

@@ -7,7 +7,7 @@ import {
 } from '../storage/private-files.ts';
 import type { TraceChunk, TraceStore } from './store.ts';
 
-/** The place of a chunk's bytes. */
+/** The position of a chunk's bytes. */
 interface Place {
   readonly file: 0 | 1;
   readonly offset: number;
@@ -32,9 +32,8 @@ export async function deleteStoredTrace(clusterId: string, memberId: MemberId): 
 }
 
 /**
- * Opens a node's trace in the origin's private file system, or creates it, and begins a run. Two files are written in
- * turn, each up to half of `maxBytes`. So the oldest events can be dropped by emptying one file. The caller has asked
- * `whyNoPrivateFiles`.
+ * Opens or creates a node's trace in OPFS, and starts a run. Two files are written in turn, each up to half of
+ * `maxBytes`. So emptying one file drops the oldest events. The caller must have checked `whyNoPrivateFiles`.
  */
 export async function openOpfsTrace(
   clusterId: string,
@@ -101,7 +100,7 @@ class OpfsTrace implements TraceStore {
     for (const handle of [head, ...files]) handle.close();
   }
 
-  /** Continues in the other file, which has the older events and is emptied. */
+  /** Empties the other file, which has the older events, and continues there. */
   #turn(): void {
     this.#current = otherThan(this.#current);
     this.handles.files[this.#current].truncate(0);

@@ -74,20 +74,16 @@ type AnyEffect = Effect | RegisterEffect;
 
 const EFFECT_TYPES = new Map(Object.entries(EFFECT_CODES).map(([type, code]) => [code, type]));
 
-/**
- * The number of segments. Each starts with a state, which keeps memory alive that the node itself has released. So
- * there are few.
- */
+/** The number of segments. It is small, because each segment starts with a state that keeps released memory alive. */
 const SEGMENTS = 2;
-/** If inputs come so fast that the recording would hold less than this, it pauses. */
+/** The recording pauses if inputs arrive so fast that it would cover less than this time. */
 const MIN_HELD_MS = 10_000;
 /** The shortest pause, and the length of each measurement during it. */
 const REST_MS = 5000;
 
 /**
- * Records the inputs of one core in memory, within a limit: the newest replace the oldest. The steps are kept as
- * bytes, because objects would cost the garbage collector more than all the rest. Under high load the recording
- * pauses.
+ * Records the inputs of one core in bounded memory: the newest replace the oldest. Steps are kept as bytes, because
+ * objects would dominate the cost of garbage collection. Under high load, the recording pauses.
  */
 class CoreRecording {
   #segments: Segment[];
@@ -179,8 +175,8 @@ class CoreRecording {
   }
 
   /**
-   * Forgets everything until now. The node has just replaced a large snapshot, or it comes out of a pause. A recording
-   * that went on would keep the former snapshot in memory, or the log that the new one has replaced.
+   * Drops all segments, after the node has replaced a large snapshot or the recording has paused. The old segments
+   * would keep the former snapshot or the replaced log in memory.
    */
   #startAnew(time: number): void {
     this.#rest = null;
@@ -189,7 +185,7 @@ class CoreRecording {
   }
 
   /**
-   * Starts a segment. It reuses the buffer of a dropped one, because large buffers that come and go keep the garbage
+   * Starts a segment. It reuses the buffer of a dropped one, because allocating large buffers keeps the garbage
    * collector busy.
    */
   #begin(time: number, steps = new Writer()): Segment {

@@ -2,8 +2,8 @@ import { deleteDB, openDB, type DBSchema } from 'idb';
 import type { MemberId } from '../core/ids.ts';
 
 /**
- * Counts the runs of a node whose trace is in memory. Without this, a run after a reload would use the event numbers of
- * an earlier one again. The count has a database of its own for each node.
+ * Counts the runs of a node whose trace is in memory, so that a run after a reload reuses no event numbers. Each node
+ * has its own database for the count.
  */
 interface CounterSchema extends DBSchema {
   runs: { key: 'runs'; value: number };

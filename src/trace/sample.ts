@@ -3,13 +3,13 @@ import type { TraceEvent } from './event.ts';
 /** The events that a node shows to an observer at one time. */
 export interface Sample {
   readonly events: TraceEvent[];
-  /** How many events are left out. Merged events are not left out. */
+  /** How many events were dropped. Merged events do not count. */
   readonly skipped: number;
 }
 
 type Kind = TraceEvent['kind'];
 
-/** The kinds of events that may come by the thousand each second. All others are rare, and are never left out. */
+/** The kinds of events that may occur thousands of times a second. All others are rare, and are never dropped. */
 const FREQUENT: ReadonlySet<Kind> = new Set<Kind>(['send', 'receive', 'proxy', 'write', 'invoke', 'result']);
 
 export function isFrequent({ kind }: TraceEvent): boolean {
@@ -17,9 +17,8 @@ export function isFrequent({ kind }: TraceEvent): boolean {
 }
 
 /**
- * Reduces the events of one node to about `limit`, in order. Nothing is lost that a log, a term or a role depends on:
- * consecutive changes of the log are merged into one event. Of the messages, writes and operations, only an even
- * selection is kept.
+ * Reduces the events of one node to about `limit`, in order. It keeps everything that a log, a term or a role depends
+ * on, but merges consecutive changes of the log. It keeps an even sample of the messages, writes and operations.
  */
 export function sample(events: readonly TraceEvent[], limit: number): Sample {
   if (events.length <= limit) return { events: [...events], skipped: 0 };
@@ -39,7 +38,7 @@ export function sample(events: readonly TraceEvent[], limit: number): Sample {
 /** Merges consecutive appends, commits and applies of each kind. All other events keep their places. */
 function merge(events: readonly TraceEvent[]): TraceEvent[] {
   const merged: TraceEvent[] = [];
-  /** The position of the last event of each kind that can still take in another one. */
+  /** For each kind, the position of the last event that can still absorb another one. */
   const open = new Map<Kind, number>();
   for (const event of events) {
     const at = open.get(event.kind);

@@ -7,15 +7,15 @@ import type { Stamp } from './tracer.ts';
 const MAX_NODES = 128;
 
 /**
- * The form of the stamp before a message: no stamp, a stamp with only the news, or a whole one. Times are sent as
- * whole microseconds.
+ * The form of the stamp before a message: none, only the changes, or the whole clock. Times are sent as whole
+ * microseconds.
  */
 const FORMS = { none: 0, news: 1, whole: 2 } as const;
 
 /**
- * Encodes the stamps for one link, which keeps its order. A stamp holds only the parts of the vector clock that the
- * other side was not sent before, because that side remembers them (Singhal and Kshemkalyani 1992). Each node is
- * named once, and later by its place in the list of named nodes.
+ * Encodes the stamps for one ordered link. A stamp holds only the changed parts of the vector clock, because the
+ * receiver remembers the rest (Singhal and Kshemkalyani 1992). Each node is named once, and later referred to by its
+ * position in the list of named nodes.
  */
 export class StampWriter {
   readonly #places = new Map<MemberId, number>();

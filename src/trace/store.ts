@@ -14,14 +14,14 @@ export interface TraceChunk {
 export interface TraceStore {
   /** The number of this run, which is higher than that of any earlier run of this node. */
   readonly run: number;
-  /** Adds a chunk, which a crash of the machine may lose. That shows as a gap. Throws if it cannot be stored. */
+  /** Adds a chunk. A crash of the machine may lose it, which leaves a gap. Throws if the chunk cannot be stored. */
   append(chunk: TraceChunk): void;
   /** The oldest chunk that has an event with a higher number than `after`. */
   next(after: number): TraceChunk | null;
   close(): void;
 }
 
-/** Ends with the process: for a node whose data is in memory too, and for a browser without private files. */
+/** A trace that ends with the process. It serves nodes whose data is in memory, and browsers without OPFS. */
 export class MemoryTrace implements TraceStore {
   #chunks: TraceChunk[];
   #length: number;

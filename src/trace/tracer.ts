@@ -16,8 +16,8 @@ export interface Stamp {
 }
 
 /**
- * The tracer compares its clock with the device's before each event, but not more often than this. A message after a
- * sleep and before the sleep's own event would seem to prove that there was none.
+ * The tracer compares its clock with the device's before each event, but at most once in this period. A message between
+ * a sleep and the sleep's event would seem to disprove the sleep.
  */
 const COMPARE_PERIOD_MS = 1;
 /** A smaller difference may be a correction of the device's clock. */
@@ -26,7 +26,7 @@ const LEAST_SLEEP_MS = 1000;
 export interface TracerDeps {
   /** Milliseconds since 1970, with a fraction. Never runs backwards, but may stand still while the device sleeps. */
   now(): number;
-  /** The device's clock, which counts that time. Absent: `now` always counts. */
+  /** The device's clock, which also counts during sleep. Absent: `now` always counts. */
   deviceNow?(): number;
   after(delayMs: number, callback: () => void): () => void;
   /** Called once, when events can no longer be stored. `reason` is for people. */
@@ -115,8 +115,8 @@ export class Tracer {
   }
 
   /**
-   * Records a sleep that this node's clock has not counted. Without that, nobody could tell later when a cluster went
-   * on whose tabs all slept.
+   * Records a sleep that this node's clock has not counted. If all tabs have slept, only these events show when the
+   * cluster resumed.
    */
   #compareClocks(time: number): void {
     this.#comparesAt = time + COMPARE_PERIOD_MS;

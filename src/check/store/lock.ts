@@ -1,7 +1,7 @@
 import type { StoreOperation } from '../history.ts';
 import type { LockParameters } from './request.ts';
 
-/** A lock, as a single process would keep it that grants it to one client after the other. */
+/** The sequential model of a lock. */
 export interface Lock {
   readonly holders: readonly Holder[];
   /** The highest tokens of all holders so far, and of the exclusive ones. */
@@ -11,7 +11,7 @@ export interface Lock {
 
 interface Holder {
   readonly mode: LockParameters['mode'];
-  /** Null: nobody knows whether the request has got the lock. If it has, it may lose it at any moment. */
+  /** Null: it is unknown whether the request got the lock. If it did, it may lose the lock at any moment. */
   readonly token: number | null;
 }
 
@@ -19,9 +19,9 @@ export type AcquireOperation = Extract<StoreOperation, { readonly f: 'acquire' }
 
 export const FREE: Lock = { holders: [], newest: 0, newestExclusive: 0 };
 
-/** The lock after the request has got it, or was refused. Null: the answer is not possible now. */
+/** The lock after the request was granted or rejected. Null: this response is impossible now. */
 export function acquire(lock: Lock, { input, outcome, output, applied }: AcquireOperation): Lock | null {
-  // A request that is refused has met a holder, or one that waits. Nobody waits for a free lock.
+  // A rejected request has met a holder or a waiting request. No request waits for a free lock.
   if (outcome === 'ok' && !applied) return lock.holders.length > 0 ? lock : null;
   const token = outcome === 'ok' ? output : null;
   const { mode, steal } = input ?? { mode: 'exclusive', steal: false };
@@ -35,7 +35,7 @@ export function acquire(lock: Lock, { input, outcome, output, applied }: Acquire
   return { holders, newest: token, newestExclusive: mode === 'exclusive' ? token : lock.newestExclusive };
 }
 
-/** One holder with this token has given the lock back, or has lost it. Others may share the token. */
+/** One holder with this token has released or lost the lock. Other holders may share the token. */
 export function release(lock: Lock, token: number): Lock {
   const at = lock.holders.findIndex((holder) => holder.token === token);
   return at === -1 ? lock : { ...lock, holders: lock.holders.filter((_, other) => other !== at) };

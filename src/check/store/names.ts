@@ -3,22 +3,22 @@ import { casParts } from '../models.ts';
 import type { RequestedChange, Item } from './request.ts';
 
 /**
- * What answers and conditions name of each key. No operation can tell other values, revisions and versions apart, so the
- * state does not either.
+ * The values, revisions and versions of a key that responses and conditions name. No operation can distinguish the
+ * others, so the state does not either.
  */
 interface Named {
-  /** Null: each value matters, because texts are appended to it. */
+  /** Null: each value matters, because the key has appends. */
   values: Set<string> | null;
-  /** The revisions of changes, with the value that an answer has seen at each. */
+  /** The revisions of changes, with the value that a response has shown at each. */
   readonly revisions: Map<number, string | null>;
   hasVersions: boolean;
 }
 
-/** What the state of a search must know. */
+/** The details that the states of a search must distinguish. */
 export class Names {
   readonly #named = new Map<string, Named>();
   readonly #prefixes = new Set<string>();
-  /** The revisions of changes that were answered. */
+  /** The revisions that responses have named for changes. */
   readonly #known = new Set<number>();
   /** A value that no operation names. */
   readonly #other: string;
@@ -35,14 +35,14 @@ export class Names {
     this.#other = other;
   }
 
-  /** Whether any operation finds out whether the key exists. */
+  /** Whether any operation observes whether the key exists. */
   isRead(key: string): boolean {
     return (
       this.keepsAll || this.#named.has(key) || [...this.#prefixes].some((prefix) => key.startsWith(prefix))
     );
   }
 
-  /** The value itself, or one that stands for all that no operation names. */
+  /** The value itself if an operation names it, and otherwise a placeholder. */
   valueOf(key: string, value: string): string {
     const named = this.#named.get(key);
     if (this.keepsAll) return value;
@@ -57,10 +57,7 @@ export class Names {
     return this.#named.get(key)?.hasVersions === true;
   }
 
-  /**
-   * The revisions that a change may have got, if no answer has named its own. Null stands for all that no operation
-   * names.
-   */
+  /** The possible revisions of a change whose response has named none. Null represents all that no operation names. */
   guessesFor(operation: Operation): readonly (number | null)[] {
     if (operation.outcome === 'ok' && operation.revision !== null) return [null];
     const guesses = new Set<number>();

@@ -79,7 +79,7 @@ function changeOf(part: Record<string, unknown>): RequestedChange | null {
   return typeof deleted === 'string' && hasOnly(part, ['delete']) ? { delete: deleted } : null;
 }
 
-/** The library's answers have more fields, which do not matter here. */
+/** The library's results have more fields, which do not matter here. */
 function itemOf({ key, value, revision }: Record<string, unknown>): Item | null {
   if (typeof key !== 'string' || typeof value !== 'string') return null;
   if (revision === undefined) return { key, value };

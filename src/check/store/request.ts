@@ -1,11 +1,11 @@
-/** What clients ask for when they use locks, or several keys at once. The names are those of the library. */
+/** The requests of clients that use locks, or several keys at once. The names are those of the library. */
 
 export type Condition =
   /** Null: the key does not exist. */
   | { readonly key: string; readonly value: string | null }
   /** The key was changed last at this revision. 0: it does not exist. */
   | { readonly key: string; readonly revision: number }
-  /** The key was set so often since it exists. 0: it does not exist. */
+  /** The key was set this many times since its creation. 0: it does not exist. */
   | { readonly key: string; readonly version: number }
   /** The lock is held with this token. */
   | { readonly lock: string; readonly token: number };
@@ -19,7 +19,7 @@ export interface Transaction {
   readonly else: readonly RequestedChange[];
 }
 
-/** A key that was read, with the revision of its newest change if the answer has named it. */
+/** A key that was read, with the revision of its newest change if the response has named it. */
 export interface Item {
   readonly key: string;
   readonly value: string;

@@ -13,7 +13,7 @@ const CHECK_EVERY = 256;
 
 /**
  * Searches an order of operations on locks and on several keys. It is the same algorithm as for a single register
- * (`../search.ts`), but its state has many parts. Each step places one operation that has an answer, and before it the
+ * (`../search.ts`), but its state has many parts. Each step places one operation that has a response, preceded by the
  * operations of unknown outcome that it needs (`Successors`).
  *
  * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the

@@ -6,17 +6,17 @@ import type { RequestedChange, Condition } from './request.ts';
 
 interface StoredItem {
   readonly value: string;
-  /** The revision of the newest change. Null: nobody has named it. */
+  /** The revision of the newest change. Null: no operation has named it. */
   readonly revision: number | null;
-  /** How often the key was set since it exists. Always 1 if nobody asks for it. */
+  /** How often the key was set since its creation. Always 1 if no condition tests it. */
   readonly version: number;
 }
 
-/** Keys and locks, as a single process would keep them that serves one client after the other. */
+/** The sequential model of keys and locks. */
 export interface State {
   readonly items: ReadonlyMap<string, StoredItem>;
   readonly locks: ReadonlyMap<string, Lock>;
-  /** The highest revision so far. Half of one more than the highest that is known: a change came after that one. */
+  /** The highest revision so far. A fraction of 0.5 means that a change with an unknown revision followed it. */
   readonly newest: number;
 }
 
@@ -25,8 +25,8 @@ export const EMPTY: State = { items: new Map(), locks: new Map(), newest: 0 };
 type OperationOf<F> = Extract<StoreOperation, { readonly f: F }>;
 
 /**
- * The state after the operation. Null: the operation cannot have given its answer at this state. If its outcome is
- * unknown, only its effect counts. `guess` is the revision of its changes if no answer has named it.
+ * The state after the operation. Null: its response is impossible in this state. If its outcome is unknown, only its
+ * effect counts. `guess` is the revision of its changes if no response has named one.
  */
 export function step(state: State, operation: Operation, names: Names, guess: number | null): State | null {
   if (isOfRegister(operation)) return stepOfRegister(state, operation, names, guess);
@@ -116,7 +116,7 @@ function readEntries(state: State, operation: OperationOf<'entries'>): State | n
   return revision === null ? state : { ...state, newest: revision };
 }
 
-/** The keys that the operation has not read as they are. */
+/** The keys in which the operation's result differs from the state. */
 export function differencesTo(
   { items }: State,
   { key: prefix, output }: OperationOf<'entries'>,

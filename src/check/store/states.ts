@@ -25,7 +25,7 @@ export class States {
     this.first = this.#known(EMPTY);
   }
 
-  /** Null: the operation cannot have given its answer then. */
+  /** Null: the operation's response is impossible in this state. */
   after(from: Known, operation: Operation, guess: number | null): Known | null {
     this.steps += 1;
     const state = step(from.state, operation, this.names, guess);

@@ -6,14 +6,14 @@ import { differencesTo, type State } from './state.ts';
 import type { Known, States } from './states.ts';
 import type { RevisionOrder } from './revision-order.ts';
 
-/** An operation with an answer that can be next, behind some of unknown outcome. */
+/** An operation with a response that can be next, and the operations of unknown outcome that must precede it. */
 export interface Successor {
   readonly operation: number;
   readonly unknown: readonly number[];
   readonly state: Known;
 }
 
-/** What is reached by operations of unknown outcome alone. */
+/** A state that operations of unknown outcome alone can reach. */
 interface Reached {
   readonly state: Known;
   /** Each with the revision that it got. */
@@ -38,7 +38,7 @@ export class Successors {
   readonly #unknown: readonly number[];
   /** The keys and locks that each operation reads or changes. */
   readonly #touched: readonly ReadonlySet<string>[];
-  /** Nothing unknown can come between operations whose answers have named the same revision. */
+  /** No operation of unknown outcome can lie between operations whose responses name the same revision. */
   readonly #byRevision = new Map<number, number[]>();
 
   constructor(
@@ -104,7 +104,7 @@ export class Successors {
     }
   }
 
-  /** The operations with an answer that were called before the first return that is left. */
+  /** The operations with a response that were called before the first remaining return. */
   #open(): number[] {
     const { timeline, revisionOrder } = this.parts;
     const open: number[] = [];
@@ -142,14 +142,14 @@ export class Successors {
     return together.flatMap((one) => {
       const asked = this.operations[one];
       if (asked === undefined || this.parts.isPlaced[one] === 1) return [];
-      // What was read is the same before and after a change of other keys.
+      // A change of other keys does not affect the read.
       return asked.f === 'entries'
         ? differencesTo(state, asked).map(nameOfKey)
         : [...(this.#touched[one] ?? [])];
     });
   }
 
-  /** Whether the operation may have got a revision that is lower than all that are left. */
+  /** Whether the operation may have a lower revision than all remaining ones. */
   #mustHurry(operation: number, { newest }: State): boolean {
     return (this.#guesses[operation] ?? []).some(
       (guess) => guess !== null && guess > newest && this.parts.revisionOrder.mayUse(guess),
@@ -177,7 +177,7 @@ export class Successors {
     });
   }
 
-  /** Whether another way to the same state needs no more. */
+  /** Whether another way reaches the same state with a subset of these operations. */
   #isCovered({ state, spent }: Reached, others: readonly Reached[]): boolean {
     return others.some(
       (other) =>

@@ -6,17 +6,17 @@ import type { LockRules } from '../../runtime/held-locks.ts';
 import { resultOf } from '../../runtime/session.ts';
 import type { AssembledParts } from '../assembled-parts.ts';
 
-/** What a mutant can change of locks, sessions and watches. */
+/** A mutant of locks, sessions or watches. */
 export interface CoordinationMutant {
   readonly name: string;
   /** The bug, and where it was found. */
   readonly bug: string;
   readonly lockRules?: LockRules;
-  /** Changes what a node is made of, before it runs. */
+  /** Changes the parts of a node before it runs. */
   readonly assembled?: (parts: AssembledParts) => void;
 }
 
-/** Sends requests for locks outside of the node's session, so that a copy of one counts again. */
+/** Sends lock requests outside the node's session, so that a duplicate is applied again. */
 function askWithoutSession({ node: { session, driver } }: AssembledParts): void {
   const command = session.command.bind(session);
   session.command = (bytes, timeoutMs, onResult) => {

@@ -3,7 +3,7 @@ import { configurationInForce } from '../../core/raft/state.ts';
 import type { Judge } from './judge.ts';
 import type { Person, Room, Visit } from './room.ts';
 
-/** How a person goes. A cut call is one whose page ends while it is in flight. */
+/** The ways in which a person leaves. A cut call is one whose page ends while it is in flight. */
 const WAYS = ['window', 'window', 'window', 'killed', 'lid', 'close', 'close', 'cut close'] as const;
 const WAYS_FOR_GOOD = ['leave', 'leave', 'cut leave'] as const;
 type Way = (typeof WAYS)[number] | (typeof WAYS_FOR_GOOD)[number];
@@ -72,12 +72,12 @@ export class Events {
   }
 
   /**
-   * Brings back what one tab's outage asks for. The cluster must write then, unless a browser brings a configuration that no
-   * open tab could know.
+   * Reopens the tabs that one tab's outage names. The cluster must then write, unless a browser brings a configuration
+   * that no open tab could know.
    */
   async followOutage(): Promise<void> {
     const { room, judge } = this;
-    // No tab can know that a member has left for good while it was away.
+    // No tab can know that a member has left permanently while the tab was closed.
     const canReturn = ({ cluster }: Visit): string[] =>
       cluster.status.outage?.missing.filter((member) => !this.#leavers.has(member)) ?? [];
     const asking = room.visits.filter(
@@ -111,7 +111,7 @@ export class Events {
 
   // ── Departures ────────────────────────────────────────────────────────────────────────────────
 
-  /** The people go at about the same moment. */
+  /** The people leave at about the same moment. */
   async depart(people: readonly Person[]): Promise<void> {
     const { room, judge } = this;
     const drawWay = (): Way => room.pick(judge.isWriting && room.chance(0.15) ? WAYS_FOR_GOOD : WAYS);

@@ -13,7 +13,7 @@ const START_MS = 90_000;
 
 /** The last day of a room that has no quorum: tabs start anew, while others come and go. */
 export class FreshStarts {
-  /** The invitation from which each successor was founded, by its own. */
+  /** Maps each successor's invitation to that of its predecessor. */
   readonly #predecessors = new Map<string, string>();
   #hasPlayed = false;
 
@@ -114,7 +114,7 @@ export class FreshStarts {
     );
   }
 
-  /** Everybody opens every cluster that their browser lists. Each acknowledged write must be in one of them. */
+  /** Each person opens every cluster that their browser lists. Each acknowledged write must be in one of them. */
   async checkCopies(): Promise<void> {
     const { room } = this;
     for (const person of room.people) {

@@ -12,7 +12,7 @@ const IDLE_MS = 1200;
 export class Judge {
   readonly table: Table;
   readonly shown: Shown;
-  /** The tabs that are open could write when they last tried. */
+  /** The open tabs could write when they last tried. */
   isWriting = false;
 
   constructor(private readonly room: Room) {
@@ -20,14 +20,14 @@ export class Judge {
     this.shown = new Shown(room);
   }
 
-  /** Within this time, a cluster that can write does. */
+  /** A cluster that can write does so within this time. */
   get limitMs(): number {
     return 20_000 + 12 * this.room.timeoutMs;
   }
 
   /**
-   * Waits until every open tab writes, or until each says who must return. `promise` is the invariant by which they must
-   * write. Null: they need not.
+   * Waits until every open tab writes, or until each names the tabs that must return. `promise` is the invariant that
+   * requires them to write. Null: they need not write.
    */
   async await(promise: Invariant | null): Promise<void> {
     const { room } = this;

@@ -93,5 +93,5 @@ const BUGS: readonly { readonly name: string; readonly bug: string; readonly pat
   },
 ];
 
-/** Bugs in what keeps a room working, and its status true, while people come and go. */
+/** Bugs in the code that keeps a room working and its status true while people come and go. */
 export const DAY_MUTANTS = BUGS.map((bug) => ({ ...bug, takesDays: true as const }));

@@ -10,7 +10,7 @@ import { Referee } from '../workload/referee.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
-/** Most rooms have three people, the smallest number that can do without any one of them. */
+/** Most rooms have three people. That is the smallest room that tolerates the loss of any one of them. */
 const SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
 const POLL_MS = 50;
@@ -36,7 +36,7 @@ export interface Visit {
   readonly cluster: Cluster;
 }
 
-/** The people of one run, their tabs, and the writes that they were told have succeeded. */
+/** The people of one run, their tabs, and their acknowledged writes. */
 export class Room {
   readonly network: TabNetwork;
   readonly referee: Referee;
@@ -45,7 +45,7 @@ export class Room {
   readonly roundTripMs: number;
   /** The shortest election timeout on this network. */
   readonly timeoutMs: number;
-  /** The first cluster's invitation. Everybody keeps using it. */
+  /** The first cluster's invitation. All people keep using it. */
   invitation = '';
   /** The invitation of the cluster that has acknowledged each key, and the key's revision. */
   readonly acknowledged = new Map<string, { readonly invitation: string; readonly revision: number }>();

@@ -4,9 +4,9 @@ import type { Person, Room } from './room.ts';
 export class Table {
   /** Any `needed` of these browsers can write. */
   #promise: { readonly among: readonly Person[]; readonly needed: number } = { among: [], needed: 1 };
-  /** The browsers that had the votes when they last stood still. Of two browsers, only the one with the majority counts. */
+  /** The browsers that had the votes when those last settled. Of two browsers, only the one with the majority counts. */
   #voting: readonly Person[] = [];
-  /** A browser has called `leave` since then. */
+  /** A browser has called `leave` since the votes last settled. */
   #hasLeaver = false;
 
   constructor(private readonly room: Room) {}
@@ -37,14 +37,16 @@ export class Table {
     return hasMoved ? `the first browser has lost its majority: ${shown}` : null;
   }
 
-  /** The votes stand still. */
+  /** The votes have settled. */
   onSettled(): void {
     this.#voting = votingOf(this.#ownersOfVotes());
     this.#hasLeaver = false;
     this.#promise = { among: this.#voting, needed: Math.floor(this.#voting.length / 2) + 1 };
   }
 
-  /** Browsers are about to go. If votes can move meanwhile, only those that are present now can write for certain. */
+  /**
+   * Browsers are about to leave. If votes can move meanwhile, only the present browsers together are certain to write.
+   */
   onDeparture(isLeave: boolean): void {
     const { present, policy } = this.room;
     const hasSpare = this.#voting.length > 1 && present.some((person) => !this.#voting.includes(person));

@@ -10,7 +10,7 @@ import type { SimNode } from '../node.ts';
 import { nameOf, type World } from '../world.ts';
 import type { Act } from './script.ts';
 
-/** How much longer a message takes that a person has delayed. */
+/** The extra delay of a message that a person has delayed. */
 export const DELAY_MS = 1000;
 
 /** Null: the act has no result. */
@@ -22,7 +22,7 @@ const rejection = (code: 'invalid' | 'not-running', reason: string): Failure => 
   reason,
 });
 
-/** Carries out what a person does to a world. An act that is impossible changes nothing, and fails. */
+/** Applies a person's acts to a world. An impossible act fails, and changes nothing. */
 export class Actor {
   /** The person's fault rules. They outlive the restarts of nodes. */
   rules: readonly FaultRule[] = [];

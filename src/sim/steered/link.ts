@@ -45,7 +45,7 @@ export function scriptIn(fragment: string): Script | LinkProblem {
   return parsed(packed);
 }
 
-/** The checksum is right, so what cannot be read was written by another release. */
+/** The checksum is correct, so an unreadable script comes from another release. */
 function parsed(packed: Uint8Array): Script | LinkProblem {
   let json: unknown;
   try {

@@ -18,7 +18,7 @@ import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
 /** An entry with the largest value is larger than this, so it travels alone. The lesson of Figure 8 needs that. */
 export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
 
-/** Messages take long enough to be seen, and a tenth of an election timeout. */
+/** The latency is a tenth of an election timeout, so that a person can see the messages. */
 const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   isForPeople: true,
   learners: 0,
@@ -44,7 +44,7 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
 };
 const BUSY_CLIENTS = 4;
 
-/** These hold only for the faults and clients of a seed. */
+/** These invariants hold only with the faults and clients of a seed. */
 const OF_THE_SEED = [
   'liveness',
   'stable leader',
@@ -59,7 +59,7 @@ export type Milestone = 'message' | 'election' | 'commit';
 
 export interface Goal {
   readonly ms: number;
-  /** No more events than these. */
+  /** The advance stops when the run has had this many events. */
   readonly events?: number;
   readonly until?: Milestone;
 }
@@ -67,13 +67,13 @@ export interface Goal {
 export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>>;
 
 /**
- * One world that runs only as far as it is told. It cannot go back: a rewind makes another one, and replays the acts. The
- * same setup and the same acts at the same positions give the same run, however it was paced.
+ * A world that runs only as far as its caller asks. It cannot go back: a rewind creates another one, and replays the
+ * acts. The same setup and the same acts at the same positions give the same run, at any pace.
  */
 export class SteeredRun implements Steering, TraceWatcher {
   readonly actor = new Actor();
   readonly world: World;
-  /** By `from to`. */
+  /** The counters of each link. A key is the sender's id, a space and the receiver's id. */
   readonly counts = new Map<string, LinkCounts>();
   /** Events before this virtual time are not traced. */
   traceFromMs: number;

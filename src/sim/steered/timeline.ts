@@ -3,9 +3,9 @@ import type { Done } from './actor.ts';
 import { isBefore, type Act, type Position, type Script, type Setup, type Step } from './script.ts';
 import { SteeredRun, type Goal } from './steered-run.ts';
 
-/** After a rewind, the events of this much time before it are there to look at. */
+/** A rewind traces this much time before its target. */
 const TRACED_MS = 10_000;
-/** A long advance reports after this much virtual time: while it is traced, and before that. */
+/** The virtual time between two reports of a long advance, with and without tracing. */
 const SLICE_MS = { traced: 500, muted: 5000 };
 
 export interface TimelineHooks {
@@ -15,7 +15,7 @@ export interface TimelineHooks {
   onSlice?(): Promise<void> | undefined;
 }
 
-/** A run that can go back. It keeps the acts, also those after the present until a person acts differently. */
+/** A run that can be rewound. It keeps all acts. Those after the present stay until a person acts differently. */
 export class Timeline {
   run: SteeredRun;
   #steps: readonly Step[];
@@ -43,7 +43,7 @@ export class Timeline {
     return this.#done;
   }
 
-  /** What leads to the present. */
+  /** The script that leads to the present. */
   get script(): Script {
     const { setup, run } = this;
     return {
@@ -54,7 +54,7 @@ export class Timeline {
     };
   }
 
-  /** Does the kept acts on its way. Resolves with whether the goal's milestone was reached. */
+  /** Advances, and repeats the kept acts on the way. Resolves with whether the goal's milestone was reached. */
   async advance(goal: Goal): Promise<boolean> {
     const { run } = this;
     const limit: Position = [goal.events ?? Infinity, goal.ms];
@@ -94,14 +94,14 @@ export class Timeline {
     await this.advance({ events, ms });
   }
 
-  /** The present, or the last kept act, is the end again. */
+  /** Resets the end to the present, or to the last kept act if that is later. */
   forgetEnd(): void {
     const { position } = this.run;
     const [last = position] = this.#steps.at(-1) ?? [];
     this.#end = isBefore(position, last) ? last : position;
   }
 
-  /** The acts after the present are forgotten. */
+  /** Performs an act, and drops the acts after the present. */
   async perform(act: Act, done?: Done): Promise<void> {
     const { run } = this;
     this.#end = run.position;

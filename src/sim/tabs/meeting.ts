@@ -9,7 +9,7 @@ export interface MeetingPolicy {
 }
 
 export interface MeetingResult {
-  /** For how long those present could not write. */
+  /** The total time in which the people present could not write. */
   readonly outageMs: number;
   readonly longestOutageMs: number;
   readonly departures: number;
@@ -24,11 +24,11 @@ const WRITE_MS = 100;
 const OUTAGE_MS = 250;
 const WRITE_TIMEOUT_MS = 1000;
 /**
- * Quiet stretches are skipped, and count as they began. One begins after all voters have been present for a while. The
- * status shows new voters before their change is complete, and skipping must not carry that change to the next departure.
+ * The run skips quiet periods, and assumes that they continue as they began. One begins when all voters have been
+ * present for this long. The wait is needed, because the status shows new voters before their change is complete.
  */
 const HEALTHY_MS = 2000;
-/** Otherwise one begins after the longest wait for a silent voter. */
+/** While a voter is missing, a quiet period begins after this time. It is the longest wait for a silent voter. */
 const QUIET_MS = 12_000;
 
 interface Guest {

@@ -10,13 +10,13 @@ export type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | 
 /** The whole run, for faults that concern more than one tab. */
 export interface Stage {
   readonly network: TabNetwork;
-  /** The users that have not left for good. */
+  /** The users that have not left permanently. */
   readonly users: readonly User[];
   /** Adds a user. Without `browser`, its tab is on a new device. */
   arrive(browser?: SimBrowser): void;
 }
 
-/** How long `close-while-joint` waits for a joint configuration, and how often it looks. */
+/** How long `close-while-joint` waits for a joint configuration, and how often it polls. */
 const JOINT_MS = { limit: 3000, poll: 5 };
 
 export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {

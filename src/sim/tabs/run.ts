@@ -12,7 +12,7 @@ import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 
 const NAMES = 'ABCDEFGH';
-/** The longest pause before a node restarts, and then an election. */
+/** The longest pause before a node restarts, plus an election. */
 const RECOVERY_MS = 45_000;
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */

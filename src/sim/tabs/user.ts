@@ -71,7 +71,7 @@ export class User {
     this.tab.page.after(afterMs, () => void this.open());
   }
 
-  /** Closes the tab for good. */
+  /** Closes the tab permanently. */
   quit(saysGoodbye: boolean): void {
     this.hasQuit = true;
     this.#closeTab(saysGoodbye);

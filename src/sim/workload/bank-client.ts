@@ -10,7 +10,7 @@ const TIMEOUT_MS = 20_000;
 
 /** What all tabs have counted. */
 export interface Tally {
-  /** Increments that have succeeded, and those that have been called without failing for certain. */
+  /** `certain` counts the increments that have succeeded. `possible` also counts those that may have. */
   certain: number;
   possible: number;
 }

@@ -1,6 +1,6 @@
 import type { Answer, Call, CallReport, InitialItem } from '../contract.ts';
 
-/** When a page has reported something. `order` counts all reports, and keeps those of one page in order. */
+/** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
 export interface Moment {
   readonly atMs: number;
   readonly order: number;
@@ -13,7 +13,7 @@ export interface RecordedCall {
   readonly calledAt: Moment;
   /** The clusters that may have got the call. A call can wait in its page while `startAnew` changes the cluster. */
   clusters: readonly string[];
-  /** Null: there is no answer so far. */
+  /** Null: there is no response yet. */
   ending: { readonly answer: Answer; readonly at: Moment } | null;
   releasedAt: Moment | null;
 }

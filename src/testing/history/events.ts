@@ -9,8 +9,8 @@ interface Step {
 }
 
 /**
- * Puts the calls and answers of all pages into one order. `errorMs` is how far the clocks of two pages may differ. Where
- * that leaves the order open, a call moves earlier and an answer later, so that no order is invented. `founding` comes
+ * Puts the calls and responses of all pages into one order. `errorMs` is how far the clocks of two pages may differ. If
+ * that leaves the order open, a call moves earlier and a response later, so that no order is invented. `founding` comes
  * before everything else.
  */
 export function eventsOf(
@@ -71,7 +71,7 @@ function widened(steps: Step[], errorMs: number): Step[] {
 /** A process of a history has one operation at a time. A tab with more in flight gets more processes. */
 class Processes {
   readonly #running = new Map<TimedOperation, number>();
-  /** For each client, whether each of its processes is busy. One with an unknown outcome stays so. */
+  /** For each client, whether each of its processes is busy. A process with an unknown outcome stays busy. */
   readonly #busy = new Map<string, boolean[]>();
 
   of(operation: TimedOperation, isCall: boolean): string {

@@ -110,7 +110,7 @@ function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): T
   return { if: conditions, then, else: otherwise };
 }
 
-/** A read without an answer changes nothing, and is left out. */
+/** A read without a response changes nothing, and is omitted. */
 function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   if (ending?.answer.outcome !== 'read') return [];
@@ -140,7 +140,7 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
   return read(transact({ if: covered.map((each) => ({ key: each, value: values.get(each) ?? null })) }));
 }
 
-/** A read that has reached its limit says nothing about the keys behind its last one. */
+/** A read that has reached its limit says nothing about the keys after its last one. */
 function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKeys): string[] {
   const last = items.length < range.limit ? undefined : items.at(-1)?.key;
   const isReached = (key: string): boolean =>

@@ -57,7 +57,7 @@ export class PageAgent implements AgentCalls {
     for (const { tab } of this.#open()) {
       const { run } = tab.supervisor;
       run?.terminate();
-      // The test wants this restart, so it does not use up the attempts of a node that keeps failing.
+      // The test has requested this restart, so it does not count as a failure of the node.
       if (action === 'restart')
         run?.stop({
           reason: 'The test has ended the worker.',
@@ -76,7 +76,7 @@ export class PageAgent implements AgentCalls {
     const readers = this.#open().filter(
       ({ cluster, tab }) => cluster.status.hasQuorum && tab.supervisor.keys.clusterId === clusterId,
     );
-    // A read that fails is recorded as such, and says nothing.
+    // A failed read is recorded as failed, and proves nothing.
     await Promise.allSettled(readers.flatMap(({ data }) => keys.map((key) => data.items([key], {}))));
   }
 

@@ -18,7 +18,7 @@ export class DirectBlocks {
     const former = this.#view;
     if (view.version < former.version) return;
     this.#view = view;
-    // A mesh that is told dials again, so a change of other faults must not reach it.
+    // A mesh dials again when it is notified. So it is notified only when the blocks change.
     if (responsesOf(view) !== responsesOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
   }
 
@@ -38,7 +38,7 @@ export class DirectBlocks {
     mesh.blockDirect((page) => this.#isBlocked(mesh.self, page));
   }
 
-  /** A page that is not introduced yet may belong to any tab. It is blocked until it is known not to be. */
+  /** A page that is not introduced yet may belong to any tab. It counts as blocked until its tab is known. */
   #isBlocked(self: string, page: string): boolean {
     const { blocks, pages } = this.#view;
     const own = pages[self];

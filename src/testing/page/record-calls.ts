@@ -7,8 +7,8 @@ import type { Answer, Call } from '../contract.ts';
 export type BeginCall = (call: Call) => { answer(response: Answer): void; release(): void };
 
 /**
- * Records the writes, linearizable reads and locks of an opening. All public calls consist of these, also `update` and
- * presence. Each call is reported before it leaves the page.
+ * Records the writes, linearizable reads and locks of an opening. All public calls consist of these, including `update`
+ * and presence. Each call is reported before it leaves the page.
  */
 export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
   const { calls, locks } = data;

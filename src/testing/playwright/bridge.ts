@@ -2,7 +2,7 @@ import type { AgentCalls, NodeControl, Registration, Report } from '../contract.
 
 /** The names and messages by which the test, its pages and their workers find each other. */
 
-/** The function of each page that Playwright leads to the test. */
+/** The global function through which each page calls the test. */
 export const BINDING = '__tabraftReport';
 /** The page's `AgentCalls`. */
 export const AGENT = '__tabraftAgent';
@@ -19,7 +19,7 @@ export interface Bridge {
   [AGENT]?: AgentCalls;
 }
 
-/** A worker's message beside those of comlink. It shares their port, so it comes before the answer to a later `flush`. */
+/** A worker's message outside comlink. It uses comlink's port, so it arrives before the response to a later `flush`. */
 export interface WorkerMessage {
   readonly tabraftTest?: { readonly report: Report } | { readonly member: string };
 }

@@ -3,7 +3,7 @@ import { attachEvidence } from './evidence.ts';
 import { Pages, type KitScripts } from './pages.ts';
 import type { TabraftFixtures } from './types.ts';
 
-/** A page that hangs must not keep the evidence of a failed test from being written. */
+/** A hanging page must not prevent a failed test from writing its evidence. */
 const FLUSH_LIMIT_MS = 3000;
 /** The final reads and the checker do not count toward the test's own timeout. */
 const TEARDOWN_MS = 120_000;

@@ -1,8 +1,9 @@
 import type { Report } from '../contract.ts';
 
 /**
- * Sends a page's reports to the test. The browser drops those of a page that is being unloaded. So a write goes to the
- * worker only once the test has confirmed its report, and no write can take effect without being in the history.
+ * Sends a page's reports to the test. The browser drops the reports of a page that is being unloaded. So a write goes
+ * to the worker only after the test has confirmed its report. No write can then take effect without being in the
+ * history.
  */
 export class Outbox {
   #reports: Report[] = [];
@@ -12,7 +13,7 @@ export class Outbox {
 
   constructor(private readonly send: (reports: readonly Report[]) => Promise<unknown>) {}
 
-  /** The reports of one task go together. */
+  /** The reports of one task are sent as one batch. */
   add(report: Report): void {
     if (isChange(report)) this.#unconfirmed += 1;
     if (this.#reports.push(report) === 1) queueMicrotask(() => void this.flush());

@@ -23,7 +23,7 @@ function startWorker(): NodeWorker {
   const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
   const { test } = wrap<WorkerCalls>(worker) as unknown as WorkerCalls;
   const terminate = worker.terminate.bind(worker);
-  /** A worker that has ended never answers. */
+  /** A worker that has ended never responds. */
   const ended = new Promise<void>((resolve) => {
     worker.terminate = () => {
       terminate();

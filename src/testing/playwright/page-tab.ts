@@ -3,7 +3,7 @@ import type { AgentCalls, Uplink } from '../contract.ts';
 import type { Session, SessionTab } from '../session.ts';
 import { AGENT, type Bridge, type PageMessage } from './bridge.ts';
 
-/** What Playwright says when the document of a call has gone. The next document registers itself. */
+/** Playwright's error when the document of a call is gone. The next document registers itself. */
 const GONE =
   /context was destroyed|has been closed|Target crashed|Page crashed|was detached|Cannot find context/i;
 

@@ -91,7 +91,7 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
     await this.session.flush();
     const devTools = await page.context().newCDPSession(page);
     const crashed = page.waitForEvent('crash');
-    devTools.send('Page.crash').catch(() => undefined); // A page that has crashed does not answer.
+    devTools.send('Page.crash').catch(() => undefined); // A page that has crashed does not respond.
     await crashed;
     await page.close();
   }

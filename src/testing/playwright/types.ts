@@ -13,8 +13,8 @@ export interface Tabraft extends Faults<Page> {
   /** Opens another tab of the same person, by default at the same address. */
   openTab(beside: Page, url?: string, options?: PageOptions): Promise<Page>;
   /**
-   * Opens the address for so many people, and waits until they are `ready`. The first page must open a cluster. The others
-   * get the address with its invitation as the fragment, or `link(invitation)`.
+   * Opens the address for this many people, and waits until they are `ready`. The first page must open a cluster. The
+   * others get the address with its invitation as the fragment, or `link(invitation)`.
    */
   openPeople<N extends number>(
     count: N,

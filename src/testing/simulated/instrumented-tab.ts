@@ -78,7 +78,10 @@ export class InstrumentedTab extends SimTab {
     return this.#loaded;
   }
 
-  /** Keeps the time running for a call's timeout. Only a test can call a page that has ended, and it would wait for ever. */
+  /**
+   * Keeps time running until a call's timeout. A call on a page that has ended would wait forever, and only a test can
+   * make one.
+   */
   #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls } }: OpenedTab<V>): void {
     const { running, name } = this.deps;
     const call = calls.call.bind(calls);

@@ -23,7 +23,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   forming = 0;
   readonly #network: TabNetwork;
   readonly #tabs: SimulatedTab[] = [];
-  /** Apart from that of the platform, so that a draw of the test changes no delay. */
+  /** Separate from the platform's generator, so that the test's draws change no delay. */
   readonly #random: Random;
   #isClosed = false;
 

@@ -4,17 +4,20 @@ import type { VirtualTime } from '../../sim/tabs/platform/virtual-time.ts';
 /** Taken now, because a test may fake the timers later, and jsdom has none. */
 export const { setImmediate: nextTask } = timers;
 
-/** Time runs on for this long after a page has done something. An election and the end of a lease fit into it. */
+/** Time continues for this long after a page's last activity. An election and the end of a lease fit into it. */
 const AFTERMATH_MS = 30_000;
-/** Pages may retry for ever. Time stops when the test has done nothing for this long, and no call has succeeded. */
+/** Pages may retry forever. Time stops when the test has done nothing for this long, and no call has succeeded. */
 const STALLED_MS = 600_000;
 
 /**
- * Lets virtual time pass while the test waits, as fast as the CPU allows. It rests when the network is idle, so that a
- * process can end without closing it. Whatever is scheduled then wakes it up.
+ * Lets virtual time pass while the test waits, as fast as the CPU allows. It stops when the network is idle, so that a
+ * process can end without closing the network. The next scheduled event restarts it.
  */
 export class RunningTime {
-  /** Gets what a page or a worker has not caught. By default it is an uncaught exception, which test runners report. */
+  /**
+   * Receives the errors that a page or a worker has not caught. By default, it throws them, and test runners report
+   * that.
+   */
   onError = (error: unknown): void => {
     nextTask(() => {
       throw error;

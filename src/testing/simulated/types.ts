@@ -80,7 +80,7 @@ export interface TestNetwork extends Faults<TestTab> {
   openBrowser(): TestBrowser;
   /** Opens a tab in a new browser. */
   openTab(options?: TabOptions): TestTab;
-  /** Opens one cluster in so many new browsers, and waits until they are `ready`. They have a signaling server. */
+  /** Opens one cluster in this many new browsers, and waits until they are `ready`. They have a signaling server. */
   openTabs<N extends number, S extends Schemas = NoSchemas>(
     count: N,
     options: ClusterOptions<string, S> & { readonly codec?: undefined },

@@ -16,12 +16,12 @@ export interface Fate {
   readonly sentences: readonly string[];
 }
 
-/** The entry at place `at` of those that a node has appended. */
+/** The entry at position `at` of an append event. */
 export function entryIn({ node, first, terms, time, seq }: EventOf<'append'>, at: number): Stored {
   return { node, index: first + at, term: terms[at] ?? 0, time, seq };
 }
 
-/** What became of the entry. */
+/** Explains what happened to the entry. */
 export function fateOf(
   events: readonly TraceEvent[],
   { node: leader, index, term, time }: Stored,

@@ -6,22 +6,22 @@ import { entryIn, fateOf, type Stored } from './entry-fate.ts';
 import { SLACK_MS, type EventOf, type Story, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
-/** An operation without an answer, as its client knows it. Times are by the clock of the events. */
+/** An operation without a response, as its client knows it. Times are by the clock of the events. */
 export interface Unanswered {
-  /** The member that was asked. */
+  /** The member that got the operation. */
   readonly node: MemberId;
   readonly key: string | null;
   readonly from: number;
   readonly to: number;
-  /** Whom the member followed then. Null: nobody. */
+  /** The member's leader at that time. Null: it had none. */
   readonly leader: MemberId | null;
   readonly term: number;
 }
 
-/** The clocks of a page and its node differ by less. An older entry has nothing to do with the operation. */
+/** The clocks of a page and its node differ by less than this. An older entry cannot belong to the operation. */
 const CLOCK_MS = 20;
 
-/** Tells from the events of all nodes, which are in the order of time, what became of the operation. */
+/** Explains what happened to the operation. `events` has the events of all nodes, sorted by time. */
 export function storyOf(events: readonly TraceEvent[], asked: Unanswered, telling: Telling): Story {
   const { node, from, leader, term } = asked;
   const { nameOf } = telling;
@@ -42,7 +42,7 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
   const who = leader === node ? [leader] : [leader, node];
   const causes = new Set(who.flatMap((one) => troubleOf(events, one, asked, telling)));
   const writes = writesDuring(events, timeAtNode(events, asked), leader);
-  // Sent again, a command has the same digest.
+  // A resent command has the same digest.
   if (new Set(writes.map(({ digest }) => digest)).size > 1) {
     const open = 'Other writes were under way, so the events do not tell which entry it became.';
     return { sentences: [way, ...causes, open], event, entry: null };
@@ -57,14 +57,14 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
   return { sentences: [way, ...causes, ...sentences], event, entry: { index, term: storedIn } };
 }
 
-/** The story of an operation whose result is an event. Null: it has another result, or nobody knows who led then. */
+/** Explains the operation of a result event. Null: its outcome is known, or the trace does not show who led then. */
 export function storyOfResult(
   events: readonly TraceEvent[],
   result: TraceEvent,
   telling: Telling,
 ): Story | null {
   if (result.kind !== 'result' || result.outcome !== 'unknown') return null;
-  // Registers have no log to tell of.
+  // Registers have no log that could explain the outcome.
   if (result.f.startsWith('register')) return null;
   const { node, time, mostMs, keys } = result;
   const from = time - mostMs;
@@ -77,7 +77,7 @@ export function storyOfResult(
   return storyOf(events, { node, key: keys[0] ?? null, from, to: time, leader, term }, telling);
 }
 
-/** Whether a node tells with it that an operation on the key got no answer. */
+/** Whether this event reports that an operation on the key got no response. */
 export function isResultOf(
   event: TraceEvent,
   { key, to }: Pick<Unanswered, 'key' | 'to'>,
@@ -86,7 +86,10 @@ export function isResultOf(
   return key === null || event.keys.includes(key) || event.operations > event.keys.length;
 }
 
-/** While the node had the operation. Its client may have been busy for longer, as one that sets and clears a fault is. */
+/**
+ * The period in which the node had the operation. Its client may have taken longer, for example to set and clear a
+ * fault.
+ */
 function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {
   const [only, another] = events
     .filter((event) => isResultOf(event, asked))
@@ -96,7 +99,7 @@ function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {
     : { from: only.time - only.mostMs, to: only.time };
 }
 
-/** The entries that the leader has appended in this time, without those that are known to be no writes. */
+/** The entries that the leader has appended in this period, except those that are known not to be writes. */
 function writesDuring(
   events: readonly TraceEvent[],
   { from, to }: Span,

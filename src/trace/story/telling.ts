@@ -4,9 +4,9 @@ import type { TraceEvent } from '../event.ts';
 /** Why an operation ended as unknown. */
 export interface Story {
   readonly sentences: readonly string[];
-  /** Where the timeline has it. Null: no event of it is known. */
+  /** The operation's event in the timeline. Null: none is known. */
   readonly event: { readonly node: MemberId; readonly seq: number } | null;
-  /** What the leader made of it. Null: nothing, or it is not known. */
+  /** The entry that the leader appended for it. Null: there is none, or it is not known. */
   readonly entry: { readonly index: number; readonly term: number } | null;
 }
 
@@ -18,7 +18,7 @@ export interface Telling {
 
 export type EventOf<K extends TraceEvent['kind']> = TraceEvent & { readonly kind: K };
 
-/** The client and the node do not tell the end at quite the same time. */
+/** The client and the node report the end at slightly different times. */
 export const SLACK_MS = 250;
 
 /** “A, B and C” */

@@ -5,10 +5,10 @@ import { isResultOf } from './story.ts';
 import { listOf, type Story, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
-/** A write that got no answer, as its client knows it. Times are by the clock of the events. */
+/** A write that got no response, as its client knows it. Times are by the clock of the events. */
 export interface TriedWrite {
   readonly key: string;
-  /** By which events name its entry. All attempts have the same one. */
+  /** Identifies the write's entry in events. All attempts have the same digest. */
   readonly digest: number;
   readonly tries: readonly Try[];
 }
@@ -19,7 +19,7 @@ interface Try {
   readonly to: number;
 }
 
-/** Tells what became of a write from its entry. If it has none, tells why the contacted nodes did not store it. */
+/** Explains what happened to the write's entry. If it has none, explains why the contacted nodes did not store it. */
 export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, telling: Telling): Story {
   const { tries, digest } = write;
   const { nameOf } = telling;
@@ -53,7 +53,7 @@ export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, t
   };
 }
 
-/** The entries that leaders have made of the write: one for each time that a request came. Null: none. */
+/** The entries that leaders have appended for the write, one for each request that arrived. Null: there are none. */
 function storedAs(events: readonly TraceEvent[], digest: number): readonly Stored[] | null {
   const entries = new Map<string, Stored>();
   const leaders = new Map<number, MemberId>();
@@ -71,7 +71,9 @@ function storedAs(events: readonly TraceEvent[], digest: number): readonly Store
 
 const ORDER: readonly Fate['end'][] = ['committed', 'open', 'lost'];
 
-/** The state machine applies a write once. So the entry that is committed counts, or else one that still may be. */
+/**
+ * The state machine applies a write once. So this chooses the committed entry, or else one that may still be committed.
+ */
 function choose(
   events: readonly TraceEvent[],
   entries: readonly Stored[],
@@ -83,7 +85,7 @@ function choose(
   );
 }
 
-/** Where a node says that it had no answer. Null: none has. */
+/** The event in which a node reports that the write got no response. Null: there is none. */
 function resultOf(events: readonly TraceEvent[], { key, tries }: TriedWrite): Story['event'] {
   for (const { node, from, to } of tries) {
     const found = events.find(

@@ -3,7 +3,7 @@ import type { TraceEvent } from '../event.ts';
 import type { Span } from '../export.ts';
 import { SLACK_MS, type Telling } from './telling.ts';
 
-/** What kept the node from doing its work. */
+/** Explains why the node could not work. */
 export function troubleOf(
   events: readonly TraceEvent[],
   node: MemberId,
@@ -12,7 +12,7 @@ export function troubleOf(
 ): string[] {
   const name = nameOf(node);
   const own = events.filter((event) => event.node === node);
-  /** The last time of this kind that began before the operation ended, and did not end before it began. */
+  /** The last period of this kind that overlaps the operation. */
   const during = (
     isBegin: (event: TraceEvent) => boolean,
     isEnd: (event: TraceEvent) => boolean,
@@ -44,10 +44,10 @@ export function troubleOf(
   return told;
 }
 
-/** A node that tells nothing for so long does not run. */
+/** A node that records no event for this long is not running. */
 const GONE_MS = 1500;
 
-/** `isolate:B:out` is what people know as “isolate B”. */
+/** Shortens a rule's id for people: `isolate:B:out` becomes “isolate B”. */
 function ruleName(event: TraceEvent): string {
   const [id = ''] = event.kind === 'faults' ? event.own : [];
   const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];

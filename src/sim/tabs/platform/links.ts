@@ -7,7 +7,7 @@ import type { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
 
 const REVIEW_MS = 200;
-/** A connection is given up when it has carried nothing for this long. */
+/** A connection closes when it has carried nothing for this long. */
 const SILENCE_MS = 6000;
 /** A slow network does not delay the connections within one browser. */
 const LOCAL_MS: Span = [2, 20];

@@ -55,7 +55,7 @@ export class SimMesh implements PageMesh {
     this.#lock = browser.locks.acquire(page, `page/${this.self}`, null);
   }
 
-  /** What the signaling server says. Null: this page cannot reach it. */
+  /** Takes the list of pages from the signaling server. Null: this page cannot reach the server. */
   setListed(members: readonly string[] | null): void {
     const isOnline = members !== null;
     const before = this.#listed.join();

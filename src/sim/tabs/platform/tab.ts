@@ -50,7 +50,7 @@ interface SimWorker {
   readonly thread: Thread;
   /** Null: the node is starting. */
   replica: Replica | null;
-  /** Ends the worker with an uncaught error, which the page hears of. */
+  /** Ends the worker with an uncaught error, which the page receives. */
   crash(): void;
 }
 
@@ -118,7 +118,7 @@ export class SimTab {
     }
   }
 
-  /** Leads the library to the current page of this tab. */
+  /** Directs the library to the current page of this tab. */
   hook(): TestHook {
     return {
       simulated: { platform: this.#platform(this.page), baseUrl: BASE_URL },
