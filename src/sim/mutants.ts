@@ -259,12 +259,12 @@ function stageLater(storage: Storage): Storage {
 export const MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-older-term',
-    bug: 'commits an entry of an older term by counting replicas (Figure 8; PySyncObj#169)',
+    bug: 'commits an entry of an older term by counting replicas (Figure 8; PySyncObj)',
     rules: () => ({ mayCommit: (reached, _term, commitIndex) => reached > commitIndex }),
   },
   {
     name: 'vote-before-durable',
-    bug: 'answers a vote before it is durable (raft.tla PR#5)',
+    bug: 'answers a vote before it is durable (raft.tla PR)',
     rules: () => ({
       durableBefore: (message) =>
         message.type === 'voteResponse' ? 'nothing' : RULES.durableBefore(message),
@@ -272,17 +272,17 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'term-and-vote-apart',
-    bug: 'persists term and vote in two separate writes (hashicorp/raft#661)',
+    bug: 'persists term and vote in two separate writes (hashicorp/raft)',
     storage: splitVote,
   },
   {
     name: 'forgets-vote',
-    bug: 'forgets an earlier vote of the same term (akka-raft#56)',
+    bug: 'forgets an earlier vote of the same term (akka-raft)',
     rules: (raft) => ({ hasVoteToGive: (votedFor) => votedFor !== raft().id }),
   },
   {
     name: 'counts-stale-vote',
-    bug: 'counts a vote reply of a stale term (little-raft#44)',
+    bug: 'counts a vote reply of a stale term (little-raft)',
     rules: () => ({ countsVote: () => true }),
   },
   {
@@ -299,7 +299,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'leader-votes-again',
-    bug: 'a leader grants a vote in its own term (daos-stack/raft#70)',
+    bug: 'a leader grants a vote in its own term (daos-stack/raft)',
     rules: (raft) => ({
       hasVoteToGive: (votedFor, candidate) =>
         raft().role === 'leader' || RULES.hasVoteToGive(votedFor, candidate),
@@ -317,17 +317,17 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keeps-tail',
-    bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa#1151)',
+    bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa)',
     prepare: keepTail,
   },
   {
     name: 'commit-index-assigned',
-    bug: 'assigns the commit index instead of taking the maximum (PySyncObj#166)',
+    bug: 'assigns the commit index instead of taking the maximum (PySyncObj)',
     rules: () => ({ commitIndexAfterAppend: (_own, leader, matched) => Math.min(leader, matched) }),
   },
   {
     name: 'next-below-match',
-    bug: 'lets next index fall to or below match index (PySyncObj#167)',
+    bug: 'lets next index fall to or below match index (PySyncObj)',
     rules: () => ({
       nextIndexAfterRejection: (_match, rejected, agreement) =>
         Math.max(1, Math.min(rejected, agreement + 1)),
@@ -335,12 +335,12 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'ack-before-durable',
-    bug: 'a follower acknowledges entries before they are durable (yugabyte#32875)',
+    bug: 'a follower acknowledges entries before they are durable (yugabyte)',
     rules: () => ({ durableBefore: () => 'term' }),
   },
   {
     name: 'own-write-not-awaited',
-    bug: 'a leader counts itself before its own write is durable (etcd#14370)',
+    bug: 'a leader counts itself before its own write is durable (etcd)',
     rules: () => ({ ownMatchIndex: (_durable, last) => last }),
   },
   {
@@ -370,17 +370,17 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'early-read-index',
-    bug: 'serves ReadIndex before an entry of the current term is committed (etcd#7331)',
+    bug: 'serves ReadIndex before an entry of the current term is committed (etcd)',
     rules: () => ({ mayServeReads: () => true }),
   },
   {
     name: 'read-without-quorum',
-    bug: 'serves a linearizable read without a quorum round (d-engine#381)',
+    bug: 'serves a linearizable read without a quorum round (d-engine)',
     rules: () => ({ isReadConfirmed: () => true }),
   },
   {
     name: 'lease-read',
-    bug: 'serves a lease read after a pause (etcd#6005)',
+    bug: 'serves a lease read after a pause (etcd)',
     rules: (raft) => ({
       isReadConfirmed: () => {
         const { leadership } = raft();
@@ -402,17 +402,17 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'pre-vote-deadlock',
-    bug: 'pre-vote and check-quorum deadlock: an older leader is never told of the newer term (etcd#8243)',
+    bug: 'pre-vote and check-quorum deadlock: an older leader is never told of the newer term (etcd)',
     rules: () => ({ tellsOlderLeader: () => false }),
   },
   {
     name: 'raises-terms',
-    bug: 'a removed or one-way-cut node raises terms for ever (hashicorp#524)',
+    bug: 'a removed or one-way-cut node raises terms for ever (hashicorp)',
     rules: () => ({ asksBeforeCampaign: () => false, hasRecentLeader: () => false }),
   },
   {
     name: 'removed-leader-leads',
-    bug: 'a removed leader keeps sending heartbeats (etcd#11038)',
+    bug: 'a removed leader keeps sending heartbeats (etcd)',
     rules: () => ({ leavesWhenRemoved: () => false }),
   },
   {
@@ -472,7 +472,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'timeout-is-failure',
-    bug: 'a timeout is reported as a definite failure (hashicorp#561)',
+    bug: 'a timeout is reported as a definite failure (hashicorp)',
     rules: () => ({ isCertainlyUndone: () => true }),
   },
   {
