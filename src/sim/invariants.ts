@@ -204,7 +204,9 @@ export class Invariants {
     const { commitIndex } = raft;
     const term = raft.log.termAt(commitIndex);
     if (term === null) return;
-    const { configuration } = configurationInForce(raft);
+    // A follower commits by an offer. It may have a later configuration by then, which the offer did not count on.
+    const { configuration } =
+      raft.role === 'leader' ? configurationInForce(raft) : configurationUpTo(raft, commitIndex);
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;
     if (isQuorum(electorates(configuration), holds)) return;
     const detail = `${id} has committed entry ${commitIndex} of term ${term}`;
