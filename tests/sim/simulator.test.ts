@@ -39,10 +39,9 @@ describe('the simulator', () => {
 
   it('a member that joins during the liveness phase gets the state before it serves a watch', async () => {
     const lines: string[] = [];
-    const options = { seed: 500_882, nodes: 3, algorithm: 'coordination', mutant: null } as const;
+    const options = { seed: 509_980, nodes: 3, algorithm: 'coordination', mutant: null } as const;
     const { violation } = await run({ ...options, narrate: (line) => lines.push(line) });
-    const at = lines.findIndex((line) => line.includes('C stays in trouble'));
-    expect(lines.slice(at)).toContainEqual(expect.stringContaining('C loses its disk'));
+    expect(lines.join('\n')).toMatch(/ (\w+) stays in trouble[^]* \1 loses its disk/);
     expect(violation).toBeNull();
   });
 
