@@ -57,8 +57,8 @@ function setMemberVersion({ release, driver }: Tab, ...args: Parameters<Driver['
 
 /** Earlier releases keep the cluster's versions in the field `levels`, and release 0.0.1 knows none. */
 export function versionsOf(raft: Raft): Pick<Raft, 'versions'> {
-  const { levels = [], versions }: Partial<Raft> & { levels?: KnownVersion[] } = raft;
-  return { versions: versions ?? { history: levels, ofMembers: new Map() } };
+  const { levels = [], versions } = raft as Partial<Raft> & { levels?: KnownVersion[] };
+  return { versions: versions ?? { history: levels, ofMembers: new Map(), batchReaders: new Set() } };
 }
 
 const CLUSTER = 'cluster-of-releases';

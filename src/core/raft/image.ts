@@ -106,7 +106,7 @@ export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   for (const group of GROUPS) fields[group] = {};
   for (const [inImage, inRaft] of PATHS) move(fields, inImage, inRaft);
   const raft = fields as unknown as Raft;
-  const { level = FIRST_CLUSTER_VERSION }: Partial<Raft['options']> = raft.options;
+  const level = (raft.options as Partial<Raft['options']>).level ?? FIRST_CLUSTER_VERSION;
   return {
     ...raft,
     leadership: raft.leadership && { ...missingOfLeader(), ...raft.leadership },
