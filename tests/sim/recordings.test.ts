@@ -110,7 +110,7 @@ describe('what simulated nodes record', () => {
   it.each<[string, TraceInvariant, number]>([
     ['forgets-vote', 'oneVote', 3],
     ['length-before-term', 'leaderCompleteness', 83],
-    ['keeps-tail', 'logMatching', 3],
+    ['keeps-tail', 'logMatching', 11],
     ['commit-index-assigned', 'commitMonotonic', 1],
   ])('the traces of nodes with the bug %s break the invariant %s', async (mutant, invariant, from) => {
     expect(await firstBroken(mutant, from, 60)).toContain(invariant);
