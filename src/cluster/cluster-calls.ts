@@ -10,9 +10,8 @@ import type { SharedData } from './data/shared-data.ts';
 import { Transactions } from './data/transactions.ts';
 import type { Platform } from './platform.ts';
 import type { ClusterStatus } from './status.ts';
-import { nullIfGone } from './supervisor/node-calls.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
-import { ENDED } from './supervisor/operation-calls.ts';
+import { ENDED, nullIfGone } from './supervisor/operation-calls.ts';
 import type * as T from './types.ts';
 
 interface CallsDeps<V> {

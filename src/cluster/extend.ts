@@ -27,9 +27,15 @@ export type {
 } from './platform.ts';
 
 // The node in the worker
-export { NodeGone, nullIfGone } from './supervisor/node-calls.ts';
 export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
-export { ENDED, OperationCalls, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
+export {
+  ENDED,
+  NodeGone,
+  nullIfGone,
+  OperationCalls,
+  SILENT,
+  WORKER_GRACE_MS,
+} from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks

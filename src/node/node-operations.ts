@@ -12,7 +12,7 @@ import { encodeTransaction } from '../core/kv/instruction.ts';
 
 export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
-  /** Traces each operation from its start to its answer. Null: this node keeps no trace. */
+  /** Traces each operation from its start to its response. Null: this node keeps no trace. */
   readonly follow: Follow | null;
   /** The tab has shown more than this copy has. A local read would go back, so it asks the leader like any other. */
   readonly isBehind?: () => boolean;
@@ -141,7 +141,7 @@ export class NodeOperations implements OperationHandlers {
   }
 
   /**
-   * Starts to trace an operation. The returned function takes the result and calls `done` with the answer made from
+   * Starts to trace an operation. The returned function takes the result and calls `done` with the response made from
    * it.
    */
   #traced<T, R extends { readonly outcome: string }>(
@@ -151,7 +151,7 @@ export class NodeOperations implements OperationHandlers {
     done: Done<R>,
   ): Done<T> {
     const { follow } = this.deps;
-    // Creates only one closure, because thousands of them may wait for their answers.
+    // Creates only one closure, because thousands of them may wait for their responses.
     return follow?.(f, about, responseOf, done) ?? ((result) => done(responseOf(result)));
   }
 }

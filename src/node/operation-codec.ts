@@ -6,7 +6,7 @@ import type { OperationCall, OperationResponse, LocksResult } from './contract.t
 import type { ItemView } from './item-view.ts';
 
 /**
- * Encodes calls and answers for the operation port. One message holds several, one after the other. Both ends are
+ * Encodes calls and responses for the operation port. One message holds several, one after the other. Both ends are
  * from the same build, so invalid data is a bug.
  */
 
@@ -98,14 +98,14 @@ export function writeResponse(writer: Writer, id: number, result: OperationRespo
   }
 }
 
-/** Writes an error in place of an answer. */
+/** Writes an error in place of a response. */
 export function writeBug(writer: Writer, id: number, error: unknown): void {
   writer.integer(id);
   writer.byte(RESPONSES.indexOf('bug'));
   writer.text(String(error));
 }
 
-/** Reads an answer. The caller has already read its id. */
+/** Reads a response. The caller has already read its id. */
 export function readResponse(reader: Reader): OperationResponse | Error {
   const kind = RESPONSES[reader.byte()];
   switch (kind) {

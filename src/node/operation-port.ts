@@ -5,7 +5,7 @@ import { readCall, writeResponse, writeBug } from './operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 /**
- * The worker's end of the operation port. The node handles all calls of one message in one turn, and answers them in
+ * The worker's end of the operation port. The node handles all calls of one message in one turn, and responds in
  * one message.
  */
 export function serveOperations(

@@ -17,7 +17,7 @@ export class ClientSessions {
     private readonly request: Request,
   ) {}
 
-  /** `done` gets the session's id. A client that got no answer may open another session: the unused one expires. */
+  /** `done` gets the session's id. A client that got no response may open another session: the unused one expires. */
   open(timeoutMs: number, done: (result: SessionResult) => void): void {
     const command = encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS });
     this.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {

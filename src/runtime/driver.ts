@@ -21,7 +21,7 @@ import { Ticker } from './ticker.ts';
 
 export interface DriverOptions {
   readonly tickMs: number;
-  /** The first request's id. It is random, so that no late answer to a request of an earlier run matches. */
+  /** The first request's id. It is random, so that no late response to a request of an earlier run matches. */
   readonly firstRequest: RequestId;
   /** Messages kept while the node is paused. More are dropped, as a full socket buffer would drop them. */
   readonly maxPausedMessages: number;
@@ -130,7 +130,7 @@ export class Driver {
     this.#feed({ type: 'links', linked });
   }
 
-  /** `member` has said that it reads everything up to `level`, whether it supplies observers, and whether it reads batches. */
+  /** `member` has announced its highest cluster version, whether it supplies observers, and whether it reads batches. */
   setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean, batches = false): void {
     this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
   }
@@ -370,7 +370,7 @@ export class Driver {
   async #sendChunk({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
     const { index } = message.metadata;
     const chunk = await this.deps.storage.staging?.read(index, message.offset, bytes);
-    // A snapshot that nobody gets any longer may be gone. A paused node sends nothing, and sends lost parts again.
+    // The storage may have deleted a snapshot that no member needs. A paused node resends its chunks later.
     if (chunk && this.#stopped === null && !this.#isPaused)
       this.#outbox.send({ ...message, part: chunk }, awaits);
   }

@@ -4,12 +4,12 @@ import { isFirstCopy, rejected, whyUnreadable } from '../core/raft/requests.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { Request } from './session.ts';
 
-/** How long this node tries. The observer repeats what has had no answer until then. */
+/** How long this node tries. The observer repeats a request that gets no response. */
 const RELAY_TIMEOUT_MS = 3000;
 
 /**
- * Passes on what observers ask of this node, as if its own clients asked it, and brings back the answers
- * (docs/decisions/0041). So this node confirms nothing by itself, and its parent or leader answers it as ever.
+ * Runs the requests of observers like those of this node's own clients, and returns the responses
+ * (docs/decisions/0041). This node confirms nothing itself: its parent or its leader does.
  */
 export class ObserverProxy {
   /** The newest attempt of each operation in progress, by observer and request. */

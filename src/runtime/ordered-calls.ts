@@ -33,12 +33,12 @@ export interface WriteCall {
 }
 
 const RETRY_MS = 500;
-/** A new leader raises the cluster's level within this time, if all members allow it. */
+/** A new leader upgrades the cluster version within this time, if all members allow it. */
 const UPGRADE_MS = 500;
 
 /**
  * Starts the calls of this tab in their order (docs/decisions/0047). A write may have to wait for the lease, or until
- * the node knows the cluster's level.
+ * the node knows the cluster version.
  */
 export class OrderedCalls {
   readonly queue: CallQueue;
@@ -94,7 +94,7 @@ export class OrderedCalls {
     return members.length === 1 && members[0]?.id === raft.id;
   }
 
-  /** A node that joins has the first level in its log, whatever the tabs run. */
+  /** A node that joins has the first cluster version in its log, whatever the tabs run. */
   #knowsClusterVersion(): boolean {
     const { clock, request } = this.deps;
     if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';

@@ -66,7 +66,7 @@ export class OrderedReads {
 
   #tryToRespond(read: Read): boolean {
     const { session, raft } = this.deps;
-    // A command that ended without an answer may never be applied.
+    // A command that ended without a reply may never be applied.
     const areOver = session.lowestPending > read.after && raft.appliedIndex >= session.respondedIndex;
     if (this.#lastApplied < read.after && !areOver) return false;
     // Earlier reads must not see a newer state than this one.

@@ -10,7 +10,7 @@ interface Pending<R> {
   readonly deadline: number;
 }
 
-/** The requests that wait for an answer, with their deadlines. Each is answered exactly once. */
+/** The requests that wait for a result, with their deadlines. Each gets exactly one. */
 export class PendingRequests<R> {
   readonly #pending = new IntegerMap<Pending<R>>();
   #next: RequestId;
@@ -20,7 +20,7 @@ export class PendingRequests<R> {
    */
   #earliest = Number.POSITIVE_INFINITY;
 
-  /** Ids increase from `first`. If that is random, no late answer to a request of an earlier run matches. */
+  /** Ids increase from `first`. If that is random, no late response to a request of an earlier run matches. */
   constructor(first: RequestId) {
     this.#next = first;
   }
@@ -37,7 +37,7 @@ export class PendingRequests<R> {
     return request;
   }
 
-  /** The requests whose deadline has passed. They stay until they are answered. */
+  /** The requests whose deadline has passed. They stay until they get a result. */
   due(now: number): RequestId[] {
     if (now < this.#earliest) return [];
     this.#earliest = Number.POSITIVE_INFINITY;

@@ -46,7 +46,7 @@ export interface SessionDeps {
   readonly request: Request;
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
-  /** The cluster's level at the last entry that this node has applied. No later leader has a lower one. */
+  /** The cluster version at the last entry that this node has applied. No later leader has a lower one. */
   clusterVersion(): number;
   /** Whether the current leader takes several commands as one request. */
   takesBatches(): boolean;
@@ -77,7 +77,7 @@ export class NodeSession {
   readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
 
-  /** The highest log index with which a command was answered. */
+  /** The highest log index in the result of a command. */
   respondedIndex = 0;
   /** How many commands were reported as lost, and sent again. */
   resent = 0;
@@ -100,7 +100,7 @@ export class NodeSession {
   }
 
   /**
-   * Like `Driver.request`, but the value of an `ok` is the state machine's own answer. Results may arrive in another
+   * Like `Driver.request`, but the value of an `ok` is the state machine's own reply. Results may arrive in another
    * order than the commands took effect.
    */
   command(bytes: Uint8Array, timeoutMs: number, onResult: OnResult): void {
@@ -370,7 +370,7 @@ const TIMED_OUT = {
 } as const;
 
 /**
- * Whether to ask for a session again. No server refused it, and the command that asked may have had less time than
+ * Whether to ask for a session again. No server rejected the request, and its command may have had less time than
  * those that still wait.
  */
 export function isWorthTrying(opened: OperationResult | Failure): boolean {

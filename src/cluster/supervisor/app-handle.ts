@@ -6,7 +6,7 @@ import { Lineage, type Base } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { parseDeparture, type DepartureMessage } from './departure-messages.ts';
-import { nullIfGone } from './node-calls.ts';
+import { nullIfGone } from './operation-calls.ts';
 import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from './node-handle.ts';
 import { electionTimeoutOf, logEndOf, type LogEnd, type LogView } from './votes.ts';
 

@@ -19,9 +19,8 @@ import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { KnownPeer } from '../mesh/control-router.ts';
 import type { SignalingState } from '../mesh/signaling-client.ts';
-import { NodeCalls, NodeGone, nullIfGone } from './node-calls.ts';
 import { RELOAD, type NodeWorker, type PageMesh, type Platform } from '../platform.ts';
-import { OperationCalls } from './operation-calls.ts';
+import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
 
 /** How the page reaches other pages. */
 export interface NetworkOptions {
@@ -142,7 +141,7 @@ export class NodeHandle<
   memberId: string | null = null;
   /** Where the member is stored. Null: its node has not started. */
   storageKind: NodeConfig['storage']['kind'] | null = null;
-  readonly #calls: NodeCalls<NodeApi<S, C>>;
+  readonly #api: Remote<NodeApi<S, C>>;
   readonly #links: MessagePort;
   readonly #reports: MessagePort;
   readonly #worker: NodeWorker['worker'];
@@ -169,22 +168,22 @@ export class NodeHandle<
       this.terminate(); // otherwise it might keep lock and database
       this.stop({ reason: `The node’s worker has failed: ${reason}`, canRestart: true, advice });
     });
-    this.#calls = new NodeCalls(wrap<NodeApi<S, C>>(worker));
     const links = platform.createChannel();
     this.#links = links.port1;
     links.port1.onmessage = ({ data }: MessageEvent<LinkEvent>) => this.#mesh?.onLink(data);
     const operations = platform.createChannel();
     this.operations = new OperationCalls(operations.port1, platform.clock);
+    this.#api = this.operations.guard(wrap<NodeApi<S, C>>(worker));
     const reports = platform.createChannel();
     this.#reports = reports.port1;
     reports.port1.onmessage = ({ data }: MessageEvent<NodeReport<S>>) => this.#onReport(data);
     const handed = ({ port2 }: MessageChannel): MessagePort => transfer(port2, [port2]);
-    this.#calls.node.connect(handed(links), handed(operations), handed(reports)).catch(nullIfGone);
+    this.#api.connect(handed(links), handed(operations), handed(reports)).catch(nullIfGone);
   }
 
   /** Calls reject with `NodeGone` once this run is over. */
   get node(): Remote<A> {
-    return this.#calls.node as unknown as Remote<A>;
+    return this.#api as unknown as Remote<A>;
   }
 
   /** Whether the node accepts calls. */
@@ -194,7 +193,7 @@ export class NodeHandle<
 
   /** False: the worker is gone, or has failed. */
   get hasNode(): boolean {
-    return !this.#calls.hasEnded;
+    return !this.operations.hasEnded;
   }
 
   /** Resolves with the member's id once the node runs. Null: it cannot run, or its run ended before. */
@@ -215,7 +214,7 @@ export class NodeHandle<
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
-    const claiming = this.#calls.node
+    const claiming = this.#api
       .claim({
         clusterId: keys.clusterId,
         preferredMember,
@@ -232,7 +231,7 @@ export class NodeHandle<
       });
     const [memberId, started] = await Promise.all([
       claiming,
-      this.#calls.node.start({ bootstrap, initialState, config, shownIndex: this.shownIndex }),
+      this.#api.start({ bootstrap, initialState, config, shownIndex: this.shownIndex }),
     ]);
     if (started.outcome === 'started') {
       this.storageKind = started.storage;
@@ -246,7 +245,7 @@ export class NodeHandle<
 
   /** This member's data, for a new cluster. Null: it has none, or its node does not respond. */
   async bootstrapState(): Promise<BootstrapState | null> {
-    return this.within(COPY_TIMEOUT_MS, this.#calls.node.bootstrapState().catch(nullIfGone));
+    return this.within(COPY_TIMEOUT_MS, this.#api.bootstrapState().catch(nullIfGone));
   }
 
   peers(): PeerView[] {
@@ -261,7 +260,7 @@ export class NodeHandle<
   /** Requests the node's status, without waiting for its next report. False: the node has not responded. */
   async refresh(): Promise<boolean> {
     if (this.stoppedReason !== null) return false;
-    const report = await this.within(REFRESH_TIMEOUT_MS, this.#calls.node.report().catch(nullIfGone));
+    const report = await this.within(REFRESH_TIMEOUT_MS, this.#api.report().catch(nullIfGone));
     if (report !== null) this.#onReport(report);
     return report !== null;
   }
@@ -282,7 +281,7 @@ export class NodeHandle<
     await this.giveUpLease();
     this.closeMesh();
     if (!this.hasNode && !wipe) return null;
-    const ending = (wipe ? this.#calls.node.wipe() : this.#calls.node.stop()).then(() => true);
+    const ending = (wipe ? this.#api.wipe() : this.#api.stop()).then(() => true);
     try {
       const response = await this.within(END_TIMEOUT_MS, ending);
       return response === null ? 'the node did not answer.' : null;
@@ -313,7 +312,6 @@ export class NodeHandle<
     this.#worker.terminate();
     this.#reports.close();
     this.operations.close();
-    this.#calls.end();
     this.#links.close();
   }
 

@@ -1,3 +1,4 @@
+import type { Remote } from 'comlink';
 import { Reader } from '../../core/bytes.ts';
 import { IntegerMap } from '../../core/integer-map.ts';
 import type { Failure } from '../../runtime/results.ts';
@@ -6,11 +7,11 @@ import type { CallOf, OperationName, ResultOf, NodeEvent, PageRequest } from '..
 import { readResponse, writeCall } from '../../node/operation-codec.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
-/** The worker keeps time itself; if even that does not answer, the page gives up a little later. */
+/** The worker enforces each deadline. If it hangs, the page gives up this much later. */
 export const WORKER_GRACE_MS = 2000;
 const SWEEP_PERIOD_MS = 500;
 
-/** What was asked of a worker that then said nothing may have happened. */
+/** A call that times out in the worker is `unknown`. */
 export const SILENT: Failure = {
   outcome: 'unknown',
   code: 'timed-out',
@@ -28,15 +29,32 @@ interface Pending {
   readonly reject: (error: Error) => void;
 }
 
+/** The worker is gone. It may or may not have carried out the call. */
+export class NodeGone extends Error {
+  constructor() {
+    super(ENDED.reason);
+  }
+}
+
+/** Turns `NodeGone` into null. */
+export function nullIfGone(error: unknown): null {
+  if (error instanceof NodeGone) return null;
+  throw error;
+}
+
 /**
- * The page's end of the worker's port for operations. What is called in one task goes as one message, and answers
- * come so, too. Comlink, which carries all other calls, listens once for each call under way, and every answer
- * wakes all of these.
+ * The page's calls of one worker. All of them end when the worker does.
+ *
+ * Operations have a port of their own, and those of one task go as one message. Comlink carries all other calls. It adds a
+ * listener for each call in flight, and each response wakes all listeners.
  */
 export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
+  hasEnded = false;
+  /** Each rejects a Comlink call in flight. */
+  readonly #guarded = new Set<(reason: NodeGone) => void>();
   readonly #pending = new IntegerMap<Pending>();
   readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
@@ -57,8 +75,8 @@ export class OperationCalls {
   }
 
   /**
-   * Always answered: as `unknown` where the worker says nothing for longer than `timeoutMs`. Rejects for a bug of the
-   * worker, and for what cannot be written.
+   * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call that
+   * cannot be encoded.
    */
   call<M extends OperationName>(call: CallOf<M>, timeoutMs: number): Promise<ResultOf<M>> {
     return new Promise((resolve, reject) => {
@@ -77,8 +95,28 @@ export class OperationCalls {
     this.port.postMessage(request, request.type === 'watch' ? [request.port] : []);
   }
 
-  /** The worker has ended: nobody will answer any more. */
+  /** Returns the worker's Comlink API, with calls that reject with `NodeGone` once the worker has ended. */
+  guard<A extends object>(api: Remote<A>): Remote<A> {
+    return new Proxy(api, {
+      get:
+        (target, method) =>
+        (...args: unknown[]) =>
+          new Promise((resolve, reject) => {
+            if (this.hasEnded) throw new NodeGone();
+            const calling = (Reflect.get(target, method) as (...args: unknown[]) => Promise<unknown>)(
+              ...args,
+            );
+            this.#guarded.add(reject);
+            void calling.then(resolve, reject).finally(() => this.#guarded.delete(reject));
+          }),
+    });
+  }
+
+  /** The worker has ended. */
   close(): void {
+    this.hasEnded = true;
+    for (const reject of this.#guarded) reject(new NodeGone());
+    this.#guarded.clear();
     this.port.close();
     this.#giveUp(Number.POSITIVE_INFINITY, ENDED);
     this.#sweeping?.();

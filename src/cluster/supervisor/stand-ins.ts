@@ -1,7 +1,7 @@
 import type { NodeStatus } from '../../node/contract.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AppHandle } from './app-handle.ts';
-import { nullIfGone } from './node-calls.ts';
+import { nullIfGone } from './operation-calls.ts';
 import type { RunOptions } from './node-handle.ts';
 import { electionTimeoutOf, logViewOf, missingVotes, reachableOf, votersOf, type LogView } from './votes.ts';
 

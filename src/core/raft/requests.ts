@@ -197,7 +197,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
-  // The answer to a transfer names an entry that may not be committed. A new leader commits only by counting.
+  // The response to a transfer names an entry that may not be committed. A new leader commits only by counting.
   const isNews =
     raft.options.commitsOnResponses && pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
@@ -261,7 +261,7 @@ export function whyUnreadable(raft: Raft, operation: LeaderOperation): string | 
 const MAX_FORWARDED = 1024;
 
 /**
- * Whether this operation was forwarded before. The network may duplicate a message. Refusing the copy, because the
+ * Whether this operation was forwarded before. The network may duplicate a message. Rejecting the copy, because the
  * first one is in progress or done, would tell the client that its operation failed. Commands need no such check: the
  * state machine recognises a copy, and the node that forwarded a command never reports it as `failed`.
  */

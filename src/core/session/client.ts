@@ -6,12 +6,12 @@ export interface SessionPlace {
   /** The session's id. */
   readonly id: number;
   readonly sequence: number;
-  /** All commands below this number have been answered. */
+  /** All commands below this number have ended. */
   readonly lowestPending: number;
 }
 
 /**
- * The client's side of a session. It numbers commands, and remembers which ones wait for an answer. Several commands
+ * The client's side of a session. It numbers commands, and remembers which ones wait for a reply. Several commands
  * may be in flight, and they may end in any order.
  */
 export class ClientSession {
@@ -22,7 +22,7 @@ export class ClientSession {
   constructor(readonly id: number) {}
 
   /**
-   * The place of the next command, which is the same for all its attempts. Call `end` once the command is answered.
+   * The place of the next command, which is the same for all its attempts. Call `end` once the command has its reply.
    */
   begin(): SessionPlace {
     const sequence = this.#nextSequence;
@@ -31,7 +31,7 @@ export class ClientSession {
     return { id: this.id, sequence, lowestPending: this.#lowestPending };
   }
 
-  /** Ends a command that was answered, or that nobody waits for or will retry. */
+  /** Ends a command that has its reply, or that the client has given up. */
   end({ sequence }: SessionPlace): void {
     this.#pending.delete(sequence);
     while (this.#lowestPending < this.#nextSequence && !this.#pending.has(this.#lowestPending))

@@ -25,7 +25,7 @@ export type Envelope =
   /** Opens a session. The session expires when it was not used for `ttlMs` of log time. */
   | { readonly kind: 'open'; readonly ttlMs: number }
   /**
-   * `sequence` numbers the session's commands from 1. All commands below `lowestPending` have been answered, so their
+   * `sequence` numbers the session's commands from 1. All commands below `lowestPending` have ended, so their
    * replies are no longer needed.
    */
   | {
@@ -49,11 +49,11 @@ export type Envelope =
     };
 
 /**
- * `expired`: the session is unknown, or the command is a late copy of an answered one. The caller decides what that
+ * `expired`: the session is unknown, or the command is a late copy of one that has ended. The caller decides what that
  * means for the command.
  */
 export type Reply =
-  /** `index`: the entry that was applied, if that was an earlier one than this. Absent on level 1. */
+  /** `index`: the entry that was applied, if that was an earlier one than this. Absent in cluster version 1. */
   | { readonly kind: 'done'; readonly value: Uint8Array; readonly index?: number }
   | { readonly kind: 'opened'; readonly session: number }
   | { readonly kind: 'expired' }
@@ -90,7 +90,7 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
 }
 
 /**
- * Compresses an encoded envelope if the cluster has a level that allows it, and if that saves enough. Returns the same
+ * Compresses an encoded envelope if the cluster version allows it, and if that saves enough. Returns the same
  * bytes otherwise.
  */
 export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uint8Array {
@@ -114,7 +114,7 @@ export function uncompressedLength(bytes: Uint8Array): number {
 }
 
 /**
- * Reads an envelope in a cluster with this level. Throws `DecodeError`: an `UnknownKindError` if only another release can
+ * Reads an envelope in a cluster of this version. Throws `DecodeError`: an `UnknownKindError` if only another release can
  * know the envelope.
  */
 export function decodeEnvelope(bytes: Uint8Array, clusterVersion = CLUSTER_VERSION): Envelope {

@@ -21,13 +21,13 @@ import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 /** A deterministic state machine that knows nothing of sessions. */
 export interface InnerMachine {
   apply(command: Uint8Array, at: EntryContext): Uint8Array;
-  /** Converts a result from below `SHORT_REPLY_VERSION` to the form of that level. */
+  /** Converts a result from below `SHORT_REPLY_VERSION` to the form of that version. */
   shorten(result: Uint8Array): Uint8Array;
   /** The size of the state. */
   readonly bytes: number;
   /** By how much the command would change `bytes` now, at most. Negative: it frees room. */
   growthBy(command: Uint8Array): number;
-  /** The cluster's level rises with the entry `revision`. */
+  /** The cluster version rises with the entry `revision`. */
   upgrade(from: number, to: number, revision: number): void;
   /** These sessions end with the entry `revision`. */
   end(sessions: readonly number[], revision: number): void;
@@ -40,7 +40,7 @@ export interface InnerMachine {
   restoring(clusterVersion: number): ArrivingState;
 }
 
-/** The answer to a command, and the entry with which it was applied. 0: the cluster had the first level then. */
+/** The reply to a command, and the entry with which it was applied. 0: the cluster had the first version then. */
 interface Known {
   readonly value: Uint8Array;
   readonly index: number;
@@ -51,7 +51,7 @@ interface Session {
   usedAtMs: number;
   /** The replies to commands that the client may still repeat, by sequence number. */
   readonly replies: IntegerMap<Known>;
-  /** All commands below this number were answered. A late copy of one is not applied again. */
+  /** All commands below this number have ended. A late copy of one is not applied again. */
   lowestPending: number;
   /** The highest sequence number that was applied. Its reply is always kept, so a snapshot need not store it. */
   lastApplied: number;
@@ -64,7 +64,7 @@ type SessionCommand = Extract<Envelope, { kind: 'session' | 'ordered' }>;
  * nothing: a tab could not know that it has lost its locks.
  */
 const MAX_SESSIONS = 4096;
-/** The size of the pieces in which a snapshot is encoded that is wanted at once. */
+/** The size of the chunks in which `snapshot` encodes the state. */
 const CHUNK_BYTES = 1024 * 1024;
 const MAX_TTL_MS = 30 * 24 * 3_600_000;
 /** Replies kept for one session. A client with more unanswered commands has given up on the oldest ones. */
@@ -72,7 +72,7 @@ export const MAX_REPLIES = 8192;
 
 /**
  * Exactly-once semantics around a state machine (§8; dissertation §6.3). If a session repeats a command that was
- * already applied, it gets the first answer again. Everything here is a function of the log: sessions expire by log
+ * already applied, it gets the first reply again. Everything here is a function of the log: sessions expire by log
  * time, and are part of the snapshot.
  */
 export class SessionMachine {
@@ -115,14 +115,14 @@ export class SessionMachine {
     return reply.kind === 'done' && reply.index === undefined ? this.#encodeDone(reply) : encodeReply(reply);
   }
 
-  /** Most answers are the same value, so its encoding is kept. */
+  /** Most replies are the same value, so its encoding is kept. */
   #encodeDone(reply: Reply & { kind: 'done' }): Uint8Array {
     const { value } = reply;
     if (this.#done?.value !== value) this.#done = { value, reply: encodeReply(reply) };
     return this.#done.reply;
   }
 
-  /** The cluster has a higher level from here on. */
+  /** The cluster has a higher version from here on. */
   upgrade(clusterVersion: number, index: number): void {
     this.inner.upgrade(this.at.clusterVersion, clusterVersion, index);
     if (this.at.clusterVersion < SHORT_REPLY_VERSION && clusterVersion >= SHORT_REPLY_VERSION)
@@ -136,7 +136,7 @@ export class SessionMachine {
         replies.set(sequence, { value: this.inner.shorten(value), index });
   }
 
-  /** The cluster's level at the last entry that was applied. */
+  /** The cluster version at the last entry that was applied. */
   get clusterVersion(): number {
     return this.at.clusterVersion;
   }
@@ -167,7 +167,7 @@ export class SessionMachine {
     return this.#sessions.size;
   }
 
-  /** The size of the state, without the sessions: they keep little more than the answers in flight. */
+  /** The size of the state, without the sessions: they keep little more than the replies in flight. */
   get bytes(): number {
     return this.inner.bytes;
   }
@@ -190,7 +190,7 @@ export class SessionMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, in pieces of about `chunkBytes`. They are encoded when they are asked for. The
+   * A snapshot of the state as it is now, in chunks of about `chunkBytes`. They are encoded when they are asked for. The
    * machine may change meanwhile.
    */
   capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
@@ -213,7 +213,7 @@ export class SessionMachine {
     restoring.finish();
   }
 
-  /** Reads a snapshot that comes in pieces. This machine keeps its state until the end. */
+  /** Reads a snapshot that arrives in chunks. This machine keeps its state until the end. */
   restoring(): Restoring {
     return new ChunkedRestoring((start) => {
       const clusterVersion = readClusterVersion(start);
@@ -287,7 +287,7 @@ export class SessionMachine {
     const known = this.recall(session, sequence);
     if (known !== undefined)
       return known.index === 0 ? { kind: 'done', value: known.value } : { kind: 'done', ...known };
-    // The client already has the answer. This is a late copy, and nobody waits for a reply.
+    // This is a late copy of a command that has ended at its client.
     if (sequence < session.lowestPending) return { kind: 'expired' };
     const { lastApplied } = session;
     if (envelope.kind === 'ordered') {
@@ -375,7 +375,7 @@ export class SessionMachine {
   }
 }
 
-/** Drops the replies to answered commands. It visits each number once, even if many later replies are kept. */
+/** Drops the replies to commands that have ended. It visits each number once, even if many later replies are kept. */
 function forgetBelow(session: Session, lowestPending: number): void {
   const { replies } = session;
   if (lowestPending - session.lowestPending <= replies.size) {

@@ -5,7 +5,7 @@ import type { Operation } from '../raft/message.ts';
 import { compressEnvelope, decodeEnvelope } from './envelope.ts';
 
 /**
- * The operation as a node hands it to leaders, with a large command compressed. `level`: that of an entry which the node
+ * The operation as a node hands it to leaders, with a large command compressed. The version is that of an entry which the node
  * has applied. So no later leader has a lower one.
  */
 export function proposalOf(operation: Operation, clusterVersion: number): Operation {
@@ -16,7 +16,7 @@ export function proposalOf(operation: Operation, clusterVersion: number): Operat
 }
 
 /**
- * Why a leader must not append this command of another server to the log of a cluster of this level. Null: it may. What
+ * Why a leader must not append this command of another server to the log of a cluster of this version. Null: it may. What
  * one server cannot decode could stop them all.
  */
 export function whyUnreadable(command: Uint8Array, clusterVersion: number): string | null {

@@ -1,18 +1,18 @@
 import { concatenate, DecodeError, Reader } from '../bytes.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 
-/** Reads a snapshot that comes in pieces, beside the machine's current state. Both methods throw `DecodeError`. */
+/** Reads a snapshot that comes in chunks, beside the machine's current state. Both methods throw `DecodeError`. */
 export interface Restoring {
-  /** Reads the next piece. Pieces may end anywhere. The state may keep the bytes, so they must not change. */
+  /** Reads the next chunk. Chunks may end anywhere. The state may keep the bytes, so they must not change. */
   add(chunk: Uint8Array): void;
-  /** All pieces are there. Their state takes the place of the current one. */
+  /** All chunks are there. Their state takes the place of the current one. */
   finish(): void;
 }
 
 export class ChunkedRestoring implements Restoring {
   /** The bytes that the last attempt left unread. */
   #unread = new Uint8Array();
-  /** The pieces that have arrived since that attempt. */
+  /** The chunks that have arrived since that attempt. */
   #added: Uint8Array[] = [];
   #addedBytes = 0;
   #state: ArrivingState | null = null;
@@ -23,7 +23,7 @@ export class ChunkedRestoring implements Restoring {
   add(chunk: Uint8Array): void {
     this.#added.push(chunk);
     this.#addedBytes += chunk.length;
-    // The sessions and the history are read as a whole, and may span many pieces. An attempt for each piece would take
+    // The sessions and the history are read as a whole, and may span many chunks. An attempt for each chunk would take
     // quadratic time, so the next one waits until the bytes have doubled.
     if (this.#addedBytes >= this.#unread.length) this.#read();
   }
@@ -38,7 +38,7 @@ export class ChunkedRestoring implements Restoring {
     this.#addedBytes = 0;
     this.#state ??= reader.whole(() => this.begin(reader));
     this.#state?.read(reader);
-    // A copy, so that the piece does not stay in memory for its last bytes.
+    // A copy, so that the chunk does not stay in memory for its last bytes.
     this.#unread = reader.rest.slice();
   }
 
