@@ -124,7 +124,7 @@ export class ReleaseCluster {
     return results[0]?.outcome ?? 'unknown';
   }
 
-  /** Starts all transactions without waiting. Returns for each whether it was applied, or why it has no result. */
+  /** Starts all transactions without waiting, each in its own task. Returns for each whether it was applied, or why it has no result. */
   async transact(name: string, ...transactions: Instruction[][]): Promise<(boolean | string)[]> {
     const { raft, session } = this.tab(name);
     const results: (boolean | string)[] = transactions.map(() => 'pending');
@@ -136,6 +136,7 @@ export class ReleaseCluster {
           results[at] =
             result.outcome === 'ok' ? decodeResult(result.value).applied : `${result.outcome} ${result.code}`;
         });
+      this.clock.advance(0);
     }
     await this.until(() => !results.includes('pending'));
     return results;
@@ -186,7 +187,8 @@ export class ReleaseCluster {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
-        if (tab.release !== '0.0.1') setMemberVersion(tab, member, versionOf(release), release !== '0.0.1');
+        if (tab.release !== '0.0.1')
+          setMemberVersion(tab, member, versionOf(release), release !== '0.0.1', typeof release === 'number');
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {
