@@ -3,7 +3,7 @@ import type { Message } from '../core/message.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { NodeExtension } from '../node/networked-replica.ts';
-import type { Follow } from '../node/node-operations.ts';
+import type { Follow } from '../node/page-write.ts';
 import type { NodeHooks } from '../node/replica.ts';
 import { traceStamps } from '../trace/stamps.ts';
 import type { Stamp } from '../trace/tracer.ts';

@@ -26,7 +26,8 @@ import {
 } from './replica.ts';
 import { LinkTable } from './links.ts';
 import { loadState, type Loaded } from './load-state.ts';
-import { NodeOperations, type Follow } from './node-operations.ts';
+import { NodeOperations } from './node-operations.ts';
+import type { Follow } from './page-write.ts';
 import { raftOptions } from './options.ts';
 import { takeBootstrapState, type BootstrapState } from './bootstrap-state.ts';
 import type { QuotaState } from './space.ts';

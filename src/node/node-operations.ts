@@ -5,7 +5,7 @@ import type { KeyRange } from '../core/kv/range.ts';
 import type { Consistency, Failure, WriteResult } from '../runtime/results.ts';
 import type { CallOf, ItemsResult, OperationHandlers, Respond, ResultOf, LocksResult } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
-import { PageWrite } from './page-write.ts';
+import { PageWrite, type Follow } from './page-write.ts';
 import type { Replica } from './replica.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { encodeTransaction } from '../core/kv/instruction.ts';
@@ -17,14 +17,6 @@ export interface NodeOperationDeps extends Replica {
   /** The tab has shown more than this copy has. A local read would go back, so it asks the leader like any other. */
   readonly isBehind?: () => boolean;
 }
-
-/** `about` is a key, or the transaction that contains it. The returned function takes the result and calls `done`. */
-export type Follow = <T, R extends { readonly outcome: string }>(
-  operation: string,
-  about: string | null | Uint8Array,
-  responseOf: (result: T) => R,
-  done: (response: R) => void,
-) => (result: T) => void;
 
 /** All keys at one revision. The state machine may change while a caller reads them. */
 export interface Capture {

@@ -4,7 +4,15 @@ import type { Command, CommandResult } from '../runtime/command-queue.ts';
 import type { WriteCall } from '../runtime/ordered-calls.ts';
 import type { Failure, WriteResult } from '../runtime/results.ts';
 import type { CallOf, Respond } from './contract.ts';
-import type { NodeOperationDeps } from './node-operations.ts';
+import type { Replica } from './replica.ts';
+
+/** `about` is a key, or the transaction that contains it. The returned function takes the result and calls `done`. */
+export type Follow = <T, R extends { readonly outcome: string }>(
+  operation: string,
+  about: string | null | Uint8Array,
+  responseOf: (result: T) => R,
+  done: (response: R) => void,
+) => (result: T) => void;
 
 /**
  * The worker's one record of a write, from the page's call to the response. Thousands are in flight, so it has methods
@@ -18,7 +26,7 @@ export class PageWrite implements WriteCall, Command, HeldWrite {
   #onTraced: ((result: CommandResult) => void) | undefined;
 
   constructor(
-    private readonly node: NodeOperationDeps,
+    private readonly node: Replica & { readonly follow: Follow | null },
     private readonly port: Respond<WriteResult>,
     private readonly id: number,
     call: CallOf<'transact'>,
