@@ -204,9 +204,10 @@ async function checkCoordination(world: World, healthy: () => readonly SimNode[]
   const { coordination, scheduler, invariants } = world;
   if (coordination === null || invariants.violation !== null) return;
   // The faulty node may have been replaced since the cluster converged. Its successor first needs the state.
+  // On a slow network, lock requests may also still wait for their turn.
+  const isBusy = ({ values, replica }: SimNode): boolean => !values.hasRevisions || replica.locks.isUsed;
   const deadline = scheduler.now + RECOVERY_MS;
-  while (healthy().some(({ values }) => !values.hasRevisions) && scheduler.now < deadline)
-    await world.runUntil(scheduler.now + POLL_MS);
+  while (healthy().some(isBusy) && scheduler.now < deadline) await world.runUntil(scheduler.now + POLL_MS);
   const nodes = healthy();
   await world.runUntil(scheduler.now + OWNED_MS);
   coordination.finish(nodes);

@@ -160,7 +160,7 @@ export class Coordination extends Referee {
   }
 
   #start(name: string, page: NodePage): void {
-    const cluster = recorded(page.cluster, () => this.#createRecorder(name));
+    const cluster = recorded(page, () => this.#createRecorder(name));
     const app = new App(name, page, cluster, this);
     for (const prefix of ['', KEYS]) void app.repeat([1, 3000], () => new WatchClient(app, prefix).run());
     // Bursts would leave more unknown outcomes than the checker can search.
@@ -168,9 +168,10 @@ export class Coordination extends Referee {
     if (!this.parts.isQuiet) void app.repeat([1, 2500], () => keys.call());
     const holder = new App(name, page, cluster, this);
     holder.stretch = (pauseMs) => this.#stretch(pauseMs);
-    // Some seeds allow only one request in flight.
-    holder.isFinal = ({ code }) => code === 'overloaded';
-    new LockClient(holder, this.#tokens, (lock) => writeGuarded(holder, lock));
+    // Some seeds allow only one request in flight. And this page gets no new node when its member is removed.
+    holder.isFinal = ({ code }) => code === 'overloaded' || code === 'not-a-member';
+    const locks = new LockClient(holder, this.#tokens, (lock) => writeGuarded(holder, lock));
+    locks.maxPending = 2;
   }
 
   #stretch(drawnMs: number): number {

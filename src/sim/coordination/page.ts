@@ -11,6 +11,8 @@ import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 /** A page for one run of a simulated node. It freezes and ends with the node, and its ports have no delay. */
 export class NodePage extends Thread {
   readonly cluster: Shared;
+  /** The revision at which the node has served the last read. The public calls do not tell it. */
+  readRevision = 0;
 
   /** `onTask` is called before each task of the page. */
   constructor(
@@ -38,7 +40,17 @@ export class NodePage extends Thread {
     });
     const platform = { clock: this, createChannel: () => createChannel(this, this, () => 0) };
     const { port1, port2 } = platform.createChannel();
-    serveOperations(port2, new NodeOperations({ ...node, clock: process, follow: null }), subscriptions);
+    const operations = new NodeOperations({ ...node, clock: process, follow: null });
+    const items = operations.items.bind(operations);
+    operations.items = (done, ...rest) =>
+      items(
+        (result) => {
+          this.readRevision = node.values.revision;
+          done(result);
+        },
+        ...rest,
+      );
+    serveOperations(port2, operations, subscriptions);
     const data = new SharedData({
       codec: TEXT,
       config: APP_DEFAULTS,

@@ -1,9 +1,12 @@
 import type { Answer, Asked, Recorder } from '../../check/recorder.ts';
 import type { RequestedChange } from '../../check/store/request.ts';
 import { ClusterError, type Change, type Shared, type Transaction } from '../../cluster/index.ts';
+import type { NodePage } from './page.ts';
 
-/** Adds the reads and writes of a page to the history. Calls overlap, so each one gets a new recorder. */
-export function recorded(cluster: Shared, createRecorder: () => Recorder): Shared {
+/** Adds a page's reads and writes to the history. Reads must not overlap. Writes may, so each call gets a new recorder. */
+export function recorded(page: NodePage, createRecorder: () => Recorder): Shared {
+  const { cluster } = page;
+
   function follow<T>(asked: Asked, call: Promise<T>, responseOf: (result: T) => Answer): Promise<T> {
     const recorder = createRecorder();
     recorder.record('invoke', asked);
@@ -35,6 +38,7 @@ export function recorded(cluster: Shared, createRecorder: () => Recorder): Share
         cluster.entries(range, options),
         (all) => ({
           value: all.map(({ key, value, revision }) => ({ key, value, revision })),
+          revision: page.readRevision,
         }),
       ),
     put: (key, value, options) =>

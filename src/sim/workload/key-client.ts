@@ -21,18 +21,19 @@ export class KeyClient {
     app.referee.finalChecks.push(() => this.#checkOrder());
   }
 
-  /** Makes several calls without awaiting them. Some have a short timeout. */
+  /** Makes several calls without awaiting them. */
   burst(): void {
     for (let left = this.app.referee.time.draw([1, 6]); left > 0; left -= 1) void this.call(true);
   }
 
-  async call(mayHurry = false): Promise<void> {
+  /** In a burst, some calls have a short timeout, and transactions change two keys. */
+  async call(isInBurst = false): Promise<void> {
     const { app } = this;
     const { cluster, referee } = app;
     const key = `${KEYS}${referee.time.draw([1, KEY_COUNT])}`;
     const value = app.uniqueName();
     const ephemeral = app.chance(0.2);
-    const timeoutMs = mayHurry && app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
+    const timeoutMs = isInBurst && app.chance(0.1) ? referee.time.draw([1, 300]) : 5000;
     const options = { timeoutMs };
     if (app.chance(0.35)) {
       const prefix = app.chance(0.5) ? key : KEYS;
@@ -49,10 +50,8 @@ export class KeyClient {
     if (app.chance(0.2)) return this.#write(key, null, cluster.delete(key, options), timeoutMs);
     if (app.chance(0.5))
       return this.#write(key, value, cluster.put(key, value, { ephemeral, timeoutMs }), timeoutMs);
-    const then: Change<string>[] = [
-      { put: `${KEYS}last`, value: `${value}!` },
-      { put: key, value, ephemeral },
-    ];
+    const then: Change<string>[] = [{ put: key, value, ephemeral }];
+    if (isInBurst) then.unshift({ put: `${KEYS}last`, value: `${value}!` });
     const { value: expected = null, modified = 0, version = 0 } = referee.oracle.items.get(key) ?? {};
     const kind = this.#effects.length % 3;
     if (kind === 0)

@@ -8,6 +8,8 @@ const WAKE_MS = 500;
 
 /** Requests locks with all options, works while it holds them, and checks that no other tab has them meanwhile. */
 export class LockClient {
+  /** The client makes no further request while this many have not settled. */
+  maxPending = 4;
   readonly #pending = new Set<string>();
   #requests = 0;
   /** The number of the last plain request that was granted. */
@@ -24,7 +26,7 @@ export class LockClient {
       referee.check(this.#pending.size === 0 || !app.page.isAlive, 'settles', detail);
     });
     void app.repeat([1, 2500], () => {
-      for (let left = referee.time.draw([1, 2]); left > 0 && this.#pending.size < 4; left -= 1)
+      for (let left = referee.time.draw([1, 2]); left > 0 && this.#pending.size < this.maxPending; left -= 1)
         void this.#request();
     });
   }
