@@ -89,7 +89,10 @@ export class SessionMachine {
     hasSession: (id: number): boolean => this.#sessions.has(id),
   };
 
-  /** Called before a session's command takes effect with the entry `revision`. It must not change the machine. */
+  /**
+   * Called before the entry `revision` changes anything, if it has a session's next command. It is called again after the
+   * entry has ended sessions. It must not change the machine.
+   */
   beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
 
   readonly epochs = new EpochMachine();
@@ -103,7 +106,7 @@ export class SessionMachine {
     this.at.revision = index;
     if (timeMs > this.#timeMs) {
       this.#timeMs = timeMs;
-      this.#expire();
+      this.#expire(bytes);
     }
     let envelope: Envelope;
     try {
@@ -324,11 +327,32 @@ export class SessionMachine {
     this.#sessions.set(id, session);
   }
 
-  #expire(): void {
+  #expire(bytes: Uint8Array): void {
     const expired: number[] = [];
     for (const [id, { usedAtMs, ttlMs }] of this.#sessions)
       if (usedAtMs + ttlMs < this.#timeMs) expired.push(id);
-    if (expired.length > 0) this.#end(expired);
+    if (expired.length === 0) return;
+    this.#announce(bytes);
+    this.#end(expired);
+  }
+
+  /**
+   * Calls `beforeCommand` before the entry ends sessions. A watch that starts between the two would get a state with the
+   * entry's revision, but without its command.
+   */
+  #announce(bytes: Uint8Array): void {
+    let envelope: Envelope;
+    try {
+      envelope = decodeEnvelope(bytes, this.at.clusterVersion);
+    } catch {
+      return; // `apply` reports the error.
+    }
+    if (envelope.kind !== 'session' && envelope.kind !== 'ordered') return;
+    const { session: id, sequence } = envelope;
+    const session = this.#sessions.get(id);
+    if (session === undefined || sequence <= session.lastApplied || sequence < session.lowestPending) return;
+    if (envelope.kind === 'ordered' && this.isEarly(envelope.after, session.lastApplied)) return;
+    this.beforeCommand(id, sequence, this.at.revision);
   }
 
   #end(ids: readonly number[]): void {
