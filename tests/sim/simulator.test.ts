@@ -39,7 +39,7 @@ describe('the simulator', () => {
 
   it('a member that joins during the liveness phase gets the state before it serves a watch', async () => {
     const lines: string[] = [];
-    const options = { seed: 509_980, nodes: 3, algorithm: 'coordination', mutant: null } as const;
+    const options = { seed: 590_324, nodes: 3, algorithm: 'coordination', mutant: null } as const;
     const { violation } = await run({ ...options, narrate: (line) => lines.push(line) });
     expect(lines.join('\n')).toMatch(/ (\w+) stays in trouble[^]* \1 loses its disk/);
     expect(violation).toBeNull();
