@@ -13,7 +13,12 @@ import {
 } from '../../../src/core/raft/message.ts';
 import type { MemberId } from '../../../src/core/ids.ts';
 import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts';
+import { MemberLink } from '../../../src/transport/member-link.ts';
+import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';
+import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { createMemoryLink } from '../../support/memory-carrier.ts';
 
 // ── Arbitrary messages, of every type ─────────────────────────────────────────────────────────
 
@@ -241,6 +246,41 @@ describe('the form of messages', () => {
     fc.assert(
       fc.property(MESSAGES[name], (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
+      }),
+    );
+  });
+
+  it.each(MESSAGE_TYPES)('a %s has the same form as in release 0.2.0', (name) => {
+    const clock = new ManualClock();
+    const carriers = createMemoryLink((callback) => clock.soon(callback));
+    const received: Message[] = [];
+    const ignore = (): void => undefined;
+    const handlers = {
+      onOpen: ignore,
+      onMessage: (message: Message) => received.push(message),
+      onRejected: ignore,
+      onRefused: ignore,
+      onClose: ignore,
+    };
+    const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, after: () => ignore };
+    const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
+    const old = new v0_2_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
+    clock.advance(0);
+    fc.assert(
+      fc.property(MESSAGES[name], (message: Message) => {
+        fc.pre(
+          !(
+            message.type === 'forwardResponse' &&
+            'code' in message.result &&
+            message.result.code === 'unreadable'
+          ),
+        );
+        const there = { ...message, from: id('A'), to: id('B') };
+        const back = { ...message, from: id('B'), to: id('A') };
+        now.send(there);
+        old.send(back);
+        clock.advance(0);
+        expect(received.splice(0)).toEqual([there, back]);
       }),
     );
   });

@@ -81,8 +81,13 @@ it('a long history keeps its newest changes while it reuses its memory', () => {
     value: String(at).padEnd(1024),
     previous: null,
   }));
-  const history = historyOf(changes);
-  expect([history.from(1744), history.from(1745)]).toEqual([null, changes.slice(-256)]);
+  for (let count = 300; count <= changes.length; count += 100) {
+    const history = historyOf(changes.slice(0, count));
+    expect([history.from(count - 256), history.from(count - 255)]).toEqual([
+      null,
+      changes.slice(count - 256, count),
+    ]);
+  }
 });
 
 it('a snapshot with a value that is not UTF-8 is rejected', () => {

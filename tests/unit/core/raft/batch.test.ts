@@ -114,6 +114,25 @@ describe('a batch', () => {
     expect(repliesAt(cluster, 'A')).toMatchObject({ outcome: 'unknown' });
   });
 
+  it('whose first entry a new leader replaces by a command is lost, and gets no foreign reply', () => {
+    const cluster = led();
+    cluster.isolate('A');
+    cluster.request('A', { kind: 'command', command: bytes(7), repeatable: false });
+    send(cluster, 'A');
+    cluster.settle();
+    cluster.elect('B');
+    send(cluster, 'B');
+    cluster.settle();
+    cluster.heal();
+    cluster.tick(4);
+    expect([commandsAt(cluster, 'A'), cluster.node('A').lost, repliesAt(cluster, 'A')]).toEqual([
+      [1, 2, 3],
+      [REQUEST],
+      undefined,
+    ]);
+    expect(cluster.node('A').replies.get(1)).toMatchObject({ outcome: 'failed', code: 'lost-leadership' });
+  });
+
   it('is not forwarded to a leader of an earlier release', () => {
     const cluster = led({}, 'BC');
     expect(['A', 'B'].map((name) => takesBatches(cluster.raft(name)))).toEqual([true, false]);
