@@ -28,6 +28,8 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
     case 'vote':
       // A pre-vote is an opinion, and binds nobody.
       return event.preVote ? null : voted(inTerm(node, event.term), named(event.candidate));
+    case 'receive':
+      return afterReceiving(node, event);
     case 'send':
       return afterSending(node, event, named(event.node));
     default:
@@ -47,6 +49,19 @@ function afterStart(node: LiveNode, event: TraceEvent & { kind: 'start' }): Live
   const terms = cut(log.terms, last + 1);
   const kept = { last, commitIndex, snapshotIndex, appliedIndex: snapshotIndex, durableIndex: last, terms };
   return { ...node, detail: { ...node.detail, log: { ...log, ...kept } } };
+}
+
+const RESPONSES_WITH_TERM = ['voteResponse', 'appendResponse', 'heartbeatResponse', 'snapshotResponse'];
+
+/** A follower adopts the newer term of a late response, and sends nothing. A granted pre-vote has a term that may never begin. */
+function afterReceiving(
+  node: LiveNode,
+  { message, facts }: TraceEvent & { kind: 'receive' },
+): LiveNode | null {
+  const { term, granted } = facts;
+  const hasTerm =
+    RESPONSES_WITH_TERM.includes(message) || (message === 'preVoteResponse' && granted === false);
+  return hasTerm && typeof term === 'number' && term > node.term ? inTerm(node, term) : null;
 }
 
 /** A node can learn of a new term without an event of its own. The next message that it sends carries the term. */

@@ -78,6 +78,16 @@ describe('the state of a node after its events', () => {
     expect(elections).toBeGreaterThan(0);
   });
 
+  it.each([
+    ['preVoteResponse', false, 9],
+    ['preVoteResponse', true, undefined],
+    ['voteResponse', false, 9],
+    ['preVoteRequest', false, undefined],
+  ])('after a %s of a newer term that is granted: %s, has the term %s', (message, granted, term) => {
+    const event = { kind: 'receive', message, facts: { term: 9, granted } } as unknown as TraceEvent;
+    expect(stateAfter(liveNode('B'), event, nameOf)?.term).toBe(term);
+  });
+
   it('follows a restart: the disk has kept the log, and a learner stays one', () => {
     const header = { seq: 9, node: liveNode('B').memberId, name: 'B', time: 0, clock: {} } as const;
     const kept = { term: 7, commitIndex: 2, snapshotIndex: 1, lastIndex: 3, lastTerm: 7 };
