@@ -212,6 +212,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   await vi.waitFor(() => expect(other.messages).toEqual([message]), PATIENCE);
   expect(one.reads.get(endOf(one, other).link)).toEqual({
     observers: true,
+    batches: true,
     level: CLUSTER_VERSION,
     frames: FRAME_VERSIONS.newest,
   });

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
+import { drawFaults } from '../../src/sim/schedule.ts';
 import { COMMAND_LIMIT_MS, commandLine, runCommand } from '../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
@@ -13,8 +14,11 @@ describe('npm run sim', () => {
   });
 
   it('a short sweep that covers too little warns, and gives status 0', LIMIT, async () => {
-    const { status, out } = await runCommand('sim', ['--seeds', '30']);
-    expect(out).toMatch(/^warning, in a short sweep: ".+" never happened$/m);
+    const hasReplace = (seed: number) => drawFaults(seed, 'raft').some(({ kind }) => kind === 'replace');
+    const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, at) => first + at);
+    const from = seedsFrom(1, 100_000).find((first) => !seedsFrom(first, 30).some(hasReplace));
+    const { status, out } = await runCommand('sim', ['--seeds', '30', '--from', String(from)]);
+    expect(out).toMatch(/^warning, in a short sweep: "replace" never happened$/m);
     expect(status).toBe(0);
   });
 
