@@ -120,6 +120,12 @@ describe('what simulated nodes record', () => {
     for (const one of await healthyRuns()) expectSameEffects(one);
   });
 
+  it('a recording with batches replays to the same effects', async () => {
+    const one = await record({ seed: 12 });
+    expect(one.files.some(({ text }) => text.includes('"more":'))).toBe(true);
+    expectSameEffects(one);
+  });
+
   it('a recording of the registers replays to the same effects', async () => {
     for (const seed of [11, 12, 13]) expectSameEffects(await record({ seed, algorithm: 'abd' }));
   });

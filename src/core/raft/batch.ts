@@ -13,17 +13,22 @@ export function commandsOf({ command, more = [] }: CommandOperation): Uint8Array
   return [command, ...more];
 }
 
-/** Almost all replies are the same object, so a run of them is written once, with its length. */
+/** Almost all replies are equal, so a run of them is written once, with its length. */
 export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
   return encoded((writer) => {
     let start = 0;
     for (const [at, reply] of replies.entries()) {
-      if (replies[at + 1] === reply) continue;
+      if (isEqual(reply, replies[at + 1])) continue;
       writer.integer(at + 1 - start);
       writer.bytes(reply);
       start = at + 1;
     }
   });
+}
+
+/** Compares the bytes. A replay has a separate object for each reply, and must give the same result. */
+function isEqual(a: Uint8Array, b: Uint8Array | undefined): boolean {
+  return a === b || (a.length === b?.length && a.every((byte, at) => byte === b[at]));
 }
 
 /** Reads the result's value for a request with `count` commands. Throws `DecodeError`. */

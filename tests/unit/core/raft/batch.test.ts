@@ -210,9 +210,9 @@ describe('a request whose client retries it', () => {
 describe('the replies of a batch', () => {
   const same = bytes(7);
 
-  it('are written once for each run', () => {
-    const replies = [same, same, bytes(1, 2), same];
-    expect([...joinReplies(replies)]).toEqual([2, 1, 7, 1, 2, 1, 2, 1, 1, 7]);
+  it('are written once for each run of equal bytes', () => {
+    const replies = [same, bytes(7), bytes(7, 2), same];
+    expect([...joinReplies(replies)]).toEqual([2, 1, 7, 1, 2, 7, 2, 1, 1, 7]);
     expect(splitReplies(joinReplies(replies), 4)).toEqual(replies);
   });
 
