@@ -3,6 +3,7 @@ import { findMutant } from '../../src/sim/mutants.ts';
 import { run } from '../../src/sim/run.ts';
 import { drawFaults } from '../../src/sim/schedule.ts';
 import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
+import { createWorld } from '../../src/sim/world-run.ts';
 
 const goOn = (): boolean => true;
 
@@ -26,16 +27,20 @@ describe('the simulator', () => {
     expect(hashes.size).toBe(3);
   });
 
-  it('the node that stays crashed in the liveness phase is not restarted by an earlier fault', async () => {
-    const lines: string[] = [];
-    const options = { seed: 500_277, nodes: 3, algorithm: 'raft', mutant: null } as const;
-    const { violation } = await run({ ...options, narrate: (line) => lines.push(line) });
-    // This seed crashes B 5 ms before the faults end, so its restart is still due.
-    const at = lines.findIndex((line) => line.includes('B stays in trouble (crashed)'));
-    expect(lines[at - 1]).toContain('fault: no-write');
-    expect(lines.slice(at).filter((line) => line.includes(' B: '))).toEqual([]);
-    expect(violation).toBeNull();
-  });
+  it.each([true, false])(
+    'a node whose restart by a fault is due stays down only if it has crashed for good: %s',
+    async (isForGood) => {
+      const faults = [{ kind: 'flicker', atMs: 2000, forMs: 20_000, pick: 0, strength: 1 }] as const;
+      const world = createWorld({ seed: 1, nodes: 3, algorithm: 'raft', mutant: null, faults });
+      const down = () => world.members().find(({ isUp }) => !isUp);
+      for (let at = 2000; at < 22_000 && down() === undefined; at += 5) await world.runUntil(at);
+      const node = down() ?? expect.fail('the fault has crashed no node');
+      const { incarnation } = node;
+      if (isForGood) node.crashForGood();
+      await world.runUntil(world.scheduler.now + 100);
+      expect(node.incarnation === incarnation).toBe(isForGood);
+    },
+  );
 
   it('a member that joins during the liveness phase gets the state before it serves a watch', async () => {
     const lines: string[] = [];
