@@ -7,7 +7,12 @@ const LINK = /(?:\]\(<?|^\[[^\]]+\]: +|\b(?:src|srcset|href)=")([^\s)">]+)/gm;
 /** Returns the relative links of these Markdown pages that lead to no file or heading in `root`, each with its page. */
 export function brokenLinks(root: string, pages: readonly string[]): string[] {
   return pages.flatMap((page) =>
-    Array.from(proseOf(join(root, page)).replace(/`[^`\n]*`/g, '').matchAll(LINK), ([, link = '']) => link)
+    Array.from(
+      proseOf(join(root, page))
+        .replace(/`[^`\n]*`/g, '')
+        .matchAll(LINK),
+      ([, link = '']) => link,
+    )
       .filter((link) => !/^[a-z]+:/.test(link) && !resolves(root, page, link))
       .map((link) => `${page}: ${link}`),
   );
@@ -22,7 +27,10 @@ function resolves(root: string, page: string, link: string): boolean {
 
 function anchorsOf(file: string): string[] {
   return Array.from(proseOf(file).matchAll(/^#+ (.*)/gm), ([, heading = '']) =>
-    heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-'),
+    heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
   );
 }
 
