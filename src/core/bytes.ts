@@ -43,6 +43,13 @@ export function utf8Bytes(text: string): number {
   return bytes;
 }
 
+export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true;
+  if (a.length !== b.length) return false;
+  for (let position = 0; position < a.length; position += 1) if (a[position] !== b[position]) return false;
+  return true;
+}
+
 /** The length of valid UTF-8 as a JavaScript string. */
 export function utf16Length(utf8: Uint8Array): number {
   if (isAscii(utf8, 0, utf8.length)) return utf8.length;
@@ -403,8 +410,9 @@ export class Reader {
     else decodeText(this.#view(length));
   }
 
-  /** Checks a text, and returns a view of its bytes. */
-  utf8(maxBytes: number): Uint8Array {
+  /** Like `textOrNull`, but returns a view of the validated bytes. */
+  utf8OrNull(maxBytes: number): Uint8Array | null {
+    if (!this.bool()) return null;
     const bytes = this.bytes(maxBytes);
     if (!isAscii(bytes, 0, bytes.length)) decodeText(bytes);
     return bytes;

@@ -1,9 +1,10 @@
+import { sameBytes } from '../core/bytes.ts';
 import type { MemberId } from '../core/ids.ts';
 import { electorates, findMember, isQuorum } from '../core/raft/configuration.ts';
 import type { Entry } from '../core/raft/log-entry.ts';
 import type { Progress } from '../core/raft/progress.ts';
 import { configurationInForce, configurationUpTo, snapshotIndex } from '../core/raft/state.ts';
-import { MachineInvariants, sameBytes } from './machine-invariants.ts';
+import { MachineInvariants } from './machine-invariants.ts';
 import type { SimNode } from './node.ts';
 import { TimeInvariants } from './time-invariants.ts';
 import { VoteInvariants } from './vote-invariants.ts';

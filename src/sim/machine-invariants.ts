@@ -1,3 +1,4 @@
+import { sameBytes } from '../core/bytes.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import type { Applied, SimNode } from './node.ts';
 
@@ -60,11 +61,4 @@ export class MachineInvariants {
     while (at > 0 && !this.#responses.has(at)) at -= 1;
     return this.#responses.get(at)?.timeMs ?? 0;
   }
-}
-
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a === b) return true;
-  if (a.length !== b.length) return false;
-  for (let position = 0; position < a.length; position += 1) if (a[position] !== b[position]) return false;
-  return true;
 }

@@ -1,7 +1,7 @@
+import { sameBytes } from '../core/bytes.ts';
 import { messageOf } from '../core/error-text.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
 import { createLaterMachine } from './later-release.ts';
-import { sameBytes } from './machine-invariants.ts';
 import type { SimNode } from './node.ts';
 
 /** How much commands in flight may add to a full state. The leader accepted them before the state was full. */

@@ -102,7 +102,8 @@ export class History {
       const revision = reader.integer();
       if (revision < last) throw new DecodeError('the changes in a snapshot are out of order');
       last = revision;
-      this.add(revision, reader.text(MAX_TEXT_BYTES), readValue(reader), readValue(reader));
+      const key = reader.text(MAX_TEXT_BYTES);
+      this.add(revision, key, reader.utf8OrNull(MAX_TEXT_BYTES), reader.utf8OrNull(MAX_TEXT_BYTES));
     }
   }
 
@@ -137,8 +138,4 @@ export class History {
 function writeValue(writer: Writer, value: Uint8Array | null): void {
   writer.bool(value !== null);
   if (value !== null) writer.bytes(value);
-}
-
-function readValue(reader: Reader): Uint8Array | null {
-  return reader.bool() ? reader.utf8(MAX_TEXT_BYTES) : null;
 }

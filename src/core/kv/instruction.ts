@@ -129,7 +129,7 @@ function writeRest(writer: Writer, instruction: Instruction): void {
 export function decodeSingleSet(command: Uint8Array): { key: string; value: Uint8Array | null } | null {
   if (command[0] !== 1 || command[1] !== TAGS.SET) return null;
   const reader = new Reader(command, 2);
-  const set = { key: reader.text(MAX_TEXT_BYTES), value: reader.bool() ? reader.utf8(MAX_TEXT_BYTES) : null };
+  const set = { key: reader.text(MAX_TEXT_BYTES), value: reader.utf8OrNull(MAX_TEXT_BYTES) };
   reader.end();
   return set;
 }

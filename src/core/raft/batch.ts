@@ -1,4 +1,4 @@
-import { DecodeError, encoded, Reader } from '../bytes.ts';
+import { DecodeError, encoded, Reader, sameBytes } from '../bytes.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import type { CommandOperation } from './message.ts';
 
@@ -18,17 +18,14 @@ export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
   return encoded((writer) => {
     let start = 0;
     for (const [at, reply] of replies.entries()) {
-      if (isEqual(reply, replies[at + 1])) continue;
+      const next = replies[at + 1];
+      // A replay has a separate object for each reply, and must give the same result.
+      if (next !== undefined && sameBytes(reply, next)) continue;
       writer.integer(at + 1 - start);
       writer.bytes(reply);
       start = at + 1;
     }
   });
-}
-
-/** Compares the bytes. A replay has a separate object for each reply, and must give the same result. */
-function isEqual(a: Uint8Array, b: Uint8Array | undefined): boolean {
-  return a === b || (a.length === b?.length && a.every((byte, at) => byte === b[at]));
 }
 
 /** Reads the result's value for a request with `count` commands. Throws `DecodeError`. */
