@@ -135,6 +135,14 @@ describe('a batch that the core reports as lost', () => {
     expect([rig.outcomes, rig.open, rig.sizes]).toEqual([['ok', 'ok'], 0, []]);
   });
 
+  it.each(['not-a-member', 'too-large'] as const)('is not failed if its retry is rejected as %s', (code) => {
+    const rig = new BatchRig();
+    rig.task(2);
+    rig.lose();
+    for (let left = 5; left > 0 && rig.wire.length > 0; left -= 1) rig.reject(code);
+    expect(rig.outcomes).toEqual([`unknown ${code}`, `unknown ${code}`]);
+  });
+
   it('keeps at most eight lost requests open', () => {
     const rig = new BatchRig();
     rig.task(2);

@@ -147,6 +147,21 @@ describe('a batch', () => {
     expect(takesBatches(cluster.raft('B'))).toBe(false);
   });
 
+  it('is not formed at an observer', () => {
+    const raft = led().raft('B');
+    expect(takesBatches(raft)).toBe(true);
+    const route = { leader: id('A'), ancestors: [] };
+    raft.observers.parent = {
+      id: id('C'),
+      route,
+      heardAtTick: 0,
+      askedAtTick: 0,
+      neededIndex: 0,
+      askedIndex: 0,
+    };
+    expect(takesBatches(raft)).toBe(false);
+  });
+
   it('is not formed without a leader, or while disk space is short', () => {
     const cluster = led();
     cluster.restart('C');
