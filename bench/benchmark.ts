@@ -30,7 +30,7 @@ export interface BenchContext {
   readonly runs: number;
   /** How long each measurement of a load lasts. */
   readonly durationMs: number;
-  /** Of the large states, only those are measured whose name contains this text. */
+  /** Selects the large states whose name contains this text. Absent: all. */
   readonly state?: string | undefined;
   readonly testbed: Testbed;
   /** Reports progress in one line. */

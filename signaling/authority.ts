@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import type * as X509 from '@peculiar/x509';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** The authority has a long life, because users install it by hand on each device. */
+/** The authority's certificate is valid for ten years, because users must install it on each device. */
 const AUTHORITY_DAYS = 3650;
 /** Apple's systems reject more than 825 days. Public certificates have at most 398. */
 const SERVER_DAYS = 365;

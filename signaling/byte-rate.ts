@@ -9,8 +9,8 @@ const MAX_DEBT_MS = 60_000;
  * One byte rate for each key, such as a room. It is a token bucket that goes into debt.
  *
  * The sender of a frame of the maximum size waits until the whole debt is paid. The wait for a smaller frame is
- * proportionally shorter. The debt therefore settles at one frame for each heavy sender. Heavy senders get equal shares
- * of the rate, and a light sender waits for almost nothing.
+ * proportionally shorter. The debt therefore settles at one frame for each heavy sender. Heavy senders share the rate
+ * equally. A light sender hardly waits.
  */
 export class ByteRate {
   /** The time at which a key's bucket is full again. A key with a full bucket needs no entry. */

@@ -40,8 +40,8 @@ export interface ConnectionOptions {
   readonly iceServers: RTCIceServer[];
   readonly addChannel: AddChannel;
   /**
-   * The user carries the signals by hand. There is only one signal, with all candidates, and the connection must open
-   * within this time.
+   * Set for pairing, where the user copies a code between the devices. Each side then has one signal with all its
+   * candidates. The connection must open within this time.
    */
   readonly carriedWithinMs?: number;
 }

@@ -90,7 +90,7 @@ export class Mesh {
   readonly #dismissed = new Set<string>();
   readonly #router: ControlRouter;
   readonly #neighbourhood: Neighbourhood;
-  /** Connections whose signals the user carries by hand. The page at the other end is not connected yet. */
+  /** Connections that are being set up with pairing codes, and are not open yet. */
   readonly #carried = new Set<Connection>();
   /** Null: this mesh has no signaling server. */
   readonly #signaling: SignalingClient | null;

@@ -338,7 +338,7 @@ function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: 
   else beginTransfer(raft, origin, to);
 }
 
-/** Whether a client waits for the entry that is being delivered. */
+/** Whether a client waits for the entry that is being delivered. The start of a batch marks its other entries as wanted. */
 export function isWanted(raft: Raft, index: number): boolean {
   const waiters = raft.waiters.get(index);
   if (waiters === undefined) return index <= raft.delivered.wantedIndex;

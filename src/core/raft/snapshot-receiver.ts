@@ -11,9 +11,9 @@ import { abandonWaiters } from './requests.ts';
 import { isSameSnapshot, reject, send, trace, type IncomingSnapshot, type Raft } from './state.ts';
 
 /**
- * The receiver's side of InstallSnapshot (§7, Figure 13). The chunks of a small snapshot are collected in memory. Those
- * of a large one are staged: each is durable before it is acknowledged. All servers have the same snapshot at an index,
- * so another leader may send the remaining chunks.
+ * The receiver's side of InstallSnapshot (§7, Figure 13). The receiver collects a small snapshot in memory. It stores
+ * each chunk of a large snapshot before it acknowledges that chunk. All servers have the same snapshot at an index, so
+ * another leader may send the remaining chunks.
  */
 
 export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): void {

@@ -351,7 +351,7 @@ export interface Raft {
   reads: Reads;
   /** The clients that wait for an entry, by the entry's index. */
   readonly waiters: IntegerMap<Waiter[]>;
-  /** Changes and transfers that other nodes have forwarded. Used to recognise copies. Bounded. */
+  /** The newest configuration changes and transfers that other nodes have forwarded. This server ignores their copies. */
   readonly forwarded: Set<string>;
 
   // The output of this turn.

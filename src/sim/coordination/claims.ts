@@ -22,8 +22,8 @@ interface ClaimsParts {
 }
 
 /**
- * Checks and records what nodes tell their pages about locks. A page gives up a lock earlier than its node, so the checks
- * of the clients alone would miss a node that is late.
+ * Checks and records what nodes tell their pages about locks. A page gives up a lock before its node does. So the clients
+ * cannot detect a node that keeps a lock too long, but this class can.
  */
 export class Claims {
   readonly #claims = new Set<Claim>();
