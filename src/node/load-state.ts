@@ -1,10 +1,11 @@
-import { CLUSTER_VERSION } from '../core/cluster-version.ts';
+import { concatenate } from '../core/bytes.ts';
+import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../core/cluster-version.ts';
 import { storedVersion } from '../core/raft/cluster-versions.ts';
-import { readState } from '../runtime/snapshot-receiver.ts';
+import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
 import { applyEntry } from '../runtime/state-machine.ts';
 import { newerVersion } from '../storage/errors.ts';
 import { CHUNK_BYTES } from '../storage/chunks.ts';
-import type { Storage } from '../storage/storage.ts';
+import type { StagingStorage, Storage } from '../storage/storage.ts';
 import { inShortTasks } from '../storage/tasks.ts';
 import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';
 
@@ -47,4 +48,37 @@ export async function loadState(
     ahead.appliedIndex = entry.index;
   });
   return { stored, state, ahead };
+}
+
+/**
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's
+ * cluster version. It ends early when the state is no longer wanted.
+ */
+export async function readState(
+  staging: StagingStorage | null | undefined,
+  { index, bytes }: SnapshotMetadata,
+  bytesAtOnce: number,
+  add: (chunks: readonly Uint8Array[]) => Promise<void> | void,
+  isWanted: (clusterVersion: number) => boolean,
+): Promise<number> {
+  const read = async (from: number): Promise<Uint8Array[]> => {
+    const range = [index, from, bytesAtOnce] as const;
+    const found = await (staging?.readChunks?.(...range) ?? staging?.read(...range));
+    const chunks = found instanceof Uint8Array ? [found] : found;
+    if (!chunks?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
+    return chunks;
+  };
+  let clusterVersion = FIRST_CLUSTER_VERSION;
+  let next = read(0);
+  for (let at = 0; at < bytes;) {
+    const chunks = await next;
+    if (at === 0) clusterVersion = versionOfSnapshot(concatenate(chunks));
+    if (!isWanted(clusterVersion)) break;
+    for (const { length } of chunks) at += length;
+    // The storage reads while this decodes.
+    if (at < bytes) next = read(at);
+    next.catch(() => undefined); // it may fail before the next round waits for it
+    await add(chunks);
+  }
+  return clusterVersion;
 }

@@ -1,5 +1,5 @@
 import { concatenate } from '../core/bytes.ts';
-import { FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../core/cluster-version.ts';
+import { versionOfSnapshot } from '../core/cluster-version.ts';
 import type { Input } from '../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../core/raft/log-entry.ts';
 import type { Restoring } from '../core/session/restoring.ts';
@@ -134,37 +134,4 @@ export class SnapshotReceiver {
     this.#staged = { index, bytes: offset + bytes };
     feed({ type: 'partStaged', metadata, bytes: offset + bytes });
   }
-}
-
-/**
- * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's
- * cluster version. It ends early when the state is no longer wanted.
- */
-export async function readState(
-  staging: StagingStorage | null | undefined,
-  { index, bytes }: SnapshotMetadata,
-  bytesAtOnce: number,
-  add: (chunks: readonly Uint8Array[]) => Promise<void> | void,
-  isWanted: (clusterVersion: number) => boolean,
-): Promise<number> {
-  const read = async (from: number): Promise<Uint8Array[]> => {
-    const range = [index, from, bytesAtOnce] as const;
-    const found = await (staging?.readChunks?.(...range) ?? staging?.read(...range));
-    const chunks = found instanceof Uint8Array ? [found] : found;
-    if (!chunks?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
-    return chunks;
-  };
-  let clusterVersion = FIRST_CLUSTER_VERSION;
-  let next = read(0);
-  for (let at = 0; at < bytes;) {
-    const chunks = await next;
-    if (at === 0) clusterVersion = versionOfSnapshot(concatenate(chunks));
-    if (!isWanted(clusterVersion)) break;
-    for (const { length } of chunks) at += length;
-    // The storage reads while this decodes.
-    if (at < bytes) next = read(at);
-    next.catch(() => undefined); // it may fail before the next round waits for it
-    await add(chunks);
-  }
-  return clusterVersion;
 }

@@ -7,7 +7,8 @@ import {
 } from '../../../src/core/cluster-version.ts';
 import type { Input } from '../../../src/core/raft/interface.ts';
 import type { SnapshotMetadata } from '../../../src/core/raft/log-entry.ts';
-import { readState, SnapshotReceiver } from '../../../src/runtime/snapshot-receiver.ts';
+import { readState } from '../../../src/node/load-state.ts';
+import { SnapshotReceiver } from '../../../src/runtime/snapshot-receiver.ts';
 import { SnapshotTaker, type SnapshotTakerDeps } from '../../../src/runtime/snapshot-taker.ts';
 import type { StagingStorage } from '../../../src/storage/storage.ts';
 import { settled } from '../../support/held-storage.ts';
