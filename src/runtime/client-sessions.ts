@@ -1,6 +1,6 @@
 import type { SessionResult } from './results.ts';
-import { encodeInSession, type SessionPlace } from '../core/session/client.ts';
-import { encodeEnvelope, ReplyDecoder } from '../core/session/envelope.ts';
+import { openingRequest, requestInSession, type SessionPlace } from '../core/session/client.ts';
+import { ReplyDecoder } from '../core/session/envelope.ts';
 import type { Clock } from './clock.ts';
 import type { Command } from './command-queue.ts';
 import { rejection, resultOf, SESSION_TTL_MS, type Request } from './session.ts';
@@ -19,8 +19,7 @@ export class ClientSessions {
 
   /** `done` gets the session's id. A client that got no response may open another session: the unused one expires. */
   open(timeoutMs: number, done: (result: SessionResult) => void): void {
-    const command = encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS });
-    this.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {
+    this.request(openingRequest(SESSION_TTL_MS), timeoutMs, (result) => {
       if (result.outcome !== 'ok') {
         done(result);
         return;
@@ -33,9 +32,8 @@ export class ClientSessions {
 
   /** Like `NodeSession.add`, but the command keeps no order with others, and the core retries it. */
   add(place: SessionPlace, command: Command): void {
-    const bytes = encodeInSession(place, command.bytes);
     const leftMs = command.deadline - this.clock.now();
-    this.request({ kind: 'command', command: bytes, repeatable: true }, leftMs, (result) => {
+    this.request(requestInSession(place, command.bytes), leftMs, (result) => {
       if (result.outcome !== 'ok') {
         command.onResult(result);
         return;

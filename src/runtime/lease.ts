@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
-import { ClientSession, encodeInSession } from '../core/session/client.ts';
-import { encodeEnvelope, ReplyDecoder } from '../core/session/envelope.ts';
+import { ClientSession, openingRequest, requestInSession } from '../core/session/client.ts';
+import { ReplyDecoder } from '../core/session/envelope.ts';
 import type { OperationResult } from '../core/raft/message.ts';
 import type { Clock, DeviceClock } from './clock.ts';
 import type { Failure, SessionResult } from './results.ts';
@@ -98,8 +98,7 @@ export class Lease {
     this.#isOpening = true;
     const askedAt = this.clock.now();
     const askedOn = this.#date();
-    const command = encodeEnvelope({ kind: 'open', ttlMs: LEASE_TTL_MS });
-    this.request({ kind: 'command', command, repeatable: true }, OPEN_MS, (result) => {
+    this.request(openingRequest(LEASE_TTL_MS), OPEN_MS, (result) => {
       this.#isOpening = false;
       const failure = this.#opened(result, askedAt);
       this.#announce(askedOn);
@@ -165,8 +164,7 @@ export class Lease {
       return;
     }
     const place = session.begin();
-    const command = encodeInSession(place, NOTHING);
-    this.request({ kind: 'command', command, repeatable: true }, leftMs, (result) => {
+    this.request(requestInSession(place, NOTHING), leftMs, (result) => {
       session.end(place);
       if (this.#held !== held) return;
       const reply = result.outcome === 'ok' ? this.#replies.decode(result.value) : null;

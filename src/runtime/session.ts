@@ -1,7 +1,7 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import { hasJsonConditions, withStringConditions } from '../core/kv/json-fallback.ts';
 import { JSON_VERSION, ORDER_VERSION } from '../core/cluster-version.ts';
-import { encodeInSession } from '../core/session/client.ts';
+import { openingRequest, requestInSession } from '../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../core/session/envelope.ts';
 import { MAX_BATCH_COMMANDS, splitReplies } from '../core/raft/batch.ts';
 import type { CommandOperation, Operation, OperationResult } from '../core/raft/message.ts';
@@ -315,16 +315,16 @@ export class NodeSession {
     for (const { commands } of batches) for (const command of commands) command.onResult(result);
   }
 
-  /** Opens a session, or probes the idle one. Opening two sessions does no harm: the unused one expires. */
+  /** Opens a session, or probes the idle one. */
   #open(timeoutMs: number): void {
     this.#isOpening = true;
     const id = this.#id;
     const sequence = this.#probe;
-    const command =
+    const operation =
       id === null || sequence === null
-        ? encodeEnvelope({ kind: 'open', ttlMs: SESSION_TTL_MS })
-        : encodeInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
-    this.deps.request({ kind: 'command', command, repeatable: true }, timeoutMs, (result) => {
+        ? openingRequest(SESSION_TTL_MS)
+        : requestInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
+    this.deps.request(operation, timeoutMs, (result) => {
       this.#isOpening = false;
       if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
       // Whatever happened to the session, the commands themselves were never handed to a leader.

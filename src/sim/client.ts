@@ -2,8 +2,8 @@ import { encodeTransaction, type ValueInstruction } from '../core/kv/instruction
 import { decodeResult } from '../core/kv/transaction.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../core/random.ts';
-import { ClientSession, encodeInSession } from '../core/session/client.ts';
-import { decodeReply, encodeEnvelope } from '../core/session/envelope.ts';
+import { ClientSession, encodeInSession, openingRequest } from '../core/session/client.ts';
+import { decodeReply } from '../core/session/envelope.ts';
 import type { HistoryEvent } from '../check/history.ts';
 import type { SimNode } from './node.ts';
 import { askWithPatience } from './patience.ts';
@@ -76,8 +76,7 @@ export class SimClient {
   }
 
   #openSession(): void {
-    const command = encodeEnvelope({ kind: 'open', ttlMs: this.parts.sessionMs });
-    this.#ask({ kind: 'command', command, repeatable: true }, (result) => {
+    this.#ask(openingRequest(this.parts.sessionMs), (result) => {
       const reply = result.outcome === 'ok' ? decodeReply(result.value) : null;
       if (reply?.kind === 'opened') this.#session = new ClientSession(reply.session);
       this.#think();

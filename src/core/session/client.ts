@@ -1,3 +1,4 @@
+import type { CommandOperation } from '../raft/message.ts';
 import { IntegerMap } from '../integer-map.ts';
 import { encodeEnvelope } from './envelope.ts';
 
@@ -43,4 +44,14 @@ export class ClientSession {
 export function encodeInSession(place: SessionPlace, command: Uint8Array): Uint8Array {
   const { id: session, sequence, lowestPending } = place;
   return encodeEnvelope({ kind: 'session', session, sequence, lowestPending, command });
+}
+
+/** The request that opens a session. Its retry may open a second one, which expires unused. */
+export function openingRequest(ttlMs: number): CommandOperation {
+  return { kind: 'command', command: encodeEnvelope({ kind: 'open', ttlMs }), repeatable: true };
+}
+
+/** The request for a command that keeps no order with others. The core retries it. */
+export function requestInSession(place: SessionPlace, command: Uint8Array): CommandOperation {
+  return { kind: 'command', command: encodeInSession(place, command), repeatable: true };
 }
