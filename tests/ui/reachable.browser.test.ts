@@ -1,0 +1,36 @@
+import { afterEach, expect, test } from 'vitest';
+import { expectInSight, unreachableControls } from './reachable.ts';
+
+const host = document.createElement('div');
+const root = host.attachShadow({ mode: 'open' });
+afterEach(() => host.remove());
+
+function show(markup: string): void {
+  root.innerHTML = markup;
+  document.body.append(host);
+}
+
+const COVER = '<p style="position: fixed; inset: 0; margin: 0">Cover</p>';
+const BELOW = '<div style="height: 200vh"></div><button>Go</button>';
+
+test.each([
+  ['covered', `<button>Go</button>${COVER}`, /^button "Go" is covered by p "Cover"/],
+  ['cut off', '<div style="height: 12px; overflow: hidden"><button>Go</button></div>', /clipped/],
+  ['in a box that no user can scroll', `<div style="height: 50px; overflow: hidden">${BELOW}</div>`, /Go/],
+  ['beside the window', '<button style="margin-left: calc(100vw - 20px)">Go</button>', /a side/],
+])('a control that is %s is unreachable', (_, markup, reason) => {
+  show(markup);
+  expect(unreachableControls()).toEqual([expect.stringMatching(reason)]);
+});
+
+test('a control that needs scrolling is reachable, but not in sight', () => {
+  show(`<div style="height: 50px; overflow: auto">${BELOW}</div>${BELOW}`);
+  expect(unreachableControls()).toEqual([]);
+  for (const button of root.querySelectorAll('button')) expect(() => expectInSight(button)).toThrow();
+});
+
+test('a modal dialog limits the search to itself', () => {
+  show(`<button>Behind</button><dialog><button>Go</button>${COVER}</dialog>`);
+  root.querySelector('dialog')?.showModal();
+  expect(unreachableControls()).toEqual([expect.stringMatching(/^button "Go"/)]);
+});
