@@ -169,6 +169,21 @@ export function isAway(state: NodeState): boolean {
   return state === 'stopped' || state === 'asleep' || state === 'gone';
 }
 
+/** What a client has asked a node, and what it was told. Times are in milliseconds since the epoch. */
+export interface ClientCall {
+  /** The name of the node. Null: it is not known. */
+  readonly at: string | null;
+  readonly algorithm: Algorithm;
+  /** `local-read`: the node answers from its own copy. */
+  readonly kind: 'write' | 'read' | 'local-read';
+  readonly key: string;
+  /** What a write stores, or what a read has returned. Null: the key is absent, or no read has returned. */
+  readonly value: string | null;
+  readonly askedAt: number;
+  /** Null: the client still waits. */
+  readonly answer: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly at: number } | null;
+}
+
 /** What all nodes do, while this page watches them. */
 export interface LiveView {
   readonly nodes: readonly LiveNode[];
@@ -180,6 +195,8 @@ export interface LiveView {
   readonly verdicts: readonly TraceVerdict[];
   /** The newest log entries whose content this page knows. Index and term identify an entry in every log. */
   readonly entries?: readonly LogEntryView[];
+  /** The newest calls of this page's client, oldest first. */
+  readonly calls?: readonly ClientCall[];
   /** Absent: no invariant is violated. */
   readonly marks?: Marks;
 }

@@ -149,6 +149,11 @@ export class SimDisk {
     };
   }
 
+  /** Call it before a crash that must leave nothing of the write in flight. */
+  loseWrite(): void {
+    this.#inFlight = null;
+  }
+
   /** The process that had the disk open is dead. Decides what remains of its write. */
   crash(): CrashOutcome {
     const batch = this.#inFlight;

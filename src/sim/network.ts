@@ -12,9 +12,8 @@ export interface Parcel {
 }
 
 /** A message in flight. Messages are numbered within the run. */
-export interface Flight {
+export interface Flight extends Parcel {
   readonly id: number;
-  readonly message: Message;
   readonly leftAt: number;
   arrivesAt: number;
 }
@@ -137,6 +136,7 @@ export class SimNetwork {
     const flight = {
       id: (this.#lastFlight += 1),
       message,
+      stamp,
       leftAt: scheduler.now,
       arrivesAt: scheduler.now + delayMs,
     };

@@ -132,6 +132,8 @@ export interface Mix {
   readonly levels: readonly [number, number];
   /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
   readonly isForPeople?: true;
+  /** No election timer runs out within a run. People or a script decide who campaigns. */
+  readonly isPlain?: true;
 }
 
 export const SAFETY_MS = 60_000;

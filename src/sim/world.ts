@@ -44,9 +44,13 @@ export interface WorldOptions {
   readonly narrate: ((line: string) => void) | null;
   /** Absent: the world runs by itself. */
   readonly steering?: Steering;
+  /** The run continues after a violated invariant, so that people see the harm. */
+  readonly outlivesViolations?: true;
 }
 
 const TICK_MS = 50;
+/** Longer than any run. */
+const NEVER_TICKS = 100_000;
 /** How long until a removed member returns as a new one, like a reloaded tab. */
 const REJOIN_MS = 2000;
 /** How long a page may take to greet another one. */
@@ -127,17 +131,21 @@ export class World {
     this.#bursts = mix.hasBursts ? this.#addBurstClient() : null;
   }
 
+  get isPlain(): boolean {
+    return this.options.mix.isPlain === true;
+  }
+
   /** The members that still have their disks, by age. */
   members(): SimNode[] {
     return [...this.#nodes.values()];
   }
 
-  /** Runs until this virtual time, or until an invariant is violated. */
+  /** Runs until this virtual time, or until an invariant is violated, unless the world outlives violations. */
   async runUntil(timeMs: number): Promise<void> {
     const { scheduler, invariants, options } = this;
     // Runs pending requests from outside first. Otherwise they would wait for the next event.
     await this.settle();
-    while (invariants.violation === null) {
+    while (invariants.violation === null || options.outlivesViolations === true) {
       const held =
         options.steering?.hold(Math.min(timeMs, scheduler.nextAt), scheduler.nextAt <= timeMs) ?? null;
       if (held !== null) await held;
@@ -499,8 +507,11 @@ export class World {
       onReset: (node, index) => invariants.onReset(node, index),
       onEvent: (node, event) => this.#onEvent(node, event),
       onStop: (node, reason) => this.#onStop(node, reason),
-      onAssembled: ({ id, incarnation }, parts) =>
-        this.coordination?.onAssembled(`${nameOf(id)}/${incarnation + 1}`, parts),
+      onAssembled: ({ id, incarnation }, parts) => {
+        // The writes of a plain cluster use no session, so its log needs no entries that open one.
+        if (this.isPlain) parts.node.session.prepare = () => undefined;
+        this.coordination?.onAssembled(`${nameOf(id)}/${incarnation + 1}`, parts);
+      },
     };
   }
 
@@ -615,8 +626,8 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     id,
     seed: 0,
     tickMs: TICK_MS,
-    electionTimeoutTicks: [20, 40],
-    heartbeatTicks: mix.isForPeople === true ? 6 : 2,
+    electionTimeoutTicks: mix.isPlain === true ? [NEVER_TICKS, NEVER_TICKS] : [20, 40],
+    heartbeatTicks: (mix.isForPeople ?? mix.isPlain) === true ? 6 : 2,
     joinTicks: 10,
     maxAppendBytes: mix.appendBytes,
     maxInflightAppends: 16,

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../cluster/index.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import type { OperationResponse, OperationCall } from '../../node/contract.ts';
-import { itemView } from '../../node/item-view.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import { formatEvent } from '../../trace/event.ts';
@@ -106,7 +105,6 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
   };
 }
 
-/** A local read changes nothing, so it is no act. */
 async function callAt(
   player: Player,
   name: string,
@@ -117,12 +115,8 @@ async function callAt(
   if (call.method === 'writeRegister')
     return player.act(['write-register', name, call.key, call.value, timeoutMs]);
   if (call.method !== 'items' || 'limit' in call.of) return reject();
-  const node = findNode(player.run.world, name);
-  if (call.consistency !== 'local' || node?.isUp !== true)
-    return player.act(['read', name, [...call.of], timeoutMs]);
-  const items = call.of.flatMap((key) => {
-    const item = node.values.item(key);
-    return item === null ? [] : itemView(key, item, true);
-  });
-  return { outcome: 'ok', items, commitIndex: node.raft.commitIndex, lastIndex: node.raft.log.lastIndex };
+  const keys = [...call.of];
+  return player.act(
+    call.consistency === 'local' ? ['local-read', name, keys] : ['read', name, keys, timeoutMs],
+  );
 }

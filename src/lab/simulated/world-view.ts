@@ -9,18 +9,21 @@ import { nameOf } from '../../sim/world.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
-import { flightKind, type Flight } from '../diagram/ring/flights.ts';
+import { flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
 import { detailOf } from '../node/detail.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { describeEvent } from '../node/notices.ts';
-import type { LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
+import type { ClientCall, LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
 import type { MessageView } from './contract.ts';
 
 const MAX_EVENTS = 12_000;
 const MAX_NOTICES = 200;
 /** The entries of each log whose content is shown. */
 const SHOWN_ENTRIES = 12;
+const SHOWN_CALLS = 12;
 const MOMENT_MS = 250;
+/** A dropped or held message is drawn this long. */
+const STOPPED_MS = 120;
 /** The ids of the rules that stand for the partitions of a seed begin with this. */
 export const SEED_RULE = 'seed:';
 const MEMBER_ID = /member-0000-\d{4}/g;
@@ -33,6 +36,7 @@ export class WorldView {
   #newEvents: TraceEvent[] = [];
   readonly #invariants = new TraceInvariants(true);
   #momentAt = -Infinity;
+  #stopped: Transit[] = [];
 
   constructor(private readonly run: SteeredRun) {
     run.onNodeEvent = ({ id }, event) => {
@@ -48,9 +52,13 @@ export class WorldView {
   catchUp(): void {
     const { run } = this;
     if (run.isMuted()) return;
+    this.#stopped = this.#stopped.filter(({ endsAt }) => endsAt > run.now());
     for (const event of run.takeEvents()) {
       this.#newEvents.push(event);
       this.#invariants.feed(event);
+      if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) continue;
+      const { node: from, to, message: type, sent, act: end, time } = event;
+      this.#stopped.push({ from, to, type, sent, end, leftAt: time, endsAt: time + STOPPED_MS });
     }
     if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
     if (run.now() < this.#momentAt + MOMENT_MS) return;
@@ -65,7 +73,14 @@ export class WorldView {
     const verdicts = this.#invariants.verdicts();
     return {
       ...state,
-      live: { ...live, events, verdicts, entries: this.#entries(marks), ...(marks && { marks }) },
+      live: {
+        ...live,
+        events,
+        verdicts,
+        entries: this.#entries(marks),
+        calls: this.#calls(),
+        ...(marks && { marks }),
+      },
     };
   }
 
@@ -148,13 +163,26 @@ export class WorldView {
       .sort((one, other) => one.arrivesInMs - other.arrivesInMs);
   }
 
-  /** The ends of a link are left out, because the nodes would cover a message there. */
+  /** The messages in flight, and those that a fault rule has just dropped or held. */
+  transits(): Transit[] {
+    const { run } = this;
+    const epoch = run.now() - run.position[1];
+    const flying = [...run.world.network.flights.values()].map(
+      ({ message: { from, to, type }, stamp, leftAt, arrivesAt }): Transit => ({
+        from,
+        to,
+        type,
+        sent: stamp?.seq ?? null,
+        end: 'arrives',
+        leftAt: epoch + leftAt,
+        endsAt: epoch + arrivesAt,
+      }),
+    );
+    return [...flying, ...this.#stopped];
+  }
+
   flights(): Flight[] {
-    const { network, scheduler } = this.run.world;
-    return [...network.flights.values()].map(({ message: { from, to, type }, leftAt, arrivesAt }) => {
-      const share = (scheduler.now - leftAt) / Math.max(1, arrivesAt - leftAt);
-      return { from, to, kind: flightKind(type), end: 'arrives', progress: 0.2 + 0.6 * share };
-    });
+    return flightsOf(this.transits(), this.run.now());
   }
 
   /** The detail of the violation, with the names of the members. */
@@ -230,6 +258,16 @@ export class WorldView {
     return [...new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry])).values()].map(
       describeEntry,
     );
+  }
+
+  #calls(): ClientCall[] {
+    const { run } = this;
+    const epoch = run.now() - run.position[1];
+    return run.calls.all.slice(-SHOWN_CALLS).map(({ askedMs, answer, ...call }) => ({
+      ...call,
+      askedAt: epoch + askedMs,
+      answer: answer && { outcome: answer.outcome, at: epoch + answer.ms },
+    }));
   }
 
   #marks(): Marks | null {

@@ -1,7 +1,8 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
-import type { Operation } from '../../core/raft/message.ts';
+import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { patienceTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
+import { encodeEnvelope } from '../../core/session/envelope.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import type { OperationResponse } from '../../node/contract.ts';
 import { NodeOperations } from '../../node/node-operations.ts';
@@ -87,6 +88,7 @@ type NodeAct = Exclude<Act, { 0: 'set-rules' | 'clear-rules' | 'heal' | 'drop' |
 
 function actOn(world: World, node: SimNode, act: NodeAct, done: Done): void {
   const [kind, name] = act;
+  if (world.isPlain && (kind === 'crash' || kind === 'restart')) node.disk.loseWrite();
   if (kind === 'restart') node.restart();
   else if (kind === 'wipe') {
     if (world.members().length === 1) {
@@ -112,6 +114,10 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
   const operations = new NodeOperations({ ...node.replica, clock: node.process, follow });
   switch (act[0]) {
     case 'write': {
+      if (world.isPlain) {
+        writeOnce(node, act, done);
+        return;
+      }
       operations.transact(
         (_, result) => done(result),
         0,
@@ -122,6 +128,10 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
     }
     case 'read': {
       operations.items(done, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
+      return;
+    }
+    case 'local-read': {
+      operations.items(done, { method: 'items', of: act[2], consistency: 'local' }, 0);
       return;
     }
     case 'write-register': {
@@ -144,9 +154,7 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       }
       const operation: Operation =
         kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
-      driver.request(operation, timeoutMs, (result) =>
-        done(result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result),
-      );
+      driver.request(operation, timeoutMs, (result) => done(responseOf(result)));
       return;
     }
     case 'campaign':
@@ -155,7 +163,7 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
         done(rejection('invalid', 'Only a voter can be elected.'));
         return;
       }
-      if (act[0] === 'campaign') driver.campaign();
+      if (act[0] === 'campaign' || world.isPlain) driver.campaign();
       else if (raft.leadership === null)
         driver.skipTicks(
           Math.max(1, patienceTicks(raft) - raft.election.elapsedTicks - driver.deferredTicks),
@@ -170,4 +178,20 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       driver.compact();
   }
   done(null);
+}
+
+/** Without a session, the write is one entry of the log, and nobody repeats it. */
+function writeOnce(
+  { driver }: SimNode,
+  [, , instructions, timeoutMs]: Act & { 0: 'write' },
+  done: Done,
+): void {
+  const command = encodeEnvelope({ kind: 'plain', command: encodeTransaction(instructions) });
+  driver.request({ kind: 'command', command, repeatable: false }, timeoutMs, (result) =>
+    done(responseOf(result)),
+  );
+}
+
+function responseOf(result: OperationResult): OperationResponse {
+  return result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result;
 }

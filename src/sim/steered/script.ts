@@ -26,6 +26,21 @@ const SetupSchema = v.variant('kind', [
     load: v.picklist(['none', 'raft', 'abd']),
     mutant: v.nullable(Text),
   }),
+  /**
+   * Raft as the paper has it, for stories and challenges: no sessions, no registers, and no timer that runs out by itself.
+   * Messages and disks take fixed times, an append carries `appendBytes` at most, and a crash loses the write in flight.
+   */
+  v.strictObject({
+    kind: v.literal('plain'),
+    /** The story or the challenge. */
+    name: Text,
+    seed: Count,
+    nodes: count(1, NODES.most),
+    learners: count(0, NODES.most),
+    diskMs: count(1, 1000),
+    appendBytes: count(1, 65_536),
+    mutant: v.nullable(Text),
+  }),
   /** One seed of the `sim` command, with its faults. */
   v.strictObject({
     kind: v.literal('seed'),
@@ -59,6 +74,7 @@ const ActSchema = v.union([
   v.strictTuple([v.picklist(NODE_ACTIONS), Text]),
   v.strictTuple([v.literal('write'), Text, v.array(Instruction), TimeoutMs]),
   v.strictTuple([v.literal('read'), Text, v.array(Text), TimeoutMs]),
+  v.strictTuple([v.literal('local-read'), Text, v.array(Text)]),
   v.strictTuple([v.literal('write-register'), Text, Text, Value, TimeoutMs]),
   v.strictTuple([v.literal('read-register'), Text, Text, TimeoutMs]),
   v.strictTuple([v.picklist(['promote', 'remove', 'transfer']), Text, Text, TimeoutMs]),

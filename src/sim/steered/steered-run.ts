@@ -11,7 +11,8 @@ import type { Steering } from '../steering.ts';
 import { dateOf } from '../traces.ts';
 import { createWorld, playWorld } from '../world-run.ts';
 import { nameOf, World } from '../world.ts';
-import { Actor, type Done } from './actor.ts';
+import { Actor, findNode, type Done } from './actor.ts';
+import { Calls } from './calls.ts';
 import { MAX_RUN_MS, MAX_TEXT_BYTES, type Act, type Position, type Setup } from './script.ts';
 import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
 
@@ -20,7 +21,6 @@ export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
 
 /** The latency is a tenth of an election timeout, so that a person can see the messages. */
 const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
-  isForPeople: true,
   learners: 0,
   spares: 0,
   limits: null,
@@ -43,6 +43,29 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   levels: [CLUSTER_VERSION, CLUSTER_VERSION],
 };
 const BUSY_CLIENTS = 4;
+const PLAIN_NETWORK_MS = 100;
+
+function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
+  const { nodes } = setup;
+  if (setup.kind === 'free') {
+    const { load } = setup;
+    const clients = load === 'none' ? 0 : BUSY_CLIENTS;
+    return { ...CALM, isForPeople: true, nodes, algorithm: load === 'abd' ? load : 'raft', clients };
+  }
+  const { learners, diskMs, appendBytes } = setup;
+  return {
+    ...CALM,
+    isPlain: true,
+    algorithm: 'raft',
+    nodes,
+    learners,
+    clients: 0,
+    networkMs: [PLAIN_NETWORK_MS, PLAIN_NETWORK_MS],
+    diskMs: [diskMs, diskMs],
+    appendBytes,
+    replaceVoterMs: 2 * MAX_RUN_MS,
+  };
+}
 
 /** These invariants hold only with the faults and clients of a seed. */
 const OF_THE_SEED = [
@@ -72,6 +95,7 @@ export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>
  */
 export class SteeredRun implements Steering, TraceWatcher {
   readonly actor = new Actor();
+  readonly calls = new Calls(() => this.world.scheduler.now);
   readonly world: World;
   /** The counters of each link. A key is the sender's id, a space and the receiver's id. */
   readonly counts = new Map<string, LinkCounts>();
@@ -98,17 +122,11 @@ export class SteeredRun implements Steering, TraceWatcher {
     this.traceFromMs = traceFromMs;
     const { seed } = setup;
     const mutant = setup.mutant === null ? null : findMutant(setup.mutant);
-    if (setup.kind === 'seed') this.world = createWorld({ ...setup, mutant }, this);
-    else {
-      const { nodes, load } = setup;
-      const mix = {
-        ...CALM,
-        nodes,
-        algorithm: load === 'abd' ? load : 'raft',
-        clients: load === 'none' ? 0 : BUSY_CLIENTS,
-      } as const;
-      this.world = new World({ seed, mix, faults: [], mutant, narrate: null, traces: null, steering: this });
-    }
+    const quiet = { seed, faults: [], mutant, narrate: null, traces: null };
+    this.world =
+      setup.kind === 'seed'
+        ? createWorld({ ...setup, mutant }, this)
+        : new World({ ...quiet, mix: mixOf(setup), steering: this, outlivesViolations: true });
     // The first advance starts the world.
     this.#release = () => void this.#play().catch((error: unknown) => this.#onFailure(error));
   }
@@ -121,9 +139,9 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.world.invariants.violation ?? this.#violation;
   }
 
-  /** An invariant is violated, or the run has reached its time limit. */
+  /** The run has reached its time limit, or a seed of the `sim` command has violated an invariant. */
   get isOver(): boolean {
-    return this.#isOver || this.violation !== null;
+    return this.#isOver || (this.setup.kind === 'seed' && this.violation !== null);
   }
 
   /** Resolves with whether the goal's milestone was reached. Call it only after the last call has ended. */
@@ -142,8 +160,10 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   async perform(act: Act, done: Done = () => undefined): Promise<void> {
     for (const invariant of OF_THE_SEED) this.world.invariants.excused.add(invariant);
-    this.actor.perform(this.world, act, done);
+    const node = typeof act[1] === 'string' ? findNode(this.world, act[1]) : undefined;
+    this.actor.perform(this.world, act, this.calls.follow(act, node?.process, done));
     await this.world.settle();
+    this.calls.endCrashed();
   }
 
   /** The events of all nodes since the last call, by time. */
@@ -165,6 +185,7 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   hold(nextMs: number, isEvent: boolean): Promise<void> | null {
     const { scheduler, invariants } = this.world;
+    this.calls.endCrashed();
     if (this.#goal.until === 'commit' && invariants.commitIndex > this.#committedAtStart) this.#reach();
     const { ms, events = Infinity } = this.#goal;
     if (nextMs <= ms && !(isEvent && scheduler.steps >= events)) return null;

@@ -6,10 +6,26 @@ import { firstAt } from '../../../trace/first-at.ts';
 export interface Flight {
   readonly from: string;
   readonly to: string;
-  readonly kind: FlightKind;
+  readonly type: MessageType;
+  /** The number of the event in which it was sent. Null: its sender keeps no trace. */
+  readonly sent: number | null;
   readonly end: 'arrives' | 'dropped' | 'held';
   /** The part of the way that it has gone, from 0 to 1. */
   readonly progress: number;
+}
+
+/** A message of a simulated cluster, whose whole way is known. Times are in milliseconds since the epoch. */
+export interface Transit extends Omit<Flight, 'progress'> {
+  readonly leftAt: number;
+  readonly endsAt: number;
+}
+
+/** The messages on their way at this time. The ends of a link are left out, because the nodes would cover them. */
+export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
+  return transits.flatMap(({ leftAt, endsAt, ...flight }) => {
+    const share = (at - leftAt) / Math.max(1, endsAt - leftAt);
+    return share < 0 || share > 1 ? [] : { ...flight, progress: 0.2 + 0.6 * share };
+  });
 }
 
 export const FLIGHT_KINDS = ['vote', 'append', 'heartbeat', 'snapshot', 'other'] as const;
@@ -60,10 +76,11 @@ function flightOf(event: TraceEvent, at: number, leastMs: number): Flight | null
     const tookMs = Math.max(leastMs, event.time - leaves);
     if (at < leaves || at >= leaves + tookMs) return null;
     const progress = (at - leaves) / tookMs;
-    return { from: event.from, to: event.node, kind: flightKind(event.message), end: 'arrives', progress };
+    const { from, node: to, message: type, sent } = event;
+    return { from, to, type, sent, end: 'arrives', progress };
   }
   if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) return null;
   if (at < event.time || at >= event.time + leastMs) return null;
   const progress = (at - event.time) / leastMs;
-  return { from: event.node, to: event.to, kind: flightKind(event.message), end: event.act, progress };
+  return { from: event.node, to: event.to, type: event.message, sent: event.sent, end: event.act, progress };
 }

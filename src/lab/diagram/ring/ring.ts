@@ -11,7 +11,7 @@ import { timeOf, type Picture } from '../../view.ts';
 import type { Chosen } from './details/below.ts';
 import type * as Details from './details/details.ts';
 import { figuresOf } from './figures.ts';
-import type { InFlight } from './flights.ts';
+import type { Flight, InFlight } from './flights.ts';
 import { nodeAt } from './node.ts';
 import { drawnLinks } from './links.ts';
 import { areFew, isCrowd, placesOf } from './places.ts';
@@ -33,6 +33,10 @@ export class Ring extends LitElement {
   @property({ attribute: false }) isFixed = false;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
+  /** The messages in flight, where no playback tells them. */
+  @property({ attribute: false }) flights: readonly Flight[] = [];
+  /** The diagram marks what this sentence names. */
+  @property({ attribute: false }) sentence = '';
   /** The member on which a person acts, or the two ends of a link. */
   @state() private chosen: Chosen | null = null;
   /** Null: not loaded yet. */

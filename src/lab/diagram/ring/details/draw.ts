@@ -1,5 +1,5 @@
 import type { ColourOf } from '../../../common/palette.ts';
-import type { Flight, FlightKind } from '../flights.ts';
+import { flightKind, type Flight, type FlightKind } from '../flights.ts';
 import type { Place } from '../places.ts';
 
 type Form = (path: Path2D, x: number, y: number) => void;
@@ -53,13 +53,13 @@ function pathsOf(
   scaleY: number,
 ): Map<Look, Path2D> {
   const paths = new Map<Look, Path2D>();
-  for (const { progress, end, kind, ...flight } of flights) {
+  for (const { progress, end, type, ...flight } of flights) {
     const from = places.get(flight.from);
     const to = places.get(flight.to);
     if (from === undefined || to === undefined) continue;
     const isLost = end !== 'arrives' && progress >= DROPPED_AT;
     const at = isLost ? DROPPED_AT : progress;
-    const look = isLost ? end : kind;
+    const look = isLost ? end : flightKind(type);
     let path = paths.get(look);
     if (path === undefined) paths.set(look, (path = new Path2D()));
     LOOKS[look].form(

@@ -22,7 +22,7 @@ describe('messages on the ring', () => {
     const events = [received(1, WALL)];
     expect(flightsAt(events, WALL - 1, 1).flights).toEqual([]);
     expect(flightsAt(events, WALL + FLIGHT_MS / 2, 1).flights).toEqual([
-      { from: B, to: A, kind: 'append', end: 'arrives', progress: 0.5 },
+      { from: B, to: A, type: 'appendRequest', sent: 1, end: 'arrives', progress: 0.5 },
     ]);
     expect(flightsAt(events, WALL + FLIGHT_MS, 1).flights).toEqual([]);
   });
