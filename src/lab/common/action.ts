@@ -54,6 +54,8 @@ export type Action =
   | { kind: 'reload' }
   /** Shows the simulated cluster, and begins a lesson or shows a place there. */
   | { kind: 'simulate'; lesson?: string; place?: string }
+  /** Plays a story above the page: that of a safety rule, by the name of its mutant, or `opening`. */
+  | { kind: 'story'; name: string }
   | { kind: 'show-real' }
   | { kind: 'steer'; steer: Steer }
   | { kind: 'dismiss-discarded' };

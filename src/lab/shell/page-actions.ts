@@ -87,6 +87,7 @@ export class PageActions implements ReactiveController {
         this.#controller?.steer?.(action.steer);
         return;
       case 'simulate':
+      case 'story':
       case 'show-real':
         return; // `main.ts` shows the other page.
       case 'open-class':
