@@ -29,7 +29,9 @@ export function expectReachable(root: Root = document): void {
 
 /** Asserts that the element is whole in the window and uncovered, without scrolling. */
 export function expectInSight(element: Element): void {
-  expect(problemOf(element), nameOf(element)).toBeNull();
+  // A locator finds the button inside a wa-button, but a hit on its label is a hit on the host.
+  const whole = lineage(element).find(({ localName }) => localName === 'wa-button') ?? element;
+  expect(problemOf(whole), nameOf(whole)).toBeNull();
 }
 
 function* descendants(root: Root): Generator<Element> {
