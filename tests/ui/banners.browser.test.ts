@@ -83,3 +83,31 @@ test('the rest of a banner unfolds, and stays open while the view changes', asyn
   await show({ ...cutOff, phaseDetail: 'No leader is known' });
   await expect.element(rest).toBeVisible();
 });
+
+const hide = page.getByRole('button', { name: 'Hide this banner' });
+
+test.each(['a lost server', 'a forgotten certificate', 'observer'])(
+  'the banner for %s stays closed until its state ends and returns',
+  async (name) => {
+    const state = STATES[name] ?? {};
+    await show(state);
+    await hide.click();
+    await show(state);
+    expect(list.hidden).toBe(true);
+    await show({});
+    await show(state);
+    expect(list.hidden).toBe(false);
+  },
+);
+
+test('a closed banner returns when its state gets worse', async () => {
+  await show({ status: { ...status, room: 'low' } });
+  await hide.click();
+  await show({ status: { ...status, room: 'short' } });
+  expect(list.hidden).toBe(false);
+});
+
+test('a banner with the remedy for a paused node cannot be closed', async () => {
+  await show({ paused: true });
+  expect(hide.elements()).toEqual([]);
+});

@@ -18,6 +18,8 @@ export class BannerList extends LitElement {
   /** What the page shows beside the picture. */
   @property({ attribute: false }) place = '';
   #banners: readonly Banner[] = [];
+  /** The keys of the banners that the person has closed. Each is forgotten when its state ends. */
+  #closed: readonly string[] = [];
 
   static override readonly styles = [
     controls,
@@ -47,6 +49,15 @@ export class BannerList extends LitElement {
         justify-content: space-between;
         gap: var(--gap-2) var(--gap-4);
       }
+      .banner:has(.close) {
+        position: relative;
+        padding-inline-end: calc(var(--control) + var(--gap-2));
+      }
+      .close {
+        position: absolute;
+        inset-block-start: 0;
+        inset-inline-end: 0;
+      }
       .text {
         flex: 1 1 20rem;
         max-inline-size: 85ch;
@@ -72,7 +83,9 @@ export class BannerList extends LitElement {
   ];
 
   override willUpdate(): void {
-    this.#banners = this.view === null ? [] : bannersOf(this.view, this.place);
+    const banners = this.view === null ? [] : bannersOf(this.view, this.place);
+    this.#closed = this.#closed.filter((key) => banners.map(keyOf).includes(key));
+    this.#banners = banners.filter((banner) => !this.#closed.includes(keyOf(banner)));
     this.hidden = this.#banners.length === 0;
   }
 
@@ -80,27 +93,43 @@ export class BannerList extends LitElement {
     return repeat(
       this.#banners,
       ({ id }) => id,
-      ({ level, title, text, more, action, otherwise = null }) => html`
-        <wa-callout variant=${VARIANTS[level]}>
-          ${icon(level, 'icon')}
-          <div class="banner">
-            <div class="text">
-              <strong>${title}</strong>
-              <p>${text}</p>
-              ${
-                more === undefined
-                  ? nothing
-                  : html`<details>
-                      <summary>${words.more}</summary>
-                      <p>${more}</p>
-                    </details>`
-              }
-            </div>
-            ${action === null ? nothing : html`<div class="row">${this.#button(action)} ${this.#button(otherwise)}</div>`}
-          </div>
-        </wa-callout>
-      `,
+      (banner) => this.#renderBanner(banner),
     );
+  }
+
+  #renderBanner(banner: Banner): unknown {
+    const { level, title, text, more, action, otherwise = null, isClosable = action === null } = banner;
+    return html`
+      <wa-callout variant=${VARIANTS[level]}>
+        ${icon(level, 'icon')}
+        <div class="banner">
+          <div class="text">
+            <strong>${title}</strong>
+            <p>${text}</p>
+            ${
+              more === undefined
+                ? nothing
+                : html`<details>
+                    <summary>${words.more}</summary>
+                    <p>${more}</p>
+                  </details>`
+            }
+          </div>
+          ${action === null ? nothing : html`<div class="row">${this.#button(action)} ${this.#button(otherwise)}</div>`}
+          ${isClosable ? this.#closeButton(banner) : nothing}
+        </div>
+      </wa-callout>
+    `;
+  }
+
+  #closeButton(banner: Banner): unknown {
+    const close = (): void => {
+      this.#closed = [...this.#closed, keyOf(banner)];
+      this.requestUpdate();
+    };
+    return html`<wa-button class="close" appearance="plain" size="s" @click=${close}
+      >${icon('failed')}<span class="hidden-text">${words.hide}</span></wa-button
+    >`;
   }
 
   #button(offer: Banner['action']): unknown {
@@ -111,6 +140,11 @@ export class BannerList extends LitElement {
       >${offer.label}</wa-button
     >`;
   }
+}
+
+/** One id can stand for states of different gravity, such as little space and none. Their titles differ. */
+function keyOf({ id, title }: Banner): string {
+  return `${id} ${title}`;
 }
 
 declare global {

@@ -14,4 +14,6 @@ export interface Banner extends Words {
   readonly action: Offer | null;
   /** What helps if the action does not. */
   readonly otherwise?: Offer;
+  /** Whether a person may hide it. By default, only a banner without an action is closable. */
+  readonly isClosable?: boolean;
 }

@@ -135,9 +135,10 @@ function signalingBanners({ phase, signaling: { state, detail, url } }: PageView
   if (state !== 'lost') return [];
   const isMember = phase === 'ready' || phase === 'no-quorum';
   // A certificate that the browser no longer takes looks like a lost server. The browser does not tell them apart.
-  return hasOwnCertificate(url)
-    ? [warning('signaling-lost', text.certificateForgotten(detail, isMember), tabOffer(openTab))]
-    : [warning('signaling-lost', text.signalingLost(detail, isMember))];
+  const banner = hasOwnCertificate(url)
+    ? warning('signaling-lost', text.certificateForgotten(detail, isMember), tabOffer(openTab))
+    : warning('signaling-lost', text.signalingLost(detail, isMember));
+  return [{ ...banner, isClosable: true }];
 }
 
 /** No public authority confirms a name of a local network, so its server has made its own certificate. */

@@ -10,6 +10,7 @@ export interface Words {
 }
 
 export const more = 'More';
+export const hide = 'Hide this banner';
 
 export const resumeNode = 'Resume this node';
 export const restartNode = 'Restart this node';
