@@ -6,6 +6,13 @@ import styles from 'uplot/dist/uPlot.min.css?inline';
 /** The width of the time axis until more has been measured. */
 const LEAST_SHOWN_S = 10;
 
+const FONT = '11px system-ui, sans-serif';
+/** The plots begin at the same place while their labels fit into this. */
+const LEAST_AXIS_PX = 52;
+/** uPlot leaves 5 pixels between a label and the plot. The rest is a margin. */
+const AXIS_GAP_PX = 8;
+const TIME_LABEL_PX = 60;
+
 export const plotStyles: string = styles;
 
 export interface Line {
@@ -40,12 +47,14 @@ export class Plot {
       stroke: () => colour('--ink-soft'),
       grid: { stroke: () => colour('--line'), width: 1 },
       ticks: { show: false },
-      font: '11px system-ui, sans-serif',
+      font: FONT,
     });
     this.#plot = new uPlot(
       {
         width: host.clientWidth,
         height,
+        // A time label at the right end is centred on it.
+        padding: [null, TIME_LABEL_PX / 2, null, null],
         legend: { show: false },
         cursor: { show: false },
         hooks: { draw: [(plot) => this.#drawMoment(plot, colour('--ink'))] },
@@ -54,8 +63,12 @@ export class Plot {
           y: { range: (_plot, _low, high) => [0, Math.max(1, (high || 0) * 1.1)] },
         },
         axes: [
-          { ...axis(), size: 26, values: (_plot, splits) => splits.map(clockTime) },
-          { ...axis(), size: 52, values: (_plot, splits) => splits.map((value) => `${value}${unit}`) },
+          { ...axis(), size: 26, space: TIME_LABEL_PX, values: (_plot, splits) => splits.map(clockTime) },
+          {
+            ...axis(),
+            size: widthOfLabels,
+            values: (_plot, splits) => splits.map((value) => `${value}${unit}`),
+          },
         ],
         series: [
           {},
@@ -112,6 +125,15 @@ export class Plot {
 function timeRange({ data: [seconds] }: uPlot, low: number): [number, number] {
   const newest = seconds.at(-1) ?? low;
   return [Math.min(low, newest - LEAST_SHOWN_S), newest];
+}
+
+/** `labels`: null before uPlot has chosen them. */
+function widthOfLabels({ ctx }: uPlot, labels: readonly string[] | null): number {
+  ctx.save();
+  ctx.font = FONT;
+  const widths = (labels ?? []).map((label) => Math.ceil(ctx.measureText(label).width) + AXIS_GAP_PX);
+  ctx.restore();
+  return Math.max(LEAST_AXIS_PX, ...widths);
 }
 
 function clockTime(second: number): string {
