@@ -42,6 +42,7 @@ export function createApi(deps: ApiDeps): Tabraft {
       snapshot: () => member()?.status ?? null,
       rules: () => member()?.rules() ?? [],
       setRules: async (rules) => present(member()).setRules(rules),
+      sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
       links: () => freshLinks(member()),
       clearRules: async (ids) => present(member()).clearRules(ids),
       between: (name) => member()?.between(name) ?? null,

@@ -45,6 +45,8 @@ export interface OperationDeps {
   setRules(rules: readonly FaultRule[]): Promise<void>;
   clearRules(ids?: readonly string[]): Promise<string[]>;
   links(): Promise<LinkCounters[]>;
+  /** Waits in the cluster's time, which is virtual in a simulated one. */
+  sleep(ms: number): Promise<void>;
   /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
   between(name: string): RemoteMember | null;
   call(
@@ -254,16 +256,15 @@ async function swizzle(deps: OperationDeps, rules: readonly FaultRule[]): Promis
   const random = createRandom(deps.config.proxy.seed);
   const clogs = Array.from({ length: rules.length / 2 }, (_, at) => rules.slice(2 * at, 2 * at + 2));
   const isSet = ({ id }: FaultRule): boolean => deps.rules().some((rule) => rule.id === id);
-  const pause = async (): Promise<void> => new Promise((resolve) => setTimeout(resolve, SWIZZLE_STEP_MS));
   for (const [done, clog] of clogs.entries()) {
     if (done > 0 && !clogs.slice(0, done).flat().some(isSet)) return;
     await deps.setRules(clog);
-    await pause();
+    await deps.sleep(SWIZZLE_STEP_MS);
   }
   while (clogs.length > 0) {
     const [clog = []] = clogs.splice(nextInteger(random, 0, clogs.length - 1), 1);
     await deps.clearRules(clog.filter(isSet).map(({ id }) => id));
-    await pause();
+    await deps.sleep(SWIZZLE_STEP_MS);
   }
 }
 

@@ -100,6 +100,7 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
       return cleared;
     },
     links: () => Promise.resolve(parts.observer().links()),
+    sleep: (ms) => new Promise((resolve) => player.after(ms, resolve)),
     between: () => null,
     call: reject,
   };

@@ -1,7 +1,7 @@
 import type { FaultRule } from '../api.ts';
 import { MAX_RULE_ENTRIES, type RuleEntry } from './messages.ts';
 import { RollCall } from './roll-call.ts';
-import { TRANSIENT } from './transient-rules.ts';
+import { isTransient } from './transient-rules.ts';
 
 /** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
 const CONFIRM_TIMEOUT_MS = 3000;
@@ -63,7 +63,7 @@ export class FaultGossip {
     const gone = this.#pages.filter((page) => !pages.includes(page));
     this.#pages = pages;
     const left = [...this.#entries.values()].filter(
-      ({ id, author }) => id.endsWith(TRANSIENT) && gone.includes(author),
+      ({ id, author }) => isTransient(id) && gone.includes(author),
     );
     // This fails only if this tab's node does. Its next run gets the rules anew.
     this.clear(left.map(({ id }) => id)).catch(() => undefined);

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { presetRules } from '../../../../src/faults/presets.ts';
 import type { FaultRule } from '../../../../src/lab/api.ts';
 import { FaultGossip } from '../../../../src/lab/tabs/fault-gossip.ts';
 import { MAX_RULE_ENTRIES, parseLabMessage, type RuleEntry } from '../../../../src/lab/tabs/messages.ts';
@@ -374,6 +375,22 @@ describe('transient rules', () => {
     await tabs.settle();
     expect(await leave('d')).toEqual([ids, ids]);
     expect(await leave('a')).toEqual([['isolate:B:out'], ['isolate:B:out']]);
+  });
+
+  it('include the rules of a swizzle', async () => {
+    const tabs = new Tabs();
+    const a = tabs.open('a');
+    const b = tabs.open('b');
+    b.gossip.onPages();
+    const rules = presetRules('swizzle', { names: [], members: ['A', 'B'] });
+    if (typeof rules === 'string') throw new Error(rules);
+    void a.gossip.set(rules);
+    await tabs.settle();
+    expect(b.inForce.at(-1)).toHaveLength(4);
+    tabs.connected = ['b'];
+    b.gossip.onPages();
+    await tabs.settle();
+    expect(b.inForce.at(-1)).toEqual([]);
   });
 
   it('stay when a tab gets them before it has met their author', async () => {
