@@ -64,14 +64,14 @@ export class SimNetwork {
       readonly isWatched?: boolean;
     },
     private readonly deliver: (parcel: Parcel) => void,
-    private readonly onEvent: (event: NetworkEvent) => void,
+    private readonly onEvent: (event: NetworkEvent, message: Message) => void,
   ) {}
 
   send(parcel: Parcel): void {
     const { random, faults } = this;
     const { from, to } = parcel.message;
     if (this.isCut(from, to)) {
-      this.onEvent('cut');
+      this.onEvent('cut', parcel.message);
       return;
     }
     if (this.isHeld(parcel.message)) {
@@ -79,7 +79,7 @@ export class SimNetwork {
       return;
     }
     if (faults.lossProbability > 0 && nextFraction(random) < faults.lossProbability) {
-      this.onEvent('loss');
+      this.onEvent('loss', parcel.message);
       return;
     }
     if (faults.holdProbability > 0 && nextFraction(random) < faults.holdProbability) {
@@ -88,7 +88,7 @@ export class SimNetwork {
     }
     this.#carry(parcel);
     if (faults.duplicateProbability > 0 && nextFraction(random) < faults.duplicateProbability) {
-      this.onEvent('duplicate');
+      this.onEvent('duplicate', parcel.message);
       this.#carry(parcel);
     }
   }
@@ -98,14 +98,14 @@ export class SimNetwork {
     const held = this.#held;
     this.#held = [];
     for (const parcel of held) {
-      this.onEvent('late-delivery');
+      this.onEvent('late-delivery', parcel.message);
       this.#arriveIn(parcel, nextInteger(this.random, 0, 200));
     }
   }
 
   #hold(parcel: Parcel): void {
     if (this.#held.length >= MAX_HELD) return;
-    this.onEvent('hold');
+    this.onEvent('hold', parcel.message);
     this.#held.push(parcel);
   }
 
@@ -115,7 +115,7 @@ export class SimNetwork {
     const [min, max] = this.options.latencyMs;
     const delayMs = nextInteger(random, min, max);
     if (faults.reorderProbability > 0 && nextFraction(random) < faults.reorderProbability) {
-      this.onEvent('reorder');
+      this.onEvent('reorder', message);
       this.#arriveIn(parcel, delayMs + nextInteger(random, 0, faults.reorderMs));
       return;
     }

@@ -1,7 +1,7 @@
 import type { MemberId } from '../core/ids.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import type { Tracer } from '../trace/tracer.ts';
-import type { Parcel } from './network.ts';
+import type { NetworkEvent, Parcel } from './network.ts';
 import type { SimNode } from './node.ts';
 import type { Process } from './scheduler.ts';
 
@@ -17,4 +17,5 @@ export interface Steering {
   onStart(node: SimNode): void;
   onEvent(node: SimNode, event: DriverEvent): void;
   onDelivered(parcel: Parcel): void;
+  onNetworkFault?(event: NetworkEvent, message: Parcel['message']): void;
 }

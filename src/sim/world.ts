@@ -108,7 +108,10 @@ export class World {
       this.#random,
       { latencyMs: mix.networkMs, codec: mix.codec, isWatched: options.steering !== undefined },
       (parcel) => this.#deliver(parcel),
-      (event) => this.#count(this.faults, event),
+      (event, message) => {
+        this.#count(this.faults, event);
+        options.steering?.onNetworkFault?.(event, message);
+      },
     );
     this.nemesis = new Nemesis(
       {

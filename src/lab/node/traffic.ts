@@ -5,6 +5,8 @@ import type { LinkTraffic } from '../api.ts';
 
 type Counters = Record<Exclude<keyof LinkTraffic, 'peer'>, number>;
 
+const MAX_STRANGERS = 64;
+
 export const NO_TRAFFIC: Readonly<Counters> = {
   sent: 0,
   received: 0,
@@ -32,10 +34,14 @@ export class Traffic {
     this.#link(to)[ACT_OF[what]] += 1;
   }
 
-  /** The counts for these members. Those of other members are forgotten. */
+  /**
+   * The counts for these members. A joining node exchanges messages before it knows the members, and the other end keeps
+   * its counts. So the counts of the newest strangers stay too.
+   */
   views(members: ReadonlySet<MemberId>): LinkTraffic[] {
-    for (const peer of this.#links.keys()) if (!members.has(peer)) this.#links.delete(peer);
-    return [...this.#links].map(([peer, counters]) => ({ peer, ...counters }));
+    const strangers = [...this.#links.keys()].filter((peer) => !members.has(peer));
+    for (const peer of strangers.slice(0, -MAX_STRANGERS)) this.#links.delete(peer);
+    return [...this.#links].flatMap(([peer, counters]) => (members.has(peer) ? [{ peer, ...counters }] : []));
   }
 
   #link(peer: MemberId): Counters {

@@ -4,6 +4,7 @@ import type { DriverEvent } from '../../runtime/driver.ts';
 import type { ProxyAct, TraceEvent } from '../../trace/event.ts';
 import type { Violation } from '../invariants.ts';
 import { findMutant } from '../mutants.ts';
+import type { NetworkEvent, Parcel } from '../network.ts';
 import type { SimNode } from '../node.ts';
 import type { Process } from '../scheduler.ts';
 import type { Mix } from '../schedule.ts';
@@ -43,6 +44,15 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   levels: [CLUSTER_VERSION, CLUSTER_VERSION],
 };
 const BUSY_CLIENTS = 4;
+
+/** The faults of a seed strike in the network, behind the proxy. A link's counters include both. */
+const COUNTED_AS = {
+  cut: 'dropped',
+  loss: 'dropped',
+  duplicate: 'duplicated',
+  reorder: 'reordered',
+  hold: 'held',
+} as const;
 const PLAIN_NETWORK_MS = 100;
 
 function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
@@ -215,6 +225,10 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   onDelivered(): void {
     if (this.#goal.until === 'message') this.#reach();
+  }
+
+  onNetworkFault(event: NetworkEvent, { from, to }: Parcel['message']): void {
+    if (event !== 'late-delivery') this.count(COUNTED_AS[event], from, to);
   }
 
   now(): number {

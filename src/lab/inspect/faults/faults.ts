@@ -22,6 +22,7 @@ export class Faults extends LitElement {
   @property({ attribute: false }) rules: FaultRule[] = [];
   @property({ attribute: false }) links: LinkCounters[] = [];
   @property({ attribute: false }) nodes: PageView['nodes'] = [];
+  @property({ attribute: false }) isSimulated = false;
   @state() private edited: FaultRule | null = null;
 
   static override readonly styles = [
@@ -59,7 +60,12 @@ export class Faults extends LitElement {
           <h2 id="heading">${views.faults}</h2>
           <span class="small soft">${text.active(rules.length)}</span>
         </header>
-        <tabraft-link-matrix .rules=${rules} .links=${this.links} .nodes=${this.nodes}></tabraft-link-matrix>
+        <tabraft-link-matrix
+          .rules=${rules}
+          .links=${this.links}
+          .nodes=${this.nodes}
+          .isSimulated=${this.isSimulated}
+        ></tabraft-link-matrix>
         <tabraft-presets .names=${names}></tabraft-presets>
         ${
           rules.length === 0

@@ -37,6 +37,7 @@ export class LinkMatrix extends LitElement {
   @property({ attribute: false }) rules: FaultRule[] = [];
   @property({ attribute: false }) links: LinkCounters[] = [];
   @property({ attribute: false }) nodes: PageView['nodes'] = [];
+  @property({ attribute: false }) isSimulated = false;
   /** The link whose counts are shown. Only this one is in the tab order. */
   @state() private chosen: Place = [0, 1];
 
@@ -135,6 +136,7 @@ export class LinkMatrix extends LitElement {
         </table>
       </div>
       <p class="small soft detail">${this.#detail(names)}</p>
+      <p class="small soft">${text.surplus} ${this.isSimulated ? nothing : text.countedApart}</p>
     `;
   }
 

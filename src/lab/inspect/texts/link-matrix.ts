@@ -6,6 +6,10 @@ export const noLinks = 'There are no links yet: open another tab.';
 export const links = 'Links between members';
 export const fromTo = 'from ↓ to →';
 
+export const surplus = 'More can be delivered than were sent: a duplicated message arrives twice.';
+export const countedApart =
+  'Also, the sender’s tab counts what is sent, and the receiver’s what is delivered. They report at different moments, and a node that restarts or is gone counts from zero.';
+
 /** `rules`: the ids of those that make this `state`. */
 export function link(from: string, to: string, state: string, rules: readonly string[]): string {
   return `${from} to ${to}: ${state}${rules.length === 0 ? '' : ` by ${rules.join(', ')}`}`;
@@ -26,6 +30,5 @@ export function details(
     .join(', ');
   const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
   // One text node: otherwise its end would count as moved when a number grows.
-  return html`<strong>${from} to ${to}</strong
-    >${`: ${state}${by}. ${counts}. Both tabs report what they have counted, once in a while.`}`;
+  return html`<strong>${from} to ${to}</strong>${`: ${state}${by}. ${counts}.`}`;
 }

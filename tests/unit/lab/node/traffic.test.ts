@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { Traffic } from '../../../../src/lab/node/traffic.ts';
+import type { MemberId } from '../../../../src/core/ids.ts';
+
+const peer = (number: number): MemberId => String(number).padStart(16, '0') as MemberId;
+
+test('a joining node keeps the count of what it sent before it knew the members', () => {
+  const traffic = new Traffic();
+  traffic.onSent(peer(1));
+  expect(traffic.views(new Set())).toEqual([]);
+  traffic.onSent(peer(1));
+  expect(traffic.views(new Set([peer(1)]))).toMatchObject([{ peer: peer(1), sent: 2 }]);
+});
+
+test('a node forgets the oldest of many strangers, and no member', () => {
+  const traffic = new Traffic();
+  for (let number = 0; number < 100; number += 1) traffic.onSent(peer(number));
+  traffic.views(new Set([peer(0)]));
+  const kept = traffic.views(new Set([0, 1, 99].map(peer)));
+  expect(kept.map((link) => link.peer)).toEqual([peer(0), peer(99)]);
+});
