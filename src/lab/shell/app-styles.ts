@@ -26,12 +26,29 @@ export const styles = css`
     display: none;
   }
   /* Visible wherever the reader is. It is the last element of the page, so that nothing moves when it appears. */
-  tabraft-banner-list {
+  .notes {
     order: 1;
     position: sticky;
-    inset-block-end: var(--gap-3);
+    inset-block-end: 0;
     z-index: 2;
+    pointer-events: none;
+  }
+  tabraft-banner-list {
     margin-block-end: var(--gap-3);
+    pointer-events: auto;
+  }
+  .skip {
+    position: fixed;
+    inset-block-start: var(--gap-3);
+    z-index: 4;
+    padding: var(--gap-3);
+    font: inherit;
+  }
+  .skip:not(:focus) {
+    inline-size: 1px;
+    padding: 0;
+    border: 0;
+    clip-path: inset(50%);
   }
   .columns,
   .place {
@@ -96,8 +113,8 @@ export const styles = css`
       /* The views are at the bottom. */
       padding-block-end: calc(var(--control) + var(--gap-4));
     }
-    tabraft-banner-list {
-      inset-block-end: calc(var(--control) + var(--gap-4));
+    .notes {
+      inset-block-end: calc(var(--control) + var(--gap-2));
     }
   }
 `;

@@ -168,6 +168,7 @@ export class App extends LitElement {
     return html`
       <tabraft-announcer .view=${current}></tabraft-announcer>
       <main class="page">
+        <button class="skip" @click=${this.#skip}>${text.skip}</button>
         <tabraft-header
           .view=${current}
           .here=${this.here}
@@ -175,7 +176,13 @@ export class App extends LitElement {
           @present=${this.#present}
         ></tabraft-header>
         ${this.#renderFatal()}
-        ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
+        <div class="notes">
+          <tabraft-report-bar
+            .report=${this.#actions.report}
+            @dismiss=${() => this.#actions.tell(null)}
+          ></tabraft-report-bar>
+          ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
+        </div>
         <div class="columns" data-view=${this.#shownView.id}>
           <tabraft-cluster
             id="cluster"
@@ -201,10 +208,6 @@ export class App extends LitElement {
           : nothing
       }
       <tabraft-confirm-dialog></tabraft-confirm-dialog>
-      <tabraft-report-bar
-        .report=${this.#actions.report}
-        @dismiss=${() => this.#actions.tell(null)}
-      ></tabraft-report-bar>
     `;
   }
 
@@ -266,6 +269,7 @@ export class App extends LitElement {
         .rules=${view('faults').rules}
         .links=${view('faults').links}
         .nodes=${view('faults').nodes}
+        .isSimulated=${this.isSimulated}
       ></tabraft-faults>
       <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .test=${view('tests').test}></tabraft-tests>
       <tabraft-curves
@@ -316,6 +320,12 @@ export class App extends LitElement {
       if (top < covered || top > innerHeight / 2) place?.scrollIntoView();
     });
   }
+
+  readonly #skip = (): Promise<void> =>
+    this.#load(async () => {
+      const [{ focusFirstControl }] = await Promise.all([import('./later.ts'), this.#shownView.load()]);
+      focusFirstControl(this.renderRoot.querySelector(`#${this.here}`));
+    });
 
   readonly #present = async (): Promise<void> => {
     try {

@@ -7,4 +7,5 @@ import '../diagram/ring/link-panel.ts';
 import '../diagram/ring/member-panel.ts';
 
 export { confirmationOf } from './texts/confirmation.ts';
+export { focusFirstControl } from './first-control.ts';
 export { perform } from './perform.ts';

@@ -17,7 +17,7 @@ const LOOKS: Readonly<Record<Report['level'], { icon: IconName; variant: WaCallo
   error: { icon: 'error', variant: 'danger' },
 };
 
-/** Stays at the lower edge until it is dismissed or replaced. Good news goes by itself. */
+/** Stays above the banners until it is dismissed or replaced. Good news goes by itself. */
 @customElement('tabraft-report-bar')
 export class ReportBar extends LitElement {
   @property({ attribute: false }) report: Report | null = null;
@@ -26,13 +26,10 @@ export class ReportBar extends LitElement {
     controls,
     css`
       wa-callout {
-        position: fixed;
-        z-index: 3;
-        inset-block-end: var(--gap-4);
-        inset-inline: 0;
-        margin-inline: auto;
+        margin: 0 auto var(--gap-3);
+        pointer-events: auto;
         inline-size: fit-content;
-        max-inline-size: min(44rem, calc(100vw - 2rem));
+        max-inline-size: min(44rem, 100%);
         padding: var(--gap-2) var(--gap-2) var(--gap-2) var(--gap-4);
         box-shadow: 0 6px 24px rgb(0 0 0 / 22%);
       }

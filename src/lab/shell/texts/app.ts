@@ -1,6 +1,7 @@
 export const starting = 'Starting: reading the configuration and opening this tab’s storage…';
 export const eventGone =
   'That event is not kept in this page any more. Export the trace, and look with npm run monitor.';
+export const skip = 'Skip to content';
 export const reading = 'Reading what the nodes recorded …';
 export const saved = 'The trace is saved.';
 

@@ -1,0 +1,70 @@
+import { afterEach, expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import './all-views.ts';
+import { App } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import { FakeController, readyView } from './fake-controller.ts';
+import { untilPainted } from './painting.ts';
+import { expectInSight, expectReachable } from './reachable.ts';
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+
+afterEach(() => {
+  document.querySelector('tabraft-app')?.remove();
+  sessionStorage.clear();
+});
+
+async function open(here: string, controller = new FakeController(readyView())): Promise<App> {
+  const app = Object.assign(new App(), { here, controller });
+  document.body.append(app);
+  await untilPainted();
+  return app;
+}
+
+/** The element with the focus, behind all shadow roots. */
+function focused(root: DocumentOrShadowRoot = document): Element | null {
+  const inner = root.activeElement?.shadowRoot ?? null;
+  return (inner && focused(inner)) ?? root.activeElement;
+}
+
+test.each(['lessons', 'data', 'faults', 'join'])(
+  'the first Tab stop skips to the first control of the place %s',
+  async (here) => {
+    await page.viewport(1280, 800);
+    const app = await open(here);
+    // Tab goes on from the element that had the focus last.
+    document.body.tabIndex = -1;
+    document.body.focus();
+    await userEvent.tab();
+    expect(focused()?.textContent).toBe('Skip to content');
+    expectInSight(button('Skip to content').element());
+    await userEvent.keyboard('{Enter}');
+    await expect.poll(() => app.shadowRoot?.activeElement?.id).toBe(here);
+    expect(focused()?.id).not.toBe(here);
+    await userEvent.tab({ shift: true });
+    expect(app.shadowRoot?.activeElement?.id).not.toBe(here);
+  },
+);
+
+test('a place without controls gets the focus itself', async () => {
+  const app = await open('curves');
+  app.shadowRoot?.querySelector<HTMLElement>('.skip')?.focus();
+  await userEvent.keyboard('{Enter}');
+  await expect.poll(() => focused()?.id).toBe('curves');
+});
+
+test.each([
+  [390, 844],
+  [1280, 800],
+])('a report and a banner cover no control in a window of %i by %i', async (width, height) => {
+  await page.viewport(width, height);
+  const signaling = { state: 'lost', url: 'ws://localhost/', detail: null } as const;
+  const controller = new FakeController({ ...readyView(), signaling });
+  controller.nextError = new Error('It failed.');
+  await open('faults', controller);
+  await button('A to B: open').click();
+  await expect.element(page.getByText('It failed.')).toBeVisible();
+  scrollTo(0, 0);
+  for (const name of ['Dismiss', 'Hide this banner', 'Use']) expectInSight(button(name).element());
+  expectReachable();
+});
