@@ -24,6 +24,7 @@ import { reload } from './reload.ts';
 import { rewind } from './rewind.ts';
 import { signaling } from './signaling.ts';
 import { sim } from './sim.ts';
+import { simulatedHeap } from './simulated-heap.ts';
 import { size } from './size.ts';
 import { soak } from './soak.ts';
 import { state, writePauses } from './state.ts';
@@ -63,6 +64,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   keys,
   sim,
   rewind,
+  simulatedHeap,
   testNetwork,
   check,
   size,

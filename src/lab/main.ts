@@ -10,6 +10,7 @@ import { fatalOf, StartError } from './start-error.ts';
 import './shell/app.ts';
 import type { Tabraft } from './api.ts';
 import type { SimulateWish } from './simulated/contract.ts';
+import { SHOWN_KEY } from './simulated/shown.ts';
 
 declare global {
   interface Window {
@@ -58,6 +59,7 @@ async function start(): Promise<void> {
       onConnected(controller, () => copy.check());
     });
     copy.start(config);
+    if (sessionStorage.getItem(SHOWN_KEY) === location.hash) void simulate({});
   } catch (error) {
     app.fatal = fatalOf(error);
   }

@@ -41,6 +41,8 @@ export class Invariants {
   violation: Violation | null = null;
   /** Invariants that may break without a bug, because a person has added faults to the run. */
   readonly excused = new Set<string>();
+  /** Only the terms of the committed entries before this index are remembered. */
+  firstKept = 0;
   /** The leader of each term of the run (§5.2). */
   readonly #leaders = new Map<number, MemberId>();
   /**
@@ -73,6 +75,16 @@ export class Invariants {
 
   violate(invariant: string, detail: string, about?: About): void {
     if (!this.excused.has(invariant)) this.violation ??= { invariant, detail, ...(about && { about }) };
+  }
+
+  /** Bounds the memory of a long run. A violation among the forgotten entries may be missed, but none is invented. */
+  forgetBefore(index: number): void {
+    this.firstKept = index;
+    for (const [key, { entry }] of this.#entries) if (entry.index < index) this.#entries.delete(key);
+    for (const { terms } of this.#seen.values())
+      for (const at of terms.keys()) if (at < index) terms.delete(at);
+    this.machines.forgetBefore(index);
+    this.time.forgetBefore(index);
   }
 
   onStart(node: SimNode): void {
@@ -183,7 +195,7 @@ export class Invariants {
       this.violate('a snapshot has the term of its last entry', `${detail}, and that entry has ${committed}`);
     }
     const expectedMs = this.machines.timeAt(index);
-    if (timeMs === expectedMs) return;
+    if (expectedMs === null || timeMs === expectedMs) return;
     const detail = `${id} has one of entry ${index} with time ${timeMs}`;
     this.violate('a snapshot has the log time of its last command', `${detail}, not ${expectedMs}`);
   }

@@ -12,8 +12,15 @@ export class MachineInvariants {
   readonly #states = new Map<number, number>();
   /** Commands that were reported to a client as failed, by their bytes. */
   readonly #failed = new Set<string>();
+  #firstKept = 0;
 
   constructor(private readonly violate: (invariant: string, detail: string) => void) {}
+
+  forgetBefore(index: number): void {
+    this.#firstKept = index;
+    for (const known of [this.#responses, this.#states])
+      for (const at of known.keys()) if (at < index) known.delete(at);
+  }
 
   /** A definite failure. The command has not taken effect and never will. */
   onFailed(command: Uint8Array): void {
@@ -55,10 +62,10 @@ export class MachineInvariants {
     this.#newest = { index, timeMs };
   }
 
-  /** The log time of the last command up to `index`. */
-  timeAt(index: number): number {
+  /** The log time of the last command up to `index`. Null: it has been forgotten. */
+  timeAt(index: number): number | null {
     let at = index;
     while (at > 0 && !this.#responses.has(at)) at -= 1;
-    return this.#responses.get(at)?.timeMs ?? 0;
+    return at < this.#firstKept ? null : (this.#responses.get(at)?.timeMs ?? 0);
   }
 }

@@ -8,13 +8,19 @@ const LATE_TICKS = 2;
 export class TimeInvariants {
   /** For each command, by index and term: the largest lag of log time behind the clock in its log, up to that command. */
   readonly #behindMs = new Map<string, number>();
+  #firstKept = 0;
 
   constructor(private readonly violate: (invariant: string, detail: string) => void) {}
+
+  forgetBefore(index: number): void {
+    this.#firstKept = index;
+    for (const key of this.#behindMs.keys()) if (Number.parseInt(key, 10) < index) this.#behindMs.delete(key);
+  }
 
   /** `now` is the clock's time when any node first appends the entry. */
   onAppend({ id, raft }: SimNode, { index, term, payload }: Entry, now: number): void {
     const key = `${index}/${term}`;
-    if (payload.kind !== 'command' || this.#behindMs.has(key)) return;
+    if (payload.kind !== 'command' || index < this.#firstKept || this.#behindMs.has(key)) return;
     const { log, options } = raft;
     let before = index - 1;
     while (before >= log.firstIndex && log.at(before).payload.kind !== 'command') before -= 1;

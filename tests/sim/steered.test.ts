@@ -66,10 +66,40 @@ describe('a seed that is steered', () => {
     } as const;
     const { violation, hash } = await run({ ...setup, mutant: findMutant(setup.mutant) });
     const timeline = new Timeline(setup);
-    await timeline.seekViolation();
+    await timeline.advance({ ms: MAX_RUN_MS });
     expect(violation).toMatchObject({ about: { index: expect.any(Number) as unknown } });
     expect(stateOf(timeline)).toMatchObject({ violation, hash });
     expect(stateOf(await opened(linkOf(timeline.script)))).toEqual(stateOf(timeline));
+  });
+});
+
+describe('the invariants forget old entries', () => {
+  test.for([4, 5])('without changing seed %i, or inventing a violation', async (seed) => {
+    const setup = { kind: 'seed', seed, nodes: null, algorithm: 'raft', mutant: null } as const;
+    const { hash, steps, virtualMs } = await run(setup);
+    const timeline = new Timeline(setup);
+    const { invariants } = timeline.run.world;
+    timeline.run.traceFromMs = Infinity;
+    timeline.run.onStep = () => {
+      if (invariants.commitIndex > invariants.firstKept) invariants.forgetBefore(invariants.commitIndex);
+    };
+    await timeline.advance({ events: steps, ms: virtualMs });
+    expect(invariants.firstKept).toBeGreaterThan(0);
+    expect(stateOf(timeline)).toMatchObject({ hash, violation: null });
+  });
+
+  test('in a long free run, and a node that was down all the time still catches up', async () => {
+    const timeline = new Timeline({ ...FREE, load: 'raft' });
+    const { world } = timeline.run;
+    timeline.run.traceFromMs = Infinity;
+    await timeline.advance({ ms: 10_000 });
+    await timeline.perform(['crash', 'C']);
+    await timeline.advance({ ms: 360_000 });
+    await timeline.perform(['restart', 'C']);
+    await timeline.advance({ ms: 370_000 });
+    expect(world.invariants.firstKept).toBeGreaterThan(0);
+    expect(world.members()[2]?.raft.appliedIndex).toBeGreaterThan(world.invariants.firstKept);
+    expect([world.history, timeline.run.violation]).toEqual([[], null]);
   });
 });
 

@@ -5,9 +5,10 @@ import { TraceInvariants } from '../../src/check/trace-invariants.ts';
 import { formatEvent, RUN_LENGTH } from '../../src/trace/event.ts';
 import './all-views.ts';
 import { App } from '../../src/lab/shell/app.ts';
+import { CHALLENGES } from '../../src/lab/challenges/catalog.ts';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
-import { SAFETY_RULES, setupWithout } from '../../src/lab/simulated/safety-rules.ts';
+import { FIRST_SETUP } from '../../src/lab/simulated/player.ts';
 import '../../src/lab/shell/theme.css';
 import { questionOf, sceneOf } from '../../src/lab/classroom/scene.ts';
 import { chooseTheme } from '../../src/lab/shell/theme.ts';
@@ -275,10 +276,21 @@ const STATES: Readonly<Record<string, State>> = {
   },
   'simulated: a rule that is off': async (app) => {
     const controller = new SimulatedController('');
-    for (const rule of SAFETY_RULES.slice(0, 1))
-      await controller.perform({ do: 'break', setup: setupWithout(rule) });
+    await controller.perform({ do: 'start', setup: { ...FIRST_SETUP, mutant: 'vote-before-durable' } });
+    await controller.perform({ do: 'next', until: 'commit' });
     Object.assign(app, { controller, here: 'rules' });
     await expect.element(page.getByText(/The invariant .* is violated/)).toBeVisible();
+  },
+  'simulated: a solved challenge': async (app) => {
+    const controller = new SimulatedController('');
+    await controller.perform({ do: 'start', setup: CHALLENGES[0]?.setup ?? FIRST_SETUP });
+    for (const name of ['A', 'B']) {
+      await controller.perform({ do: 'act', act: ['campaign', name] });
+      await controller.perform({ do: 'seek', ms: controller.player.ms + 1000 });
+      await controller.api.faults.preset('isolate', name);
+    }
+    Object.assign(app, { controller, here: 'challenges' });
+    await expect.element(page.getByText(/^Solved/)).toBeVisible();
   },
 };
 

@@ -6,7 +6,7 @@ import type { Moments } from '../common/playback/moments.ts';
 import type { Playback } from '../common/playback/playback.ts';
 import './ring/ring.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import type { PageView } from '../view.ts';
 import * as actions from '../common/texts/actions.ts';
 import * as text from './texts/cluster.ts';
@@ -94,8 +94,9 @@ export class Cluster extends LitElement {
 }
 
 /** Whether there is something to heal. A lesson heals what it has broken itself. */
-function isBroken({ rules, nodes }: PageView): boolean {
-  if (rules.some(isOfLesson)) return rules.some((rule) => !isOfLesson(rule));
+function isBroken(view: PageView): boolean {
+  const { rules, nodes } = view;
+  if (isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
   return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
 }
 

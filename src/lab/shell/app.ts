@@ -289,7 +289,7 @@ export class App extends LitElement {
         ?hidden=${isElsewhere('events')}
         .notices=${view('events').notices}
       ></tabraft-notice-list>
-      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .mutant=${current.simulated.setup.mutant}></tabraft-rule-switches>` : nothing}
+      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play><tabraft-challenges id="challenges" ?hidden=${isElsewhere('challenges')} .view=${view('challenges')}></tabraft-challenges><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .setup=${current.simulated.setup}></tabraft-rule-switches>` : nothing}
       <tabraft-join
         id="join"
         ?hidden=${isElsewhere('join')}

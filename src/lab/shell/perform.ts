@@ -1,7 +1,7 @@
 import { isolationRules, type Command } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../common/texts/action.ts';
-import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import type { PageController } from '../view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
@@ -49,7 +49,7 @@ export async function perform(command: Command, controller: PageController): Pro
     case 'clear-all-rules': {
       // A lesson heals what it has broken itself, and would end without its rules.
       const { rules } = controller.view;
-      if (rules.some(isOfLesson))
+      if (isHeldByLesson(controller.view))
         await api.faults.clear(rules.filter((rule) => !isOfLesson(rule)).map(({ id }) => id));
       else {
         await api.faults.clear();

@@ -59,6 +59,7 @@ export const SIMULATED_VIEWS: readonly View[] = VIEWS.map((view) =>
         label: text.play,
         places: [
           { id: 'play', label: text.freePlay },
+          { id: 'challenges', label: text.challenges },
           { id: 'rules', label: text.whyRules },
         ],
         load: () => Promise.resolve(),

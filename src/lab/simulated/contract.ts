@@ -1,5 +1,6 @@
 import type { Act, Setup } from '../../sim/steered/script.ts';
 import type { Milestone } from '../../sim/steered/steered-run.ts';
+import type { Grade } from '../challenges/grader.ts';
 
 /** What a page with a simulated cluster has beside the usual view and controller. */
 
@@ -23,6 +24,11 @@ export interface SimulatedView {
   readonly isPaused: boolean;
   /** The run goes to a moment as fast as it can. */
   readonly isSeeking: boolean;
+  /** The run cannot go on: it has reached its limit, or a seed has violated an invariant. */
+  readonly isOver: boolean;
+  readonly isInLesson: boolean;
+  /** Null: the run is not that of a challenge. */
+  readonly grade: Grade | null;
   readonly hash: string;
   /** The address of this moment. Null: the run is not paused. */
   readonly link: string | null;
@@ -42,8 +48,6 @@ export type Steer =
   | { readonly do: 'act'; readonly act: Act }
   | { readonly do: 'seat'; readonly name: string }
   | { readonly do: 'start'; readonly setup: Setup }
-  /** Runs a seed up to its violation. */
-  | { readonly do: 'break'; readonly setup: Setup }
   | { readonly do: 'open'; readonly link: string };
 
 /** With what the simulated page opens. */

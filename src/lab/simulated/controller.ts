@@ -6,6 +6,8 @@ import { MAX_TEXT_BYTES } from '../../sim/steered/script.ts';
 import { APPEND_BYTES } from '../../sim/steered/steered-run.ts';
 import type { Tabraft } from '../api.ts';
 import { invoke } from '../api/cluster-port.ts';
+import { challengeOf } from '../challenges/catalog.ts';
+import { Grader, type Grade } from '../challenges/grader.ts';
 import type { Moments } from '../common/playback/moments.ts';
 import { Playback } from '../common/playback/playback.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
@@ -53,11 +55,16 @@ export class SimulatedController implements PageController {
     flights: () => this.#observer.flights(),
   });
   #observer!: WorldView;
+  #grader: Grader | null = null;
+  #wasSolved = false;
   #seat = 'A';
   /** Null: something has changed since it was built. */
   #view: PageView | null = null;
   readonly #config = configOf();
   #lessons: Lessons;
+  #isInLesson = false;
+  /** The view of the latest position, from before the last rewind. A lesson sees it until the run has caught up. */
+  #latestView: PageView | null = null;
   readonly #listeners = new Set<() => void>();
   /** A lesson looks after each slice of virtual time, and the page less often. */
   readonly #watchers = new Set<() => void>();
@@ -66,15 +73,23 @@ export class SimulatedController implements PageController {
   constructor(private readonly address: string) {
     this.player = new Player({
       onRun: (run) => {
+        const challenge = challengeOf(run.setup);
+        this.#grader = challenge === undefined ? null : new Grader(challenge, run);
         this.#observer = new WorldView(run);
         this.#view = null;
       },
       onSlice: () => {
         this.#observer.catchUp();
+        this.#pauseIfSolved();
         this.#view = null;
-        for (const watcher of this.#watchers) watcher();
+        if (!this.player.timeline.isInPast) for (const watcher of this.#watchers) watcher();
       },
       onChange: () => (this.#view = null),
+      onRewind: () => (this.#latestView = this.#isInLesson ? this.view : null),
+      lessonAwaits: () => {
+        if (!this.#isInLesson) return null;
+        return (this.#lessons.view?.now.kind ?? 'busy') === 'busy' ? 'cluster' : 'reader';
+      },
     });
     this.#lessons = this.#createLessons();
   }
@@ -117,15 +132,16 @@ export class SimulatedController implements PageController {
   }
 
   lesson(act: LessonAct): void {
-    if (act.do === 'begin') this.#report(this.#begin(act.name));
+    if (act.do === 'begin') this.report(this.#begin(act.name));
     else {
+      if (this.#isInLesson) this.report(this.player.catchUp());
       this.#lessons.act(act);
       this.player.setPaused(false);
     }
   }
 
   steer(steer: Steer): void {
-    this.#report(this.perform(steer));
+    this.report(this.perform(steer));
   }
 
   /** Resolves once the run is where the person wants it. */
@@ -133,8 +149,10 @@ export class SimulatedController implements PageController {
     const { player } = this;
     this.#view = null;
     if (steer.do !== 'pause' && steer.do !== 'speed') this.playback.live();
-    if (['seek', 'start', 'break', 'open'].includes(steer.do)) this.#forgetLesson();
-    if (['start', 'break', 'open'].includes(steer.do)) this.#seat = 'A';
+    if (steer.do === 'start' || steer.do === 'open') {
+      this.#forgetLesson();
+      this.#seat = 'A';
+    }
     switch (steer.do) {
       case 'play':
       case 'pause': {
@@ -153,33 +171,49 @@ export class SimulatedController implements PageController {
         return player.act(steer.act);
       case 'start':
         return player.start(steer.setup);
-      case 'break':
-        return player.seekViolation(steer.setup);
       case 'open':
         return player.open(steer.link);
     }
   }
 
-  #report(work: Promise<unknown>): void {
+  /** Shows a failure of the work as a notice. */
+  report(work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       this.player.notice = { level: 'error', text: messageOf(error) };
       this.#view = null;
     });
   }
 
+  #grade(): Grade | null {
+    return this.#grader?.grade(this.player.timeline.script.steps.map(([, act]) => act)) ?? null;
+  }
+
+  /** Only a paused run has a link. */
+  #pauseIfSolved(): void {
+    const isSolved = this.#grade()?.isSolved === true;
+    if (isSolved && !this.#wasSolved) this.player.setPaused(true);
+    this.#wasSolved = isSolved;
+  }
+
   /** Each lesson gets a new cluster of three that has elected its leader. */
   async #begin(name: string): Promise<void> {
     const { player } = this;
-    await this.perform({ do: 'start', setup: FIRST_SETUP });
+    const started = this.perform({ do: 'start', setup: FIRST_SETUP });
+    const lessons = this.#lessons;
+    await started;
+    if (lessons !== this.#lessons) return;
+    this.#isInLesson = true;
     await player.skipUntil(() => disorderIn(sceneOf(this.view, this.now())) === null);
+    if (lessons !== this.#lessons) return;
     player.speed = 1;
-    this.#lessons.act({ do: 'begin', name });
+    lessons.act({ do: 'begin', name });
   }
 
-  /** A lesson cannot follow into another time. It must not heal the new run either, so it is cut off from it. */
+  /** A lesson cannot follow into another run. It must not heal that run either, so it is cut off from it. */
   #forgetLesson(): void {
     const former = this.#lessons;
     this.#lessons = this.#createLessons();
+    this.#isInLesson = false;
     this.#watchers.clear();
     former.act({ do: 'leave' });
   }
@@ -196,6 +230,7 @@ export class SimulatedController implements PageController {
     /** Never settles once the lesson is forgotten. */
     const inLesson = <T>(call: () => Promise<T>): Promise<T> =>
       this.#lessons === lessons ? call() : new Promise(() => undefined);
+    const view = (): PageView => (player.timeline.isInPast ? this.#latestView : null) ?? this.view;
     const port: ClusterPort = {
       status: () => this.api.status(),
       call: (member, method, args) => inLesson(() => invoke(this.#apiAt(member), method, args)),
@@ -205,7 +240,7 @@ export class SimulatedController implements PageController {
         }),
       clearRules: (ids) =>
         inLesson(async () => {
-          await this.api.faults.clear([...ids]);
+          if (ids.length > 0) await player.act(['clear-rules', [...ids]]);
         }),
       links: () => this.api.faults.links(),
       act: (action, member) => inLesson(() => this.api.node[action as keyof Tabraft['node']](member)),
@@ -213,8 +248,8 @@ export class SimulatedController implements PageController {
     const lessons: Lessons = new Lessons({
       stage: {
         port,
-        clock: { now: () => player.ms, after: (...timer) => player.after(...timer) },
-        view: () => this.view,
+        clock: { now: () => player.endMs, after: (...timer) => player.after(...timer) },
+        view,
         subscribe: (listener) => {
           this.#watchers.add(listener);
           return () => this.#watchers.delete(listener);
@@ -223,11 +258,14 @@ export class SimulatedController implements PageController {
         limits: this.#config.limits,
         replaceVoterMs: null,
       },
-      view: () => this.view,
+      view,
       ruleIds: () => [],
       testers: () => [],
       onChange: () => (this.#view = null),
-      onRunning: () => undefined,
+      onRunning: () => {
+        if (this.#lessons === lessons) this.#isInLesson = lessons.running !== null;
+        this.#view = null;
+      },
     });
     return lessons;
   }
@@ -255,13 +293,8 @@ export class SimulatedController implements PageController {
   }
 
   #simulatedView(seatText: string): SimulatedView {
-    const { timeline, run, ms, speed, isPaused, isSeeking, notice } = this.player;
+    const { timeline, run, ms, speed, isPaused, isSeeking } = this.player;
     const { script } = timeline;
-    const { violation } = run;
-    const ending =
-      violation === null
-        ? text.atLimit
-        : text.violated(violation.invariant, this.#observer.violationDetail());
     return {
       setup: timeline.setup,
       ms,
@@ -270,14 +303,30 @@ export class SimulatedController implements PageController {
       speed,
       isPaused,
       isSeeking,
+      isOver: run.isOver,
+      isInLesson: this.#isInLesson,
+      grade: this.#grade(),
       hash: script.hash,
       link: isPaused && !isSeeking ? this.address + linkOf(script) : null,
       seat: this.#seat,
       seatText,
       messages: this.#observer.messages(),
-      notice:
-        run.isOver && !isSeeking ? { level: violation === null ? 'info' : 'error', text: ending } : notice,
+      notice: this.#notice(),
     };
+  }
+
+  /** The first violation stays in the notice for the rest of the run. */
+  #notice(): SimulatedView['notice'] {
+    const { run, isSeeking, notice } = this.player;
+    const { violation, violatedAt, isOver, isAtViolation } = run;
+    if (isSeeking) return notice;
+    if (violation === null || violatedAt === null)
+      return isOver ? { level: 'info', text: text.atLimit } : notice;
+    const what = [violation.invariant, this.#observer.violationDetail()] as const;
+    const sentences = isAtViolation
+      ? [text.violated(...what), notice?.text ?? (isOver ? null : text.runOn)]
+      : [text.violatedAt(violatedAt[1], ...what), isOver ? text.atLimit : (notice?.text ?? null)];
+    return { level: 'error', text: sentences.filter((sentence) => sentence !== null).join(' ') };
   }
 }
 

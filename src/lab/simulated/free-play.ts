@@ -1,12 +1,13 @@
-import '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
-import { customElement, property, state } from 'lit/decorators.js';
+import { customElement, property } from 'lit/decorators.js';
 import { NODES, type Setup } from '../../sim/steered/script.ts';
 import { controls } from '../common/controls.ts';
 import * as views from '../shell/texts/views.ts';
 import { stateOf, type PageView } from '../view.ts';
 import type { SimulatedView } from './contract.ts';
 import { FIRST_SETUP } from './player.ts';
+import { SAFETY_RULES } from './safety-rules.ts';
+import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as text from './texts/free-play.ts';
 
@@ -19,8 +20,6 @@ const LOADS = ['none', 'raft', 'abd'] as const;
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  /** What became of the last attempt to copy this link. */
-  @state() private copied: { readonly link: string; readonly text: string } | null = null;
 
   static override readonly styles = [
     controls,
@@ -46,9 +45,6 @@ export class FreePlay extends LitElement {
         min-inline-size: 0;
         overflow-wrap: anywhere;
       }
-      .link wa-input {
-        flex: 1 1 12rem;
-      }
     `,
   ];
 
@@ -63,10 +59,10 @@ export class FreePlay extends LitElement {
           >${text.run(simulated.setup.seed)} <span class="mono hash">${simulated.hash}</span></span
         >
       </header>
-      ${this.#setup(view, simulated)}
+      ${this.#setup(view, simulated)} ${ruleThatIsOff(simulated.setup)}
       <div class="part">
         <h3>${text.share}</h3>
-        ${this.#share(simulated)}
+        <tabraft-share-link .link=${simulated.link}></tabraft-share-link>
       </div>
       <div class="part">
         <h3>${text.timers}</h3>
@@ -93,7 +89,7 @@ export class FreePlay extends LitElement {
       html`<label class="field"
         ><span class="label">${name}</span>
         <select @change=${(event: Event) => onChange(valueOf(event))}>
-          ${chosen === null ? html`<option selected disabled>${text.bySeed}</option>` : nothing}
+          ${chosen === null ? html`<option selected disabled>${setup.kind === 'seed' ? text.bySeed : text.fixed}</option>` : nothing}
           ${options.map(([value, shown]) => html`<option value=${value} .selected=${value === chosen}>${shown}</option>`)}
         </select></label
       >`;
@@ -122,25 +118,15 @@ export class FreePlay extends LitElement {
       >
     </div>`;
   }
+}
 
-  #share({ link }: SimulatedView): unknown {
-    if (link === null) return html`<div class="row">${steerButton(text.pauseToShare, { do: 'pause' })}</div>`;
-    const copy = async (): Promise<void> => {
-      // Pages that are not secure have no clipboard.
-      const isCopied = await Promise.resolve()
-        .then(() => navigator.clipboard.writeText(link))
-        .then(
-          () => true,
-          () => false,
-        );
-      this.copied = { link, text: isCopied ? text.copied : text.notCopied };
-    };
-    return html`<div class="row link">
-      <wa-input class="unlabelled" size="s" readonly label=${text.link} .value=${link}></wa-input>
-      <wa-button appearance="outlined" size="s" @click=${copy}>${text.copy}</wa-button>
-      <span class="small soft" role="status">${this.copied?.link === link ? this.copied.text : ''}</span>
-    </div>`;
-  }
+function ruleThatIsOff(setup: Setup): unknown {
+  const off = SAFETY_RULES.find(({ mutant }) => mutant === setup.mutant);
+  if (off === undefined || setup.kind !== 'free') return nothing;
+  return html`<div class="row">
+    <strong class="small bad">${text.ruleIsOff(off.rule)}</strong>
+    ${steerButton(text.switchOn, { do: 'start', setup: { ...setup, mutant: null } })}
+  </div>`;
 }
 
 function timersOf({ status, live, nodes }: PageView): unknown {

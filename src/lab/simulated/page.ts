@@ -1,9 +1,14 @@
+import { challengeNamedBy } from '../challenges/catalog.ts';
+import '../challenges/panel.ts';
 import type { ActionEvent } from '../common/action.ts';
+import { TabMemory } from '../common/tab-memory.ts';
 import { App } from '../shell/app.ts';
 import type { SimulateWish } from './contract.ts';
 import { SimulatedController } from './controller.ts';
 import './free-play.ts';
+import { keep, restore, type KeptRun } from './kept-run.ts';
 import './rule-switches.ts';
+import { SHOWN_KEY } from './shown.ts';
 import * as text from './texts/player.ts';
 import './time-bar.ts';
 
@@ -12,14 +17,23 @@ const REFRESH_MS = 80;
 /** A longer time between two frames is not made up. */
 const MAX_FRAME_MS = 100;
 
-let shown: { readonly app: App; readonly controller: SimulatedController } | null = null;
+interface Page {
+  readonly app: App;
+  readonly controller: SimulatedController;
+}
+
+let shown: Page | null = null;
 
 /** Shows the simulated cluster in place of the real one, whose node keeps running. */
 export async function showSimulated(real: App, { lesson, place, link }: SimulateWish): Promise<void> {
-  shown ??= createPage(real);
-  const { app, controller } = shown;
+  const isNew = shown === null;
+  const page = (shown ??= createPage(real));
+  const { app, controller } = page;
+  const kept = isNew ? keptRunOf(page, link) : null;
+  if (kept !== null && lesson === undefined) controller.report(restore(controller, kept));
+  else if (link !== undefined) controller.report(openLink(page, link));
   if (real.controller === null) document.title = text.title;
-  if (link !== undefined) app.here = 'play';
+  noteShown(true);
   if (!real.hidden) await swap(real, app);
   if (place !== undefined) app.showPlace(place);
   if (lesson !== undefined) {
@@ -28,19 +42,40 @@ export async function showSimulated(real: App, { lesson, place, link }: Simulate
     app.showPlace('lessons');
     controller.lesson({ do: 'begin', name: lesson });
   }
-  if (link !== undefined) controller.steer({ do: 'open', link });
 }
 
-function createPage(real: App): NonNullable<typeof shown> {
+async function openLink({ app, controller }: Page, link: string): Promise<void> {
+  app.here = 'play';
+  await controller.perform({ do: 'open', link });
+  if (challengeNamedBy(controller.player.timeline.setup) !== undefined) app.showPlace('challenges');
+}
+
+/** Keeps the page's run from now on. Returns the run from before the reload, unless a newly opened link replaces it. */
+function keptRunOf({ app, controller }: Page, link: string | undefined): KeptRun | null {
+  const { before } = new TabMemory(app, 'simulated-run', () => ({ run: keep(controller), link }));
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  const isNewLink = link !== undefined && (link !== before.link || navigation?.type === 'navigate');
+  return isNewLink ? null : (before.run ?? null);
+}
+
+function noteShown(isShown: boolean): void {
+  try {
+    if (isShown) sessionStorage.setItem(SHOWN_KEY, location.hash);
+    else sessionStorage.removeItem(SHOWN_KEY);
+  } catch {
+    // A link works also if the browser stores nothing for this page.
+  }
+}
+
+function createPage(real: App): Page {
   const controller = new SimulatedController(location.origin + location.pathname);
   const app = new App(true);
   app.controller = controller;
   app.hidden = true;
   controller.playback.subscribe(() => app.requestUpdate());
   app.addEventListener('tabraft-action', ({ detail }: ActionEvent) => {
-    // On a small screen, the violation would be out of sight.
-    if (detail.kind === 'steer' && detail.steer.do === 'break') scrollTo(0, 0);
     if (detail.kind !== 'show-real') return;
+    noteShown(false);
     // A page that was opened by the link to a moment has no node yet.
     if (real.controller === null) location.assign(location.pathname + location.search);
     else void swap(app, real);

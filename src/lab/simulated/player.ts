@@ -1,13 +1,13 @@
 import type { OperationResponse } from '../../node/contract.ts';
-import type { Failure } from '../../runtime/results.ts';
 import { findMutant } from '../../sim/mutants.ts';
-import { findNode } from '../../sim/steered/actor.ts';
+import type { Done } from '../../sim/steered/actor.ts';
 import { scriptIn } from '../../sim/steered/link.ts';
-import { MAX_ACTS, type Act, type Setup, type Step } from '../../sim/steered/script.ts';
-import type { Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
+import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
+import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
 import { Timeline } from '../../sim/steered/timeline.ts';
 import { nextTask } from '../../storage/tasks.ts';
 import type { SimulatedView } from './contract.ts';
+import { whyNothingComes } from './nothing-comes.ts';
 import * as text from './texts/player.ts';
 
 export const FIRST_SETUP = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const;
@@ -25,14 +25,16 @@ export interface PlayerHooks {
   /** The world has changed. */
   onSlice(): void;
   onChange(): void;
+  /** The run is about to leave its latest position. */
+  onRewind(): void;
+  /** What the lesson waits for. Null: no lesson runs. */
+  lessonAwaits(): 'cluster' | 'reader' | null;
 }
 
-interface Pending {
-  readonly isAlive: () => boolean;
-  readonly resolve: (response: Failure) => void;
-}
-
-/** Moves a simulated cluster through time for a person. It does one thing at a time, in the order of the calls. */
+/**
+ * Moves a simulated cluster through time for a person. It does one thing at a time, in the order of the calls. A lesson
+ * cannot be rewound, so the past is read-only during a lesson: each act first returns to the latest position.
+ */
 export class Player {
   timeline: Timeline;
   speed = 1 / 4;
@@ -46,7 +48,9 @@ export class Player {
   #yieldsAt = 0;
   /** Where the person last wanted to go. A slider asks faster than a rewind can follow. */
   #wantedMs: number | null = null;
-  readonly #pending = new Set<Pending>();
+  /** Counts the person's wishes about time. A newer one ends a jump that goes in slices. */
+  #wishes = 0;
+  readonly #pending = new Set<Done>();
   readonly #timers = new Set<{ readonly atMs: number; readonly callback: () => void }>();
 
   constructor(private readonly hooks: PlayerHooks) {
@@ -61,9 +65,14 @@ export class Player {
     return this.run.position[1];
   }
 
-  /** A timer in virtual time that is no event of the run. */
+  /** The latest time that the run has reached. A rewind does not change it. */
+  get endMs(): number {
+    return this.timeline.end[1];
+  }
+
+  /** A timer on `endMs` that is no event of the run. */
   after(delayMs: number, callback: () => void): () => void {
-    const timer = { atMs: this.ms + delayMs, callback };
+    const timer = { atMs: this.endMs + delayMs, callback };
     this.#timers.add(timer);
     return () => void this.#timers.delete(timer);
   }
@@ -75,12 +84,13 @@ export class Player {
     while (this.#dueMs >= 1 && this.#runs()) {
       const forMs = Math.min(SLICE_MS, Math.floor(this.#dueMs));
       this.#dueMs -= forMs;
-      await this.#inTurn(() => this.timeline.advance({ ms: this.ms + forMs }));
+      await this.#inTurn(() => this.timeline.advance(this.#goalIn(forMs)));
     }
     this.#dueMs %= 1;
   }
 
   setPaused(isPaused: boolean): void {
+    this.#wishes += 1;
     this.isPaused = isPaused || this.run.isOver;
     if (!this.isPaused) this.notice = null;
     this.hooks.onChange();
@@ -88,13 +98,33 @@ export class Player {
 
   /** Stays where it is if the milestone does not come soon. */
   next(until: Milestone): Promise<void> {
+    if (this.#isInLesson) return this.#nextInLesson(until);
     return this.#jump(async () => {
       const [events, ms] = this.run.position;
-      if ((await this.timeline.advance({ ms: ms + JUMP_MS, until })) || this.run.isOver) return;
+      if ((await this.timeline.advance(this.#goalIn(JUMP_MS, until))) || this.run.isOver) return;
       await this.timeline.seek({ events, ms });
       this.timeline.forgetEnd();
-      this.notice = { level: 'info', text: text.nothingComes[until] };
+      this.#tellNothingComes(until);
     });
+  }
+
+  /** Goes in slices, so that the lesson acts between them. A lesson must not see a future that is taken back. */
+  async #nextInLesson(until: Milestone): Promise<void> {
+    const paused = this.#jump(() => this.ms + JUMP_MS);
+    const wish = this.#wishes;
+    const lastMs = await paused;
+    let isComing = false;
+    const slice = async (): Promise<boolean> => {
+      if (wish !== this.#wishes || this.run.isOver) return false;
+      if (!isComing && this.hooks.lessonAwaits() !== 'cluster') {
+        isComing = await this.timeline.wouldReach(this.#goalIn(JUMP_MS, until));
+        if (!isComing) this.#tellNothingComes(until);
+        return isComing;
+      }
+      return !(await this.timeline.advance(this.#goalIn(SLICE_MS, until))) && (isComing || this.ms < lastMs);
+    };
+    for (let slices = 0; slices <= (2 * JUMP_MS) / SLICE_MS; slices += 1)
+      if (!(await this.#inTurn(slice))) return;
   }
 
   async seek(ms: number): Promise<void> {
@@ -104,8 +134,15 @@ export class Player {
     await this.#jump(async () => {
       const wanted = this.#wantedMs ?? ms;
       this.#wantedMs = null;
-      await this.timeline.seek({ ms: wanted });
+      if (!this.timeline.isInPast) this.hooks.onRewind();
+      if (this.#isInLesson && wanted >= this.endMs) await this.#toEnd();
+      else await this.timeline.seek({ ms: wanted });
     });
+  }
+
+  /** Returns to the latest position. */
+  catchUp(): Promise<void> {
+    return this.#inTurn(() => this.#toEnd());
   }
 
   start(setup: Setup): Promise<void> {
@@ -121,42 +158,34 @@ export class Player {
     });
   }
 
-  seekViolation(setup: Setup): Promise<void> {
-    return this.#jump(() => (this.timeline = this.#create(setup)).seekViolation());
-  }
-
-  open(link: string): Promise<void> {
+  /** `whole`: the same run up to a later position, if it was rewound. Resolves with whether the link was followed. */
+  open(link: string, whole: Script | null = null): Promise<boolean> {
     return this.#jump(async () => {
       const script = scriptIn(link);
-      if (typeof script === 'string') {
-        this.#reject(script);
-        return;
-      }
+      if (typeof script === 'string') return this.#reject(script);
       const { setup, steps, at, hash } = script;
-      if (setup.mutant !== null && findMutant(setup.mutant) === null) {
-        this.#reject('other-version');
-        return;
-      }
+      if (setup.mutant !== null && findMutant(setup.mutant) === null) return this.#reject('other-version');
       this.timeline = this.#create(setup, steps);
       await this.timeline.seek({ events: at[0], ms: at[1] });
       const reached = this.timeline.script;
-      if (reached.hash !== hash || String(reached.at) !== String(at)) this.#reject('other-version');
+      if (reached.hash !== hash || String(reached.at) !== String(at)) return this.#reject('other-version');
+      if (whole !== null) this.timeline.extend(whole);
+      return true;
     });
   }
 
   /** Resolves once the act is done. A call of a client resolves with its answer, which takes virtual time. */
   async act(act: Act): Promise<OperationResponse | null> {
     const { answer } = await this.#inTurn(async () => {
+      if (this.#isInLesson) await this.#toEnd();
       if (this.run.isOver || this.timeline.acts >= MAX_ACTS)
         throw new Error(this.run.isOver ? text.isOver : text.tooManyActs(MAX_ACTS));
-      const { process } = (typeof act[1] === 'string' ? findNode(this.run.world, act[1]) : undefined) ?? {};
-      let done: (response: OperationResponse | null) => void = () => undefined;
+      let done: Done = () => undefined;
       const answered = new Promise<OperationResponse | null>((resolve) => (done = resolve));
-      const pending = { isAlive: () => process?.isAlive !== false, resolve: done };
-      this.#pending.add(pending);
+      this.#pending.add(done);
       this.notice = null;
       await this.timeline.perform(act, (result) => {
-        this.#pending.delete(pending);
+        this.#pending.delete(done);
         done(result);
       });
       return { answer: answered };
@@ -168,19 +197,38 @@ export class Player {
     return !this.isPaused;
   }
 
-  #reject(problem: keyof typeof text.badLink): void {
+  get #isInLesson(): boolean {
+    return this.hooks.lessonAwaits() !== null;
+  }
+
+  #goalIn(forMs: number, until?: Milestone): Goal {
+    return { ms: this.ms + forMs, stopsAtViolation: this.run.violation === null, ...(until && { until }) };
+  }
+
+  async #toEnd(): Promise<void> {
+    const [events, ms] = this.timeline.end;
+    if (this.timeline.isInPast) await this.timeline.seek({ events, ms });
+  }
+
+  #tellNothingComes(until: Milestone): void {
+    this.notice = { level: 'info', text: whyNothingComes(until, this.run.world) };
+  }
+
+  #reject(problem: keyof typeof text.badLink): false {
     this.timeline = this.#create(FIRST_SETUP);
     this.notice = { level: 'error', text: text.badLink[problem] };
+    return false;
   }
 
   /** The run is paused afterwards. */
-  async #jump(work: () => unknown): Promise<void> {
+  #jump<T>(work: () => T | Promise<T>): Promise<T> {
+    this.#wishes += 1;
     this.isPaused = true;
-    await this.#inTurn(async () => {
+    return this.#inTurn(async () => {
       this.isSeeking = true;
       this.notice = null;
       try {
-        await work();
+        return await work();
       } finally {
         this.isSeeking = false;
       }
@@ -190,10 +238,15 @@ export class Player {
   /** Waits for a new task afterwards, so that what a lesson does next is queued before the next slice. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.#queued += 1;
-    const result = this.#queue.then(work).finally(() => {
-      this.#queued -= 1;
-      this.isPaused ||= this.run.isOver;
-      this.hooks.onChange();
+    const result = this.#queue.then(async () => {
+      const wasSound = this.run.violation === null;
+      try {
+        return await work();
+      } finally {
+        this.#queued -= 1;
+        this.isPaused ||= this.run.isOver || (wasSound && this.run.violation !== null);
+        this.hooks.onChange();
+      }
     });
     this.#queue = result.catch(() => undefined).then(() => (this.#timers.size > 0 ? nextTask() : undefined));
     return result;
@@ -202,7 +255,7 @@ export class Player {
   #create(setup: Setup, steps: readonly Step[] = []): Timeline {
     return new Timeline(setup, steps, {
       onRun: (run) => {
-        this.#endPending(() => true, text.rewound);
+        if (!this.#isInLesson) this.#endPending();
         this.hooks.onRun(run);
       },
       onSlice: () => this.#onSlice(),
@@ -210,18 +263,16 @@ export class Player {
   }
 
   #onSlice(): Promise<void> | undefined {
-    this.#endPending(({ isAlive }) => !isAlive(), text.crashed);
     this.hooks.onSlice();
     for (const timer of this.#timers)
-      if (timer.atMs <= this.ms && this.#timers.delete(timer)) timer.callback();
+      if (timer.atMs <= this.ms && !this.timeline.isInPast && this.#timers.delete(timer)) timer.callback();
     if (!this.isSeeking || performance.now() < this.#yieldsAt) return undefined;
     this.#yieldsAt = performance.now() + YIELD_MS;
     return nextTask();
   }
 
-  #endPending(ends: (pending: Pending) => boolean, reason: string): void {
-    for (const pending of this.#pending)
-      if (ends(pending) && this.#pending.delete(pending))
-        pending.resolve({ outcome: 'unknown', code: 'not-running', reason });
+  #endPending(): void {
+    for (const done of this.#pending) done({ outcome: 'unknown', code: 'not-running', reason: text.rewound });
+    this.#pending.clear();
   }
 }

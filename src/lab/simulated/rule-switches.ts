@@ -1,27 +1,37 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { live } from 'lit/directives/live.js';
+import type { Setup } from '../../sim/steered/script.ts';
+import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
+import { label } from '../common/label.ts';
 import * as views from '../shell/texts/views.ts';
-import { SAFETY_RULES, setupWithout } from './safety-rules.ts';
-import { steerButton } from './steer.ts';
+import { FIRST_SETUP } from './player.ts';
+import { SAFETY_RULES } from './safety-rules.ts';
+import { steer } from './steer.ts';
 import * as text from './texts/rule-switches.ts';
 
-/** Raft's safety rules. Each has a button that shows what goes wrong without it. */
+/** Raft's safety rules. Each has a story of what goes wrong without it, and a switch for free play. */
 @customElement('tabraft-rule-switches')
 export class RuleSwitches extends LitElement {
-  /** The mutant of the present run. */
-  @property({ attribute: false }) mutant: string | null = null;
+  /** The setup of the present run. */
+  @property({ attribute: false }) setup: Setup = FIRST_SETUP;
 
   static override readonly styles = [
     controls,
     css`
       li {
         display: grid;
-        grid-template-columns: minmax(0, 1fr) auto;
-        align-items: center;
+        grid-template-columns: minmax(0, 1fr);
         gap: var(--gap-2);
         padding-block: var(--gap-2);
         border-block-start: 1px solid var(--line);
+      }
+      .row {
+        column-gap: var(--gap-4);
+      }
+      .check {
+        position: relative;
       }
     `,
   ];
@@ -29,21 +39,41 @@ export class RuleSwitches extends LitElement {
   override render(): unknown {
     return html`<section aria-labelledby="heading">
       <header><h2 id="heading">${views.whyRules}</h2></header>
-      <p>${text.about}</p>
+      <p>${text.aboutStories}</p>
       <ul>
-        ${SAFETY_RULES.map(
-          (rule) =>
-            html`<li>
-              <div>
-                <strong>${rule.rule}</strong>
-                <strong class="bad" ?hidden=${rule.mutant !== this.mutant}>${text.isOff}</strong>
-                <p class="small soft">${rule.without} ${rule.source}</p>
-              </div>
-              ${steerButton(text.switchOff, { do: 'break', setup: setupWithout(rule) }, `${text.switchOff}: ${rule.rule}`)}
-            </li>`,
-        )}
+        ${SAFETY_RULES.map((rule) => this.#rule(rule))}
       </ul>
     </section>`;
+  }
+
+  #rule({ mutant, rule, without, source }: (typeof SAFETY_RULES)[number]): unknown {
+    const isOff = this.setup.mutant === mutant;
+    const free = this.setup.kind === 'free' ? this.setup : FIRST_SETUP;
+    const tell = (): boolean => this.dispatchEvent(new ActionEvent({ kind: 'story', name: mutant }));
+    const toggle = ({ target }: Event): void => {
+      const isOn = (target as HTMLInputElement).checked;
+      steer(this, { do: 'start', setup: { ...free, mutant: isOn ? null : mutant } });
+    };
+    return html`<li>
+      <div>
+        <strong>${rule}</strong>
+        <p class="small soft">${without} ${source}</p>
+      </div>
+      <div class="row">
+        <wa-button variant="brand" size="s" @click=${tell}
+          >${label(text.story, `${text.story}: ${rule}`)}</wa-button
+        >
+        <label class="check"
+          ><input
+            type="checkbox"
+            role="switch"
+            .checked=${live(!isOff)}
+            @change=${toggle}
+          />${label(text.inForce, `${text.inForce}: ${rule}`)}</label
+        >
+        <strong class="small bad" ?hidden=${!isOff}>${text.isOff}</strong>
+      </div>
+    </li>`;
   }
 }
 

@@ -8,8 +8,12 @@ export function steer(from: EventTarget | null, what: Steer): void {
 }
 
 /** `spoken` is for screen readers, where several buttons look the same. */
-export function steerButton(shown: string, what: Steer, spoken = shown): unknown {
-  return html`<wa-button appearance="outlined" size="s" @click=${({ target }: Event) => steer(target, what)}
+export function steerButton(shown: string, what: Steer, spoken = shown, isDisabled = false): unknown {
+  return html`<wa-button
+    appearance="outlined"
+    size="s"
+    ?disabled=${isDisabled}
+    @click=${({ target }: Event) => steer(target, what)}
     >${spoken === shown ? shown : label(shown, spoken)}</wa-button
   >`;
 }

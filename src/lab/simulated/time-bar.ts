@@ -59,7 +59,7 @@ export class TimeBar extends LitElement {
   override render(): unknown {
     const { view } = this;
     if (view === null) return nothing;
-    const { isPaused, notice } = view;
+    const { isPaused, isOver, notice } = view;
     return html`<div
       class="bar"
       role="group"
@@ -76,6 +76,7 @@ export class TimeBar extends LitElement {
           class="toggle"
           variant="brand"
           size="s"
+          ?disabled=${isOver}
           @click=${() => steer(this, { do: isPaused ? 'play' : 'pause' })}
           >${isPaused ? text.run : text.pause}</wa-button
         >
@@ -89,7 +90,7 @@ export class TimeBar extends LitElement {
         ${this.#slider(view)}
       </div>
       <div class="row jumps" ?data-paused=${isPaused || this.playback?.mode === 'paused'}>
-        ${this.playback?.mode === 'paused' ? this.#lookingBack(view, this.playback) : NEXT}
+        ${this.playback?.mode === 'paused' ? this.#lookingBack(view, this.playback) : nextButtons(isOver)}
       </div>
     </div>`;
   }
@@ -120,9 +121,12 @@ export class TimeBar extends LitElement {
   }
 }
 
-const NEXT = html`<span class="small soft" aria-hidden="true">${text.next}</span> ${(
-    ['message', 'election', 'commit'] as const
-  ).map((until) => steerButton(text.milestones[until], { do: 'next', until }, text.nextOf(until)))}`;
+function nextButtons(isOver: boolean): unknown {
+  const buttons = (['message', 'election', 'commit'] as const).map((until) =>
+    steerButton(text.milestones[until], { do: 'next', until }, text.nextOf(until), isOver),
+  );
+  return html`<span class="small soft" aria-hidden="true">${text.next}</span> ${buttons}`;
+}
 
 declare global {
   interface HTMLElementTagNameMap {

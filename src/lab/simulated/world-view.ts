@@ -22,6 +22,8 @@ const MAX_NOTICES = 200;
 const SHOWN_ENTRIES = 12;
 const SHOWN_CALLS = 12;
 const MOMENT_MS = 250;
+/** Moments are the largest part of a busy run's memory. A rewind reaches the older ones. */
+const KEPT_MS = 5 * 60_000;
 /** A dropped or held message is drawn this long. */
 const STOPPED_MS = 120;
 /** The ids of the rules that stand for the partitions of a seed begin with this. */
@@ -30,7 +32,7 @@ const MEMBER_ID = /member-0000-\d{4}/g;
 
 /** Describes one simulated world in the terms of the lab's views. It only reads. */
 export class WorldView {
-  readonly moments = new Moments();
+  readonly moments = new Moments(KEPT_MS / MOMENT_MS);
   notices: Notice[] = [];
   #events: readonly TraceEvent[] = [];
   #newEvents: TraceEvent[] = [];
@@ -271,8 +273,8 @@ export class WorldView {
   }
 
   #marks(): Marks | null {
-    const { violation } = this.run;
-    if (violation === null) return null;
+    const { violation, isAtViolation } = this.run;
+    if (violation === null || !isAtViolation) return null;
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
     return { members, index: null, term: null, ...violation.about };
   }

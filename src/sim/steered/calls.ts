@@ -29,11 +29,18 @@ const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
 export class Calls {
   /** Oldest first. */
   readonly all: Call[] = [];
+  /** The log entry of each acknowledged write. */
+  readonly entries = new Map<Call, { readonly index: number; readonly term: number }>();
   /** Each call twice: when it was made, and when it was answered. */
   readonly #order: Call[] = [];
   readonly #open = new Map<Done, Process | undefined>();
 
   constructor(private readonly now: () => number) {}
+
+  /** The number of calls and answers so far. */
+  get events(): number {
+    return this.#order.length;
+  }
 
   /** Returns the function that takes the act's result. `process` runs the node that must answer. */
   follow(act: Act, process: Process | undefined, done: Done): Done {
@@ -80,6 +87,7 @@ export class Calls {
     const { outcome } = response;
     call.answer = { outcome: outcome === 'failed' || outcome === 'unknown' ? outcome : 'ok', ms: this.now() };
     if (call.kind !== 'write') call.value = valueIn(response);
+    else if (outcome === 'ok' && 'index' in response) this.entries.set(call, response);
     this.#order.push(call);
   }
 }

@@ -54,6 +54,8 @@ const COUNTED_AS = {
   hold: 'held',
 } as const;
 const PLAIN_NETWORK_MS = 100;
+/** In free play, the invariants remember between this many committed entries and twice as many. */
+const KEPT_ENTRIES = 500;
 
 function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
   const { nodes } = setup;
@@ -87,7 +89,7 @@ const OF_THE_SEED = [
   'every call settles',
 ];
 
-/** What can end an advance. `election`: a node begins to ask for votes. */
+/** What can end an advance. `election`: a node begins to ask for pre-votes or votes, or wins, or gives up. */
 export type Milestone = 'message' | 'election' | 'commit';
 
 export interface Goal {
@@ -95,6 +97,8 @@ export interface Goal {
   /** The advance stops when the run has had this many events. */
   readonly events?: number;
   readonly until?: Milestone;
+  /** The advance stops at the run's first violation, as at a milestone. */
+  readonly stopsAtViolation?: boolean;
 }
 
 export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>>;
@@ -113,7 +117,12 @@ export class SteeredRun implements Steering, TraceWatcher {
   traceFromMs: number;
   /** Gets the events of the drivers, unless the trace is muted. */
   onNodeEvent: (node: SimNode, event: DriverEvent) => void = () => undefined;
+  /** Called after each event and each act, whatever the pace. It may be called again in the same state. */
+  onStep: () => void = () => undefined;
   #violation: Violation | null = null;
+  #violatedAt: Position | null = null;
+  /** The nodes that ask for votes. */
+  readonly #candidates = new Set<MemberId>();
   #isOver = false;
   #goal: Goal = { ms: 0, events: 0 };
   #committedAtStart = 0;
@@ -149,6 +158,16 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.world.invariants.violation ?? this.#violation;
   }
 
+  /** Where the run has first violated an invariant. */
+  get violatedAt(): Position | null {
+    return this.#violatedAt ?? (this.violation === null ? null : this.position);
+  }
+
+  /** The run stands at the moment of its first violation. */
+  get isAtViolation(): boolean {
+    return String(this.violatedAt) === String(this.position);
+  }
+
   /** The run has reached its time limit, or a seed of the `sim` command has violated an invariant. */
   get isOver(): boolean {
     return this.#isOver || (this.setup.kind === 'seed' && this.violation !== null);
@@ -173,7 +192,7 @@ export class SteeredRun implements Steering, TraceWatcher {
     const node = typeof act[1] === 'string' ? findNode(this.world, act[1]) : undefined;
     this.actor.perform(this.world, act, this.calls.follow(act, node?.process, done));
     await this.world.settle();
-    this.calls.endCrashed();
+    this.#afterStep();
   }
 
   /** The events of all nodes since the last call, by time. */
@@ -195,7 +214,8 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   hold(nextMs: number, isEvent: boolean): Promise<void> | null {
     const { scheduler, invariants } = this.world;
-    this.calls.endCrashed();
+    this.#afterStep();
+    if (this.#goal.stopsAtViolation === true && this.violation !== null) this.#reach();
     if (this.#goal.until === 'commit' && invariants.commitIndex > this.#committedAtStart) this.#reach();
     const { ms, events = Infinity } = this.#goal;
     if (nextMs <= ms && !(isEvent && scheduler.steps >= events)) return null;
@@ -214,12 +234,16 @@ export class SteeredRun implements Steering, TraceWatcher {
   }
 
   onStart(node: SimNode): void {
+    this.#candidates.delete(node.id);
     this.actor.onStart(node);
   }
 
   onEvent(node: SimNode, event: DriverEvent): void {
-    const asksForVotes = event.kind === 'role' && event.role !== 'follower' && event.role !== 'leader';
-    if (asksForVotes && this.#goal.until === 'election') this.#reach();
+    if (event.kind === 'role') {
+      const hasAsked = this.#candidates.delete(node.id);
+      if (event.role !== 'follower' && event.role !== 'leader') this.#candidates.add(node.id);
+      if ((hasAsked || event.role !== 'follower') && this.#goal.until === 'election') this.#reach();
+    }
     if (!this.isMuted()) this.onNodeEvent(node, event);
   }
 
@@ -244,6 +268,21 @@ export class SteeredRun implements Steering, TraceWatcher {
     const counts = this.counts.get(link) ?? {};
     counts[what] = (counts[what] ?? 0) + 1;
     this.counts.set(link, counts);
+  }
+
+  #afterStep(): void {
+    this.calls.endCrashed();
+    this.#violatedAt = this.violatedAt;
+    if (this.setup.kind === 'free') this.#forgetOld();
+    this.onStep();
+  }
+
+  /** Only checks read these records, so the run stays the same. Nothing judges the history of the busy clients. */
+  #forgetOld(): void {
+    const { invariants, history } = this.world;
+    if (history.length > 0) history.length = 0;
+    if (invariants.commitIndex >= invariants.firstKept + 2 * KEPT_ENTRIES)
+      invariants.forgetBefore(invariants.commitIndex - KEPT_ENTRIES);
   }
 
   #reach(): void {

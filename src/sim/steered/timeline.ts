@@ -1,4 +1,3 @@
-import { SAFETY_MS } from '../schedule.ts';
 import type { Done } from './actor.ts';
 import { isBefore, type Act, type Position, type Script, type Setup, type Step } from './script.ts';
 import { SteeredRun, type Goal } from './steered-run.ts';
@@ -23,6 +22,8 @@ export class Timeline {
   #done = 0;
   /** The latest position that the run has reached with these steps. */
   #end: Position = [0, 0];
+  /** The callers that still wait for the result of their act. A replay of the act can give it. */
+  readonly #waiting = new WeakMap<Step, Done>();
 
   constructor(
     readonly setup: Setup,
@@ -36,6 +37,16 @@ export class Timeline {
 
   get end(): Position {
     return this.#end;
+  }
+
+  /** All acts, also those after the present. */
+  get steps(): readonly Step[] {
+    return this.#steps;
+  }
+
+  /** The run has been rewound, and has not caught up yet. */
+  get isInPast(): boolean {
+    return isBefore(this.run.position, this.#end) || this.#done < this.#steps.length;
   }
 
   /** The number of acts up to the present. */
@@ -59,18 +70,16 @@ export class Timeline {
     const { run } = this;
     const limit: Position = [goal.events ?? Infinity, goal.ms];
     for (;;) {
-      const [at = null, act = null] = this.#steps[this.#done] ?? [];
+      const step = this.#steps[this.#done];
+      const at = step?.[0] ?? null;
       const isDue = at !== null && at[0] <= limit[0] && at[1] <= limit[1];
       const [events, ms] = isDue ? at : limit;
       const sliceEnd = run.position[1] + (run.isMuted() ? SLICE_MS.muted : SLICE_MS.traced);
       const hasReached = await run.advance({ ...goal, events, ms: Math.min(ms, sliceEnd) });
       // A run that differs from its script may stop before the slice has ended.
       const isThere = ms <= sliceEnd || run.position[1] < sliceEnd;
-      const acts = isDue && isThere && !hasReached && !run.isOver && act !== null;
-      if (acts) {
-        this.#done += 1;
-        await run.perform(act);
-      }
+      const acts = isDue && isThere && !hasReached && !run.isOver && step !== undefined;
+      if (acts) await this.#perform(step);
       if (isBefore(this.#end, run.position)) this.#end = run.position;
       await this.hooks.onSlice?.();
       if (hasReached || run.isOver || (isThere && !acts)) return hasReached;
@@ -85,13 +94,19 @@ export class Timeline {
     await this.advance(goal);
   }
 
-  /** Runs a seed to its violation. Its events are traced only in a second run, because the time is not known before. */
-  async seekViolation(): Promise<void> {
-    this.#restart(Infinity);
-    await this.advance({ ms: 3 * SAFETY_MS });
+  /** Tells whether an advance would reach its milestone. It tries that in another world, which costs a replay. */
+  async wouldReach(goal: Goal): Promise<boolean> {
     const [events, ms] = this.run.position;
-    this.#restart(ms - TRACED_MS);
-    await this.advance({ events, ms });
+    const trial = new Timeline(this.setup, this.#steps);
+    trial.run.traceFromMs = Infinity;
+    await trial.advance({ events, ms });
+    return trial.advance(goal);
+  }
+
+  /** Adds the acts and the end that a run had after the present. */
+  extend({ steps, at }: Pick<Script, 'steps' | 'at'>): void {
+    this.#steps = [...this.#steps.slice(0, this.#done), ...steps.slice(this.#done)];
+    if (isBefore(this.#end, at)) this.#end = at;
   }
 
   /** Resets the end to the present, or to the last kept act if that is later. */
@@ -103,12 +118,21 @@ export class Timeline {
 
   /** Performs an act, and drops the acts after the present. */
   async perform(act: Act, done?: Done): Promise<void> {
-    const { run } = this;
-    this.#end = run.position;
-    this.#steps = [...this.#steps.slice(0, this.#done), [run.position, act]];
-    this.#done += 1;
-    await run.perform(act, done);
+    const step: Step = [this.run.position, act];
+    this.#end = step[0];
+    this.#steps = [...this.#steps.slice(0, this.#done), step];
+    if (done !== undefined) this.#waiting.set(step, done);
+    await this.#perform(step);
     await this.hooks.onSlice?.();
+  }
+
+  #perform(step: Step): Promise<void> {
+    this.#done += 1;
+    return this.run.perform(step[1], (response) => {
+      const done = this.#waiting.get(step);
+      this.#waiting.delete(step);
+      done?.(response);
+    });
   }
 
   #restart(traceFromMs: number): void {

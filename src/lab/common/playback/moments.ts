@@ -29,13 +29,15 @@ export class Moments {
   readonly #moments: Moment[] = [];
   readonly #firstRoles = new Map<string, LaneRole>();
 
+  constructor(private readonly most = MAX_MOMENTS) {}
+
   add(moment: Moment): void {
     for (const { memberId, role } of moment.nodes)
       if (!this.#firstRoles.has(memberId)) this.#firstRoles.set(memberId, laneRole(role));
     const before = this.#moments.at(-2);
     if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
     this.#moments.push(moment);
-    if (this.#moments.length > MAX_MOMENTS) this.#moments.shift();
+    if (this.#moments.length > this.most) this.#moments.shift();
   }
 
   get first(): number | null {

@@ -20,4 +20,5 @@ export const join = 'Join';
 
 export const play = 'Play';
 export const freePlay = 'Free play';
+export const challenges = 'Challenges';
 export const whyRules = 'Why each rule exists';

@@ -2,6 +2,8 @@ export const nodes = 'Nodes';
 export const clients = 'Busy clients';
 export const seat = 'You act at';
 export const bySeed = 'By the seed';
+export const fixed = 'Fixed';
+export const switchOn = 'Switch it on';
 export const newRun = 'New run';
 export const loads = { none: 'None', raft: 'Raft', abd: 'ABD' };
 
@@ -24,6 +26,10 @@ export const delay = 'Delay 1 s';
 
 export function run(seed: number): string {
   return `Seed ${seed}, trace hash`;
+}
+
+export function ruleIsOff(rule: string): string {
+  return `This rule is off: ${rule}.`;
 }
 
 export function timeOut(name: string): string {

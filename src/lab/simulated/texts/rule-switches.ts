@@ -1,4 +1,5 @@
-export const about =
-  'Switch off a safety rule. A run with faults then goes to the moment at which an invariant breaks. Rewind it to see how.';
-export const switchOff = 'Switch off';
+export const aboutStories =
+  'Each story shows the harm that a rule prevents. To cause the harm yourself, switch the rule off. That starts a new run of free play, which pauses when an invariant breaks.';
+export const story = 'Watch the story';
+export const inForce = 'On in free play';
 export const isOff = '(off)';

@@ -1,58 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import { createRandom, nextInteger } from '../../../../src/core/random.ts';
+import { CHALLENGES } from '../../../../src/lab/challenges/catalog.ts';
 import { perform } from '../../../../src/lab/shell/perform.ts';
 import { LESSONS } from '../../../../src/lab/learn/lessons/catalog.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
+import { keep, restore } from '../../../../src/lab/simulated/kept-run.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
-import { SAFETY_RULES, setupWithout } from '../../../../src/lab/simulated/safety-rules.ts';
+import { SAFETY_RULES } from '../../../../src/lab/simulated/safety-rules.ts';
+import { findMutant } from '../../../../src/sim/mutants.ts';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
-import type { Script } from '../../../../src/sim/steered/script.ts';
-
-/** Gives the controller frames, as the page does, until the condition holds. */
-async function runUntil(controller: SimulatedController, holds: () => boolean): Promise<void> {
-  for (let frames = 0; !holds(); frames += 1) {
-    if (frames > 20_000) throw new Error(`Still waiting: ${JSON.stringify(controller.view.lesson?.now)}`);
-    await controller.player.onFrame(100);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-}
-
-async function responseOf<T>(controller: SimulatedController, call: Promise<T>): Promise<T> {
-  let isDone = false;
-  void call.finally(() => (isDone = true));
-  await runUntil(controller, () => isDone);
-  return call;
-}
-
-async function elected(nodes = 3): Promise<SimulatedController> {
-  const controller = new SimulatedController('');
-  await controller.perform({ do: 'start', setup: { ...FIRST_SETUP, nodes } });
-  controller.player.speed = 1;
-  await runUntil(controller, () => controller.view.status.registers.ready.length === nodes);
-  return controller;
-}
-
-async function linkOfNow(controller: SimulatedController): Promise<string> {
-  await controller.perform({ do: 'pause' });
-  return controller.view.simulated?.link ?? '';
-}
-
-async function opened(link: string): Promise<SimulatedController> {
-  const controller = new SimulatedController('');
-  await controller.perform({ do: 'open', link });
-  return controller;
-}
-
-/** Node numbers of events depend on when tracing began. */
-const shownBy = ({ view: { live, nodes, rules, links, simulated } }: SimulatedController) => ({
-  nodes,
-  rules,
-  links,
-  entries: live.entries,
-  marks: live.marks,
-  hash: simulated?.hash,
-  messages: simulated?.messages,
-  states: live.nodes.map((node) => ({ ...node, seq: 0 })),
-});
+import type { Act, Script, Setup } from '../../../../src/sim/steered/script.ts';
+import { elected, linkOfNow, opened, responseOf, runFor, runUntil, shownBy } from './support.ts';
 
 describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
   // A reader who takes another time meets other messages.
@@ -76,43 +34,206 @@ describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
     expect(link.length).toBeLessThan(1000);
     expect(shownBy(await opened(link))).toEqual(shownBy(controller));
   });
+
+  test.for([1, 2, 3])('runs to its end while reader %i moves the time at random', async (seed) => {
+    const random = createRandom(seed);
+    const controller = new SimulatedController('');
+    const { player } = controller;
+    const now = () => controller.view.lesson?.now;
+    const moveTime = async (): Promise<void> => {
+      const until = (['message', 'election', 'commit'] as const)[nextInteger(random, 0, 5)];
+      const back = nextInteger(random, 0, 1) === 0 ? 400 : player.endMs;
+      const ms = Math.max(0, player.endMs - nextInteger(random, 0, back));
+      await controller.perform(until === undefined ? { do: 'seek', ms } : { do: 'next', until });
+    };
+    controller.lesson({ do: 'begin', name });
+    await runUntil(controller, () => now() !== undefined);
+    for (let moves = 0; now()?.kind !== 'over' && moves < 1000; moves += 1) {
+      for (let count = nextInteger(random, 1, 2); count > 0; count -= 1) await moveTime();
+      const moment = now();
+      if (moment?.kind === 'ready') controller.lesson({ do: 'go-on' });
+      else if (moment?.kind === 'asking')
+        controller.lesson({ do: 'answer', option: (moment.wrong?.option ?? moment.options.length) - 1 });
+      else await controller.perform({ do: 'play' });
+      const untilMs = player.endMs + nextInteger(random, 0, 1500);
+      await runUntil(controller, () => player.ms >= untilMs);
+    }
+    expect(now()).toMatchObject({ end: 'done', text: expect.stringContaining('healed') as unknown });
+    expect(controller.view.lesson?.steps).toHaveLength(steps);
+    expect(controller.view.rules).toEqual([]);
+  });
 });
 
-test('a rewind ends a lesson without healing the past, and another lesson can begin', async () => {
+/** The lesson has cut a node off, and waits for its reader. */
+async function inLesson(): Promise<SimulatedController> {
   const controller = new SimulatedController('');
   controller.lesson({ do: 'begin', name: 'two-leaders' });
   await runUntil(controller, () => controller.view.lesson?.now.kind === 'ready');
   controller.lesson({ do: 'go-on' });
   await runUntil(controller, () => controller.view.lesson?.steps.length === 2);
-  const { ms } = controller.player;
-  await controller.perform({ do: 'seek', ms: ms - 1 });
-  await controller.perform({ do: 'play' });
-  await runUntil(controller, () => controller.player.ms > ms + 1000);
-  expect([controller.view.lesson, controller.view.rules.length > 0]).toEqual([null, true]);
-  controller.lesson({ do: 'begin', name: 'one-value' });
-  await runUntil(controller, () => controller.view.lesson?.now.kind === 'ready');
-  expect(controller.view.rules).toEqual([]);
+  return controller;
+}
+
+const noticeOf = ({ view }: SimulatedController) => view.simulated?.notice?.text;
+
+describe('during a lesson', () => {
+  test('an act in the past happens at the latest position, and keeps the steps of the lesson', async () => {
+    const controller = await inLesson();
+    const { ms } = controller.player;
+    const { rules, lesson } = controller.view;
+    await controller.perform({ do: 'seek', ms: 100 });
+    expect(controller.view).toMatchObject({ rules: [], lesson });
+    await controller.perform({ do: 'act', act: ['snapshot', 'A'] });
+    expect(controller.view).toMatchObject({ rules, lesson, simulated: { ms } });
+  });
+
+  test('a call that is rewound gets its real answer', async () => {
+    const controller = await inLesson();
+    await controller.perform({
+      do: 'seat',
+      name:
+        controller.view.live.nodes.reduce((one, other) => (other.term > one.term ? other : one)).leader ?? '',
+    });
+    const write = controller.api.raft.put('y', '1');
+    await controller.perform({ do: 'seek', ms: 100 });
+    await controller.perform({ do: 'play' });
+    expect(await responseOf(controller, write)).toMatchObject({ outcome: 'ok' });
+  });
+
+  test('Heal leaves the rules of the lesson, but clears them in the run of a link', async () => {
+    const controller = await inLesson();
+    const linked = await opened(await linkOfNow(controller));
+    expect(linked.view.rules).toHaveLength(2);
+    for (const each of [controller, linked]) await perform({ kind: 'clear-all-rules' }, each);
+    expect([controller.view.rules.length, linked.view.rules.length]).toEqual([2, 0]);
+  });
+
+  test('another lesson begins in a new cluster', async () => {
+    const controller = await inLesson();
+    await controller.perform({ do: 'seek', ms: controller.player.ms - 1 });
+    controller.lesson({ do: 'begin', name: 'one-value' });
+    await runUntil(controller, () => controller.view.lesson?.now.kind === 'ready');
+    expect(controller.view).toMatchObject({ rules: [], lesson: { name: 'one-value' } });
+  });
 });
 
-test.for(SAFETY_RULES)(
-  'without the rule of $mutant, the run stops at a violation with its marks',
-  async (rule) => {
+describe('a violation', () => {
+  test('each rule switch names a mutant', () => {
+    expect(SAFETY_RULES.filter(({ mutant }) => findMutant(mutant) === null)).toEqual([]);
+  });
+
+  test.for(['play', 'next'] as const)('pauses free play once, which %s then continues', async (how) => {
     const controller = new SimulatedController('');
-    await controller.perform({ do: 'break', setup: setupWithout(rule) });
-    const { simulated, live, status } = controller.view;
-    expect(simulated?.notice?.text).toMatch(/^The invariant .* is violated: [A-G]\b/);
-    expect(live.marks?.index ?? live.marks?.term).toBeGreaterThan(0);
-    expect(status.members.map(({ name }) => name)).toEqual(
-      expect.arrayContaining([...(live.marks?.members ?? [''])]),
+    const { player } = controller;
+    await controller.perform({ do: 'start', setup: { ...FIRST_SETUP, mutant: 'vote-before-durable' } });
+    if (how === 'play') await runUntil(controller, () => player.isPaused);
+    else await controller.perform({ do: 'next', until: 'commit' });
+    const { ms } = player;
+    expect(noticeOf(controller)).toMatch(
+      /^The invariant “a vote is durable” is violated: [A-C] .* Press Run/,
     );
-    await controller.perform({ do: 'seek', ms: (simulated?.ms ?? 0) - 50 });
+    expect(controller.view.live.marks).toMatchObject({ term: 2 });
+    expect(controller.view).toMatchObject({ status: { leader: null }, simulated: { isOver: false } });
+    expect(shownBy(await opened(await linkOfNow(controller)))).toEqual(shownBy(controller));
+
+    await controller.perform(how === 'play' ? { do: 'play' } : { do: 'next', until: 'commit' });
+    await runUntil(controller, () => controller.view.status.leader !== null);
+    expect(noticeOf(controller)).toContain(
+      `At ${(ms / 1000).toFixed(2)} s, the invariant “a vote is durable”`,
+    );
     expect(controller.view.live.marks).toBeUndefined();
-    // With the rule, the same seed passes that moment.
-    await controller.perform({ do: 'start', setup: { ...setupWithout(rule), mutant: null } });
-    await controller.perform({ do: 'seek', ms: (simulated?.ms ?? 0) + 1000 });
-    expect(controller.view.simulated?.notice).toBeNull();
-  },
-);
+    await controller.perform({ do: 'seek', ms: ms - 1 });
+    expect(noticeOf(controller)).toBeUndefined();
+  });
+
+  test('ends the run of a seed', async () => {
+    const controller = new SimulatedController('');
+    const setup = { kind: 'seed', seed: 3, nodes: null, algorithm: 'raft', mutant: 'forgets-vote' } as const;
+    await controller.perform({ do: 'start', setup });
+    await controller.perform({ do: 'seek', ms: 19_000 });
+    await controller.perform({ do: 'play' });
+    controller.player.speed = 50;
+    await runUntil(controller, () => controller.player.isPaused);
+    expect(controller.view.simulated).toMatchObject({ isOver: true, isPaused: true });
+    expect(noticeOf(controller)).toMatch(/^The invariant “one vote a term” is violated: [^.]*\.$/);
+    expect(controller.view.live.marks?.term).toBeGreaterThan(0);
+  });
+});
+
+describe('Next', () => {
+  test('election goes through an election to its winner, and only then asks to crash the leader', async () => {
+    const controller = new SimulatedController('');
+    const seen = [];
+    for (let presses = 0; presses < 10 && noticeOf(controller) === undefined; presses += 1) {
+      await controller.perform({ do: 'next', until: 'election' });
+      seen.push(controller.player.run.world.members().map(({ raft }) => raft.role));
+    }
+    expect(seen.map((roles) => roles.find((role) => role !== 'follower'))).toEqual([
+      'preCandidate',
+      'candidate',
+      'leader',
+      'leader',
+    ]);
+    expect(noticeOf(controller)).toContain('Crash or isolate the leader');
+  });
+
+  const plain = CHALLENGES[0]?.setup ?? FIRST_SETUP;
+  const elect: Act = ['campaign', 'A'];
+  const crashes: Act[] = [
+    ['crash', 'B'],
+    ['crash', 'C'],
+  ];
+  const write: Act = ['write', 'A', [{ op: 'SET', key: 'x', val: '1' }], 1000];
+  test.for<[Setup, Act[], 'election' | 'commit', string]>([
+    [FIRST_SETUP, crashes, 'election', 'no running node leads. Bring nodes back'],
+    [FIRST_SETUP, crashes, 'commit', 'no running node leads. Bring nodes back'],
+    [FIRST_SETUP, [], 'commit', 'Write a key under Use'],
+    [plain, [], 'election', 'No timer runs out'],
+    [plain, [], 'commit', 'Elect one first'],
+    [plain, [elect], 'commit', 'Write at the leader'],
+    [plain, [elect, ...crashes, write], 'commit', 'no majority confirms'],
+  ])('says what is missing if nothing comes, case %#', async ([setup, acts, until, advice]) => {
+    const controller = new SimulatedController('');
+    await controller.perform({ do: 'start', setup });
+    controller.player.speed = 10;
+    for (const act of acts) {
+      controller.steer({ do: 'act', act });
+      await runFor(controller, 1000);
+    }
+    await runFor(controller, 8000);
+    await controller.perform({ do: 'next', until });
+    expect(noticeOf(controller)).toContain(advice);
+  });
+});
+
+describe('a reload', () => {
+  test('keeps the moment, the steps after it, the speed and the seat', async () => {
+    const controller = await elected();
+    const { ms } = controller.player;
+    await runFor(controller, 500);
+    await controller.api.node.crash('B');
+    await runFor(controller, 500);
+    await controller.perform({ do: 'seat', name: 'C' });
+    await controller.perform({ do: 'seek', ms });
+    const reloaded = new SimulatedController('');
+    await restore(reloaded, keep(controller));
+    expect(reloaded.view.simulated).toEqual(controller.view.simulated);
+    for (const each of [controller, reloaded]) await each.perform({ do: 'seek', ms: each.player.endMs });
+    expect(reloaded.view.nodes).toContainEqual({ name: 'B', state: 'stopped' });
+    expect(shownBy(reloaded)).toEqual(shownBy(controller));
+  });
+
+  test('says so if the kept run cannot be replayed', async () => {
+    const kept = keep(await elected());
+    const reloaded = new SimulatedController('');
+    await restore(reloaded, {
+      ...kept,
+      present: linkOf({ ...(scriptIn(kept.present) as Script), hash: '0' }),
+    });
+    expect(reloaded.view.simulated).toMatchObject({ ms: 0, endMs: 0 });
+    expect(noticeOf(reloaded)).toContain('could not be restored');
+  });
+});
 
 describe('free play', () => {
   test.for([3, 4, 9])('%i nodes write and read with Raft and with ABD', async (nodes) => {
@@ -181,14 +302,14 @@ describe('free play', () => {
   test('a link that cannot be followed gets a message and a new run', async () => {
     const link = await linkOfNow(await elected());
     const script = scriptIn(link) as Script;
-    const noticeOf = async (given: string) => (await opened(given)).view.simulated;
+    const shownFor = async (given: string) => (await opened(given)).view.simulated;
     for (const [given, message] of [
       [link.slice(0, -3), 'is damaged'],
       [linkOf({ ...script, at: [1, 1e9] }), 'too long'],
       [linkOf({ ...script, setup: { ...script.setup, seed: 2 } }), 'runs differently'],
       [linkOf({ ...script, setup: { ...script.setup, mutant: 'of-the-future' } }), 'runs differently'],
     ] as const)
-      expect(await noticeOf(given)).toMatchObject({
+      expect(await shownFor(given)).toMatchObject({
         ms: 0,
         notice: { level: 'error', text: expect.stringContaining(message) as unknown },
       });
