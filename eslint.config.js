@@ -81,7 +81,9 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/lab/{shell,common,diagram,learn,use,inspect,invite,classroom,challenges,simulated}/**/*.ts'],
+    files: [
+      'src/lab/{shell,common,diagram,learn,use,inspect,invite,classroom,challenges,simulated,stories}/**/*.ts',
+    ],
     ignores: ['src/lab/*/texts/**', 'src/lab/classroom/{follower,link,messages,page,signature,teacher}.ts'],
     plugins: { lab: { rules: { 'texts-apart': textsApart } } },
     rules: { 'lab/texts-apart': 'error' },

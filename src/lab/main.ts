@@ -8,6 +8,7 @@ import { prepareWorker } from './node-worker.ts';
 import { OfflineCopy } from './offline/offline-copy.ts';
 import { fatalOf, StartError } from './start-error.ts';
 import './shell/app.ts';
+import type { App } from './shell/app.ts';
 import type { Tabraft } from './api.ts';
 import type { SimulateWish } from './simulated/contract.ts';
 import { SHOWN_KEY } from './simulated/shown.ts';
@@ -95,11 +96,19 @@ async function follow(link: Fragment): Promise<void> {
 }
 
 /** The simulator is loaded only when it is used. */
-async function simulate(wish: SimulateWish): Promise<void> {
+function simulate(wish: SimulateWish): Promise<void> {
+  return withApp(async (app) => (await import('./simulated/page.ts')).showSimulated(app, wish));
+}
+
+function tell(name: string, isLinked: boolean): Promise<void> {
+  return withApp(async (app) => (await import('./stories/page.ts')).showStory(app, name, isLinked));
+}
+
+async function withApp(act: (app: App) => Promise<void>): Promise<void> {
   const app = document.querySelector('tabraft-app');
   if (app === null) throw new Error('index.html has no <tabraft-app>');
   try {
-    await (await import('./simulated/page.ts')).showSimulated(app, wish);
+    await act(app);
   } catch (error) {
     app.fatal = fatalOf(error);
   }
@@ -107,9 +116,12 @@ async function simulate(wish: SimulateWish): Promise<void> {
 
 document.body.addEventListener('tabraft-action', ({ detail }) => {
   if (detail.kind === 'simulate') void simulate(detail);
+  if (detail.kind === 'story') void tell(detail.name, false);
 });
 
 const classLink = classLinkIn(location.hash);
-// The link to a simulated moment needs no node, storage or server.
+const story = /^#story(?:=|%3D)([\w-]*)/i.exec(location.hash)?.[1];
+// A link to a simulated moment or to a story needs no node, storage or server.
 if (/^#s(=|%3D)/i.test(location.hash)) void simulate({ link: location.hash });
+else if (story !== undefined) void tell(story, true);
 else void (classLink === null ? start() : follow(classLink));

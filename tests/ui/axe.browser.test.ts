@@ -14,6 +14,7 @@ import { questionOf, sceneOf } from '../../src/lab/classroom/scene.ts';
 import { chooseTheme } from '../../src/lab/shell/theme.ts';
 import { RevealEvent } from '../../src/lab/common/reveal.ts';
 import '../../src/lab/inspect/timeline/file.ts';
+import { StoryDialog } from '../../src/lab/stories/story-dialog.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
@@ -76,6 +77,15 @@ const STATES: Readonly<Record<string, State>> = {
     // A phone has no button for it.
     app.shadowRoot?.querySelector('tabraft-header')?.dispatchEvent(new Event('present'));
     await expect.element(page.getByRole('status', { name: 'What happens' })).toBeVisible();
+  },
+  'a story at its end': async (_, show) => {
+    show({});
+    const story = new StoryDialog();
+    await story.load('read-without-quorum');
+    document.body.append(story);
+    await story.updateComplete;
+    await userEvent.keyboard('{ArrowRight}'.repeat(10));
+    await expect.element(button('Play again')).toBeVisible();
   },
   'a link that was chosen': async (_, show) => {
     show({ live: { ...readyView().live, nodes: [liveNode('A'), liveNode('B'), liveNode('C')] } });
@@ -369,7 +379,9 @@ beforeAll(() => {
 
 afterEach(() => {
   app?.remove();
-  for (const left of document.querySelectorAll('tabraft-trace-file, tabraft-follow, #trace, #report'))
+  for (const left of document.querySelectorAll(
+    'tabraft-trace-file, tabraft-follow, tabraft-story, #trace, #report',
+  ))
     left.remove();
   chooseTheme('system');
   sessionStorage.clear();
@@ -421,6 +433,7 @@ test('the states show every component', async () => {
   for (const name of Object.keys(STATES)) {
     await open(name);
     collect(document);
+    document.querySelector('tabraft-story')?.remove();
     app?.remove();
   }
   expect(tags.filter((tag) => !shown.has(tag))).toEqual([]);

@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/ids.ts';
-import { CLUSTER_VERSION } from '../../core/cluster-version.ts';
+import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from '../../core/cluster-version.ts';
 import type { DriverEvent } from '../../runtime/driver.ts';
 import type { ProxyAct, TraceEvent } from '../../trace/event.ts';
 import type { Violation } from '../invariants.ts';
@@ -76,6 +76,8 @@ function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
     diskMs: [diskMs, diskMs],
     appendBytes,
     replaceVoterMs: 2 * MAX_RUN_MS,
+    // A sole voter would raise the version, which takes an entry.
+    levels: [FIRST_CLUSTER_VERSION, FIRST_CLUSTER_VERSION],
   };
 }
 

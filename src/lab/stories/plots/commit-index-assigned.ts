@@ -1,0 +1,30 @@
+import {
+  CALL_MS,
+  ELECTION_MS,
+  GLANCE_MS,
+  crash,
+  cut,
+  localRead,
+  network,
+  restart,
+  timeOut,
+  write,
+} from '../cues.ts';
+import type { Story } from '../story.ts';
+import * as text from '../texts/plots/commit-index-assigned.ts';
+
+export const commitIndexAssigned: Story = [
+  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.delayed,
+    cues: [
+      network({ kind: 'reorder', from: 'A', to: 'B', messages: ['heartbeat'], delayMs: [900, 900] }),
+      400,
+      network(),
+    ],
+  },
+  { words: text.written, cues: [write('A', 'x', 1), CALL_MS, localRead('B'), 50] },
+  { words: text.arrives, cues: [network(cut('AC', 'B')), 600] },
+  { words: text.restarted, cues: [timeOut('B'), GLANCE_MS, crash('B'), GLANCE_MS, restart('B'), GLANCE_MS] },
+  { words: text.asked, cues: [localRead('B'), GLANCE_MS] },
+];

@@ -1,0 +1,45 @@
+import {
+  CALL_MS,
+  ELECTION_MS,
+  REPAIR_MS,
+  VOTES_MS,
+  crash,
+  cut,
+  drop,
+  network,
+  read,
+  restart,
+  timeOut,
+  write,
+} from '../cues.ts';
+import type { Step, Story } from '../story.ts';
+import * as text from '../texts/plots/commit-older-term.ts';
+
+const partC: Step = { words: text.partC, cues: [300, network(drop('A', 'BCDE')), 200] };
+
+const partD: Step = {
+  words: text.partD,
+  cues: [crash('A'), network(), restart('E'), timeOut('E'), VOTES_MS, timeOut('E'), REPAIR_MS],
+};
+
+/**
+ * In (b), the paper crashes the first leader. Here it is cut off, so that its client still waits in (c). A restarted E is
+ * in term 3, and the others have voted in term 4, so it times out twice.
+ */
+export const commitOlderTerm: Story = [
+  { words: text.elected, from: { nodes: 5, hasSingleAppends: true }, cues: [timeOut('A'), ELECTION_MS] },
+  { words: text.partA, cues: [network(cut('AB', 'CDE')), write('A', 'x', 1), CALL_MS] },
+  {
+    words: text.partB,
+    cues: [network(cut('A', 'BCDE'), drop('E', 'BCD', 'appendRequest')), timeOut('E'), CALL_MS],
+  },
+  {
+    words: text.returns,
+    cues: [crash('E'), network(drop('A', 'B', 'appendRequest')), 550, timeOut('A'), VOTES_MS],
+  },
+  partC,
+  partD,
+  { words: text.partE, from: partC, cues: [network(), 1200] },
+  { words: text.refused, cues: [crash('A'), restart('E'), timeOut('E'), VOTES_MS, timeOut('E'), VOTES_MS] },
+  { words: text.asked, from: partD, cues: [read('E'), CALL_MS] },
+];

@@ -1,0 +1,25 @@
+import {
+  CALL_MS,
+  ELECTION_MS,
+  GLANCE_MS,
+  REPAIR_MS,
+  crash,
+  drop,
+  network,
+  read,
+  timeOut,
+  write,
+} from '../cues.ts';
+import type { Story } from '../story.ts';
+import * as text from '../texts/plots/early-read-index.ts';
+
+export const earlyReadIndex: Story = [
+  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.written,
+    cues: [write('A', 'x', 1), 150, network(drop('A', 'BC')), 150, crash('A'), GLANCE_MS],
+  },
+  { words: text.newLeader, cues: [network(drop('B', 'C', 'appendRequest')), timeOut('B'), CALL_MS] },
+  { words: text.asked, cues: [read('B'), CALL_MS] },
+  { words: text.healed, cues: [network(), REPAIR_MS] },
+];

@@ -1,0 +1,38 @@
+import {
+  CALL_MS,
+  ELECTION_MS,
+  REPAIR_MS,
+  VOTES_MS,
+  crash,
+  cut,
+  drop,
+  network,
+  read,
+  timeOut,
+  write,
+} from '../cues.ts';
+import type { Story } from '../story.ts';
+import * as text from '../texts/plots/length-before-term.ts';
+
+/**
+ * C must not learn of the commit: a follower refuses entries that contradict what it knows to be committed. B gets the
+ * write as a candidate, so that its no-op and the write share one append.
+ */
+export const lengthBeforeTerm: Story = [
+  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.longLog,
+    cues: [
+      network(cut('A', 'BC')),
+      ...[1, 2, 3].flatMap((value) => [write('A', 'y', value, 300), 50]),
+      CALL_MS,
+    ],
+  },
+  {
+    words: text.written,
+    cues: [timeOut('B'), write('B', 'x', 1), VOTES_MS, network(cut('A', 'BC'), drop('B', 'C')), 250],
+  },
+  { words: text.returns, cues: [crash('B'), network(), 550] },
+  { words: text.candidate, cues: [timeOut('A'), REPAIR_MS] },
+  { words: text.asked, cues: [timeOut('C'), REPAIR_MS, read('C'), CALL_MS] },
+];

@@ -1,0 +1,100 @@
+import { judgeHistory } from '../../sim/judge.ts';
+import { SteeredRun } from '../../sim/steered/steered-run.ts';
+import type { Transit } from '../diagram/ring/flights.ts';
+import { WorldView } from '../simulated/world-view.ts';
+import type { Picture } from '../view.ts';
+import { DISK_MS } from './cues.ts';
+import type { Cluster, Step, Story } from './story.ts';
+
+/** The virtual time between two frames. */
+const FRAME_MS = 25;
+const APPEND_BYTES = 4096;
+
+export interface Frame {
+  /** Milliseconds since the epoch, by the simulated clock. */
+  readonly at: number;
+  readonly picture: Picture;
+  readonly transits: readonly Transit[];
+}
+
+/** One step on one side. */
+export interface Take {
+  /** Oldest first. There is at least one. */
+  readonly frames: readonly Frame[];
+  /** The checker's verdict on the client's calls up to the end of the step. */
+  readonly isLinearizable: boolean;
+  /** The first invariant that the run has violated. */
+  readonly violated: string | null;
+}
+
+/** Runs the story on the simulator, and returns a take for each step. `mutant`: the rule that is off. */
+export async function record(story: Story, mutant: string | null): Promise<Take[]> {
+  const takes: Take[] = [];
+  let stage = new Stage(story[0].from, mutant);
+  for (const step of story) {
+    if (step.from !== undefined && step !== story[0]) {
+      // A world cannot be copied, so a branch replays the steps that lead to it.
+      const { cluster, steps } = pathTo(story, step);
+      stage = new Stage(cluster, mutant);
+      for (const earlier of steps) await stage.play(earlier);
+    }
+    takes.push(await stage.play(step));
+  }
+  return takes;
+}
+
+/** The cluster of a step, and the steps that have run on it before. */
+function pathTo(story: Story, step: Step): { cluster: Cluster; steps: Step[] } {
+  const from = step.from ?? story[story.indexOf(step) - 1] ?? story[0].from;
+  if ('nodes' in from) return { cluster: from, steps: [] };
+  const { cluster, steps } = pathTo(story, from);
+  return { cluster, steps: [...steps, from] };
+}
+
+class Stage {
+  readonly #run: SteeredRun;
+  readonly #view: WorldView;
+
+  constructor({ nodes, learners = 0, hasSingleAppends }: Cluster, mutant: string | null) {
+    this.#run = new SteeredRun({
+      kind: 'plain',
+      name: 'story',
+      seed: 1,
+      nodes,
+      learners,
+      diskMs: DISK_MS,
+      appendBytes: hasSingleAppends ? 1 : APPEND_BYTES,
+      mutant,
+    });
+    this.#view = new WorldView(this.#run);
+  }
+
+  async play({ cues }: Step): Promise<Take> {
+    const run = this.#run;
+    await run.advance({ ms: run.position[1] });
+    const frames = [this.#frame()];
+    for (const cue of cues) {
+      if (typeof cue !== 'number') {
+        await cue(run);
+        continue;
+      }
+      const endMs = run.position[1] + cue;
+      for (let ms = run.position[1]; ms < endMs; ms += FRAME_MS) {
+        await run.advance({ ms: Math.min(endMs, ms + FRAME_MS) });
+        frames.push(this.#frame());
+      }
+    }
+    const isLinearizable = judgeHistory(run.calls.history(() => true)) === null;
+    return { frames, isLinearizable, violated: run.violation?.invariant ?? null };
+  }
+
+  #frame(): Frame {
+    const view = this.#view;
+    view.catchUp();
+    const picture = view.picture();
+    // The marks of a violation would compete with those of the sentence.
+    const live = { ...picture.live };
+    delete live.marks;
+    return { at: this.#run.now(), picture: { ...picture, live }, transits: view.transits() };
+  }
+}

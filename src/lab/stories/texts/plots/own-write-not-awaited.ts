@@ -1,0 +1,25 @@
+export const elected = {
+  tell: 'Node A wins the election of term 2. Like every new leader, it first commits an empty entry, the no-op.',
+};
+
+export const written = {
+  tell: 'C is cut off, and the disk of A is slow. The client writes x=1 at A, and B stores it.',
+  on: 'Only one disk has x=1. So the client waits.',
+  off: 'Node A counts the copy in its memory. The client is told ok.',
+};
+
+export const crashed = {
+  tell: 'Nodes A and B crash. Node A restarts without x=1, which never reached its disk.',
+  on: 'The client is told unknown: the write may or may not happen.',
+  off: 'The committed x=1 is on one disk only, that of B.',
+};
+
+export const newLeader = {
+  tell: 'The network heals, and C wins term 3 with the vote of A. Its no-op becomes entry 3.',
+};
+
+export const asked = {
+  tell: 'The client reads x at C.',
+  on: 'The client finds nothing. That is correct, because it was never told ok.',
+  off: 'The client was told ok for x=1, and now x does not exist.',
+};

@@ -1,0 +1,29 @@
+export const openingTitle = 'Why consensus?';
+export const missingTitle = 'No such story';
+export const whatHappens = 'What happens';
+export const pictures = 'Diagrams';
+export const ruleOn = 'Rule on';
+export const ruleOff = 'Rule off';
+export const back = 'Back';
+export const next = 'Next';
+export const play = 'Play';
+export const pause = 'Pause';
+export const again = 'Play again';
+export const close = 'Close';
+export const lessons = 'Go to the lessons';
+export const openTab = 'Open another tab';
+export const startNode = 'Run a real node';
+export const linearizable = 'Linearizable: one server could answer like this.';
+export const notLinearizable = 'Not linearizable: no single server could answer like this.';
+
+export function progress(step: number, steps: number): string {
+  return `${step} of ${steps}`;
+}
+
+export function violated(invariant: string): string {
+  return `First violated invariant: “${invariant}”.`;
+}
+
+export function missing(name: string): string {
+  return `This version has no story “${name}”. These are its stories:`;
+}

@@ -1,0 +1,101 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import type { Action } from '../../src/lab/common/action.ts';
+import { App } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import { STORIES } from '../../src/lab/stories/catalog.ts';
+import { showStory } from '../../src/lab/stories/page.ts';
+import type { StoryDialog } from '../../src/lab/stories/story-dialog.ts';
+import { FakeController, readyView } from './fake-controller.ts';
+import { expectInSight } from './reachable.ts';
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+
+let closed: Promise<void> = Promise.resolve();
+
+async function open(name: string, app = new App()): Promise<StoryDialog> {
+  closed = showStory(app, name, false);
+  const dialog = await vi.waitUntil(() => document.querySelector('tabraft-story'), { timeout: 10_000 });
+  await dialog.updateComplete;
+  return dialog;
+}
+
+function all(dialog: StoryDialog, selector: string): Element[] {
+  return [...dialog.renderRoot.querySelectorAll(selector)];
+}
+
+function textsOf(dialog: StoryDialog, selector: string): string[] {
+  return all(dialog, selector).map(({ textContent }) => textContent.trim());
+}
+
+function fitsItsRoom(ring: Element): boolean {
+  const { width, height } = ring.getBoundingClientRect();
+  const { clientWidth = 0, clientHeight = 0 } = ring.parentElement ?? {};
+  return Math.abs(width - clientWidth) <= 3 && height <= clientHeight + 1;
+}
+
+afterEach(async () => {
+  await userEvent.keyboard('{Escape}');
+  await closed;
+});
+
+describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
+  test('plays to its end by keyboard, with all words and controls in sight in both sizes', async () => {
+    const dialog = await open(name);
+    // The pause leaves the pace to the keys. The first arrow of each pair ends a step, and the second begins the next.
+    await userEvent.keyboard(' ');
+    await userEvent.keyboard('{ArrowRight}'.repeat(2 * story.length));
+    for (const [width, height] of [
+      [390, 844],
+      [1280, 800],
+    ] as const) {
+      await page.viewport(width, height);
+      await expect.poll(() => all(dialog, 'tabraft-ring').every(fitsItsRoom)).toBe(true);
+      expect(textsOf(dialog, '.verdict').map((text) => text.split(':')[0])).toEqual(
+        rule === null ? [] : ['Linearizable', 'Not linearizable'],
+      );
+      for (const [step, { words }] of [...story.entries()].reverse()) {
+        expect(textsOf(dialog, '.sentence')).toEqual([words.tell]);
+        if (rule !== null) expect(textsOf(dialog, '.caption p')).toEqual([words.on ?? '', words.off ?? '']);
+        for (const element of all(dialog, 'wa-button, .sentence, .caption, .verdict')) expectInSight(element);
+        if (step > 0) await press(dialog, 'ArrowLeft');
+      }
+      for (let count = 0; count < 2 * story.length; count += 1) await press(dialog, 'ArrowRight');
+    }
+  });
+});
+
+/** Faster than a real key. */
+async function press(dialog: StoryDialog, key: string): Promise<void> {
+  all(dialog, 'dialog')[0]?.dispatchEvent(new KeyboardEvent('keydown', { key }));
+  await dialog.updateComplete;
+}
+
+test('the opening story moves by itself, and ends with the offer of another tab', async () => {
+  const app = new App();
+  const asked: Action[] = [];
+  app.controller = new FakeController(readyView());
+  app.addEventListener(
+    'tabraft-action',
+    (event) => {
+      asked.push(event.detail);
+      event.stopImmediatePropagation();
+    },
+    { capture: true },
+  );
+  const dialog = await open('opening', app);
+  const calls = () => dialog.renderRoot.querySelector('tabraft-ring')?.view?.live.calls ?? [];
+  await expect.poll(() => calls().length, { timeout: 10_000 }).toBe(1);
+  await userEvent.keyboard('{ArrowRight}'.repeat(16));
+  await button('Open another tab').click();
+  await closed;
+  expect(asked).toEqual([{ kind: 'open-tab' }]);
+});
+
+test('an unknown name gives a list of the stories', async () => {
+  const dialog = await open('nonsense');
+  await expect.element(page.getByRole('alert')).toHaveTextContent('This version has no story “nonsense”.');
+  expect(all(dialog, 'a').map((link) => link.getAttribute('href'))).toEqual(
+    [...STORIES.keys()].map((name) => `#story=${name}`),
+  );
+});
