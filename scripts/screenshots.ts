@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { chromium, type BrowserContext, type Page } from 'playwright';
 import { BROWSER_ARGS, findOrInstallBrowser } from './browser.mjs';
 import { build, ROOT } from './setup.mjs';
+import { takeStories } from './story-pictures.ts';
 import { startServer } from '../signaling/http.ts';
 import { untilLoaded, untilReady } from '../src/tools/drive/browser.ts';
 import { exitStatusOf } from '../src/tools/cli/usage.ts';
@@ -12,7 +13,8 @@ import { exitStatusOf } from '../src/tools/cli/usage.ts';
 const HELP = `Usage: npm run screenshots [-- --output DIR]
 
 Builds the page, forms a cluster of three tabs and writes some values. Then it takes pictures of a lesson at
-widths of 390, 1280 and 1920 pixels, light and dark, and one each of the other views and of a simulated cluster.
+widths of 390, 1280 and 1920 pixels, light and dark, and one of each other view. Last, it takes a picture of
+Figure 8's story, and films the opening story as a GIF.
 
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
@@ -56,7 +58,10 @@ async function main(): Promise<number> {
   });
   try {
     await mkdir(values.output, { recursive: true });
-    await takeAll(await somethingToSee(context, `http://localhost:${server.port}/`), values.output);
+    const url = `http://localhost:${server.port}/`;
+    await takeAll(await somethingToSee(context, url), values.output);
+    await context.close();
+    await takeStories(url, values.output);
     return 0;
   } finally {
     await context.close();
@@ -115,9 +120,4 @@ async function takeAll(page: Page, directory: string): Promise<void> {
     await page.locator(view === 'Use' ? 'tabraft-states-table' : 'tabraft-event-log').waitFor();
     await take(view.toLowerCase());
   }
-  for (const name of ['Simulated', 'Switch off a rule', 'Switch off: A node votes once in a term'])
-    await page.getByRole('button', { name, exact: true }).click();
-  await page.getByText('is violated').first().waitFor();
-  await page.getByText('Violation:').first().waitFor();
-  await take('simulated');
 }
