@@ -3,9 +3,19 @@ import { findHeadlessShell } from './scripts/browser.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
 
 /** These tests mostly wait for the timers of a cluster or of the browser. They use little CPU. */
-const WAITING = ['background', 'faults', 'join', 'locks', 'network', 'network-permission', 'new-version'].map(
-  (name) => `**/${name}.e2e.ts`,
-);
+const WAITING = [
+  'background',
+  'clocks',
+  'departures',
+  'faults',
+  'join',
+  'lead',
+  'locks',
+  'loopback',
+  'network',
+  'network-permission',
+  'new-version',
+].map((name) => `**/${name}.e2e.ts`);
 
 export default defineConfig({
   testDir: 'tests/e2e',

@@ -171,7 +171,9 @@ export class Testbed {
   }
 
   async #launch(): Promise<RealBrowser> {
-    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, 'profile'));
+    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, 'profile'), {
+      hasMotion: true,
+    });
   }
 
   async #buildProduct(): Promise<string> {

@@ -109,7 +109,7 @@ async function renewalsWhile(page: Page, work: () => Promise<void>): Promise<num
   return page.evaluate(() => window.renewals);
 }
 
-const cluster = shareRealCluster();
+const cluster = shareRealCluster({ hasMotion: true });
 
 test('however fast data flow, the page is renewed ten times a second at most', async () => {
   const [writer, , shown] = await cluster.tabs();

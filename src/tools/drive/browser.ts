@@ -21,7 +21,12 @@ export class RealBrowser {
     private readonly session: CDPSession,
   ) {}
 
-  static async launch(executablePath: string, profile: string): Promise<RealBrowser> {
+  /** Pages are asked for reduced motion unless `hasMotion`, because drawing without a graphics card takes CPU time. */
+  static async launch(
+    executablePath: string,
+    profile: string,
+    { hasMotion = false } = {},
+  ): Promise<RealBrowser> {
     const { chromium } = loadPlaywright();
     const portFile = join(profile, 'DevToolsActivePort');
     await rm(portFile, { force: true });
@@ -30,6 +35,7 @@ export class RealBrowser {
       [
         ...BROWSER_ARGS,
         '--headless=new',
+        ...(hasMotion ? [] : ['--force-prefers-reduced-motion']),
         '--remote-debugging-port=0',
         `--user-data-dir=${profile}`,
         'about:blank',

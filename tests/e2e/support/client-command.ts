@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { TestReport } from '../../../src/lab/api.ts';
-import { commandLine } from './command.ts';
+import { fastCommandLine } from './command.ts';
 import { ROOT } from './fixtures.ts';
 
 export interface ClientResult {
@@ -17,7 +17,7 @@ export async function runClient(
   args: readonly string[],
   interruptAt: string | null = null,
 ): Promise<ClientResult> {
-  const child = spawn(process.execPath, commandLine('client', ['--json', ...args]), {
+  const child = spawn(process.execPath, await fastCommandLine('client', ['--json', ...args]), {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

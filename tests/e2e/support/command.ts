@@ -38,10 +38,15 @@ const bundles = new Map<string, Promise<string>>();
 
 /** Runs what `npm run NAME` does until it ends. */
 export async function runCommand(name: string, args: readonly string[], input = ''): Promise<CommandResult> {
-  if (!BUNDLED.includes(name)) return runNode(commandLine(name, args), process.env, input);
+  return runNode(await fastCommandLine(name, args), process.env, input);
+}
+
+/** Like `commandLine`, but it uses the command's bundle if there can be one. */
+export async function fastCommandLine(name: string, args: readonly string[]): Promise<string[]> {
+  if (!BUNDLED.includes(name)) return commandLine(name, args);
   const file = bundles.get(name) ?? bundle(name);
   bundles.set(name, file);
-  return runNode([await file, ...args], process.env, input);
+  return [await file, ...args];
 }
 
 /** To compile the sources at each start, as `tsx` does, takes longer than most commands. */

@@ -73,11 +73,11 @@ export function shareCluster(): SharedCluster<BrowserContext> {
 }
 
 /** As a person runs it: one tab shows, and the others are hidden. Call it where tests are declared. */
-export function shareRealCluster(): SharedCluster<RealBrowser> {
+export function shareRealCluster({ hasMotion = false } = {}): SharedCluster<RealBrowser> {
   const cluster = new SharedCluster<RealBrowser>();
   test.beforeAll(async () => {
     const profile = await mkdtemp(join(tmpdir(), 'tabraft-profile-'));
-    const browser = await RealBrowser.launch(LAUNCH.executablePath, profile);
+    const browser = await RealBrowser.launch(LAUNCH.executablePath, profile, { hasMotion });
     await cluster.open({
       browser,
       openTab: async (url) => new Tab(await browser.openTab(url)),
