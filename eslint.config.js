@@ -105,7 +105,7 @@ export default tseslint.config(
       'signaling/**/*.ts',
       'src/tools/cli/**/*.ts',
       '{bench,mutate}/main.ts',
-      'scripts/screenshots.ts',
+      'scripts/{screenshots,story-pictures}.ts',
       'scripts/**/*.mjs',
     ],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
