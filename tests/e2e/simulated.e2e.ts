@@ -96,4 +96,36 @@ test('the link of a failing seed leads to its violation, with the hash of the co
   await expect(notice(page)).toContainText('The invariant “one vote a term” is violated');
   await expect(hash(page)).toHaveText(printed);
   await expect(page.getByText(/Violation: .* votes of term/).first()).toBeVisible();
+  for (const name of ['Run', 'Next commit']) await expect(button(page, name)).toBeDisabled();
+});
+
+test('a reload keeps a challenge, and the steps after its link', async ({ context, server }) => {
+  const tab = await Tab.open(context, server.url);
+  const { page } = tab;
+  const panel = page.locator('tabraft-challenges');
+  await tab.ready();
+  for (const name of ['Simulated', 'Play', 'Challenges']) await button(page, name).click();
+  await panel.getByRole('combobox').selectOption('two-at-once');
+  for (const name of ['Elect: A', 'Next commit', 'Cut off: A'])
+    await panel.getByRole('button', { name, exact: true }).click();
+  await expect(panel.getByRole('button', { name: 'Heal: A' })).toBeVisible();
+
+  await tab.reload();
+  await expect(panel.getByRole('button', { name: 'Heal: A' })).toBeVisible();
+  expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
+  for (const name of ['Elect: B', 'Run']) await panel.getByRole('button', { name, exact: true }).click();
+  const link = await panel.getByLabel('Link to this moment').inputValue();
+  await button(page, 'Real tabs').click();
+  await tab.reload();
+  expect(await page.evaluate(() => sessionStorage.getItem('tabraft.simulated'))).toBeNull();
+  await expect(page.getByText('Alone: this tab leads a cluster of one').first()).toBeVisible();
+
+  const teacher = await context.newPage();
+  const graded = teacher.locator('tabraft-challenges');
+  await teacher.goto(link);
+  await expect(teacher.getByText(/^Solved/)).toBeVisible();
+  await graded.getByRole('button', { name: 'Crash: C' }).click();
+  await expect(graded.getByRole('button', { name: 'Restart: C' })).toBeVisible();
+  await teacher.reload();
+  await expect(graded.getByRole('button', { name: 'Restart: C' })).toBeVisible();
 });
