@@ -122,8 +122,10 @@ export class TraceInvariants {
   readonly #committed: Recent<Committed>;
 
   /** `isSampled`: unimportant events may be missing between others, as in a live view. */
-  constructor(private readonly isSampled = false) {
-    const kept = isSampled ? KEPT_LIVE : KEPT_ENTRIES;
+  constructor(
+    private readonly isSampled = false,
+    kept = isSampled ? KEPT_LIVE : KEPT_ENTRIES,
+  ) {
     this.#entries = new Recent(kept);
     this.#committed = new Recent(kept);
   }

@@ -58,16 +58,16 @@ export class Grader {
     const leaders = nodes.filter(({ isUp, raft }) => isUp && raft.role === 'leader');
     if (leaders.length > 1) this.#seen.add('twoLeaders');
     for (const { id, raft } of leaders) {
+      const { log } = raft;
+      for (const { index, term } of this.run.calls.entries.values())
+        if (term < raft.term && index > snapshotIndex(raft) && log.termAt(index) !== term)
+          this.#seen.add('leaderLacksWrite');
       if (this.#terms.has(raft.term)) continue;
       this.#terms.add(raft.term);
-      const { log } = raft;
       // The new leader has already appended to the log with which it won.
       let length = log.lastIndex;
       while (log.termAt(length) === raft.term) length -= 1;
       if (nodes.some((node) => node.id !== id && lengthOf(node) > length)) this.#seen.add('shorterLogWins');
-      for (const { index, term } of this.run.calls.entries.values())
-        if (term < raft.term && index > snapshotIndex(raft) && log.termAt(index) !== term)
-          this.#seen.add('leaderLacksWrite');
     }
   }
 
@@ -75,11 +75,9 @@ export class Grader {
     const calls = this.run.calls.all.filter(isLinearizableCall);
     const ended = (kind: Call['kind'], outcome: string): Call[] =>
       calls.filter((call) => call.kind === kind && call.answer?.outcome === outcome);
-    const [reads, acknowledged, unknown] = [
-      ended('read', 'ok'),
-      ended('write', 'ok'),
-      ended('write', 'unknown'),
-    ];
+    const reads = ended('read', 'ok');
+    const acknowledged = ended('write', 'ok');
+    const unknown = ended('write', 'unknown');
     const verdict = this.#verdict();
     // The write has happened if the history cannot be explained without it.
     const hasHappened = (write: Call): boolean =>

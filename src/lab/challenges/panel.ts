@@ -38,10 +38,22 @@ export class Challenges extends LitElement {
       .node {
         grid-template-columns: auto minmax(0, 1fr);
         align-items: center;
-        gap: var(--gap-2);
+        gap: var(--gap-1);
+        max-inline-size: 28rem;
       }
+      /* A node takes one line on a phone, where the diagram leaves little room. */
       .node .row {
         gap: var(--gap-1);
+      }
+      .node .badge {
+        min-inline-size: 1.4rem;
+        padding: 0;
+      }
+      .node wa-button {
+        flex: 1 1 auto;
+      }
+      .node wa-button::part(base) {
+        padding-inline: 0.2rem;
       }
       .goal {
         font-weight: 600;

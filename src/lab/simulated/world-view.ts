@@ -4,7 +4,7 @@ import { configurationInForce, snapshotIndex } from '../../core/raft/state.ts';
 import { roleOf } from '../../node/role.ts';
 import type { SimNode } from '../../sim/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
-import type { SteeredRun } from '../../sim/steered/steered-run.ts';
+import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
 import { nameOf } from '../../sim/world.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
@@ -36,7 +36,7 @@ export class WorldView {
   notices: Notice[] = [];
   #events: readonly TraceEvent[] = [];
   #newEvents: TraceEvent[] = [];
-  readonly #invariants = new TraceInvariants(true);
+  readonly #invariants = new TraceInvariants(true, KEPT_ENTRIES);
   #momentAt = -Infinity;
   #stopped: Transit[] = [];
 

@@ -55,7 +55,7 @@ const COUNTED_AS = {
 } as const;
 const PLAIN_NETWORK_MS = 100;
 /** In free play, the invariants remember between this many committed entries and twice as many. */
-const KEPT_ENTRIES = 500;
+export const KEPT_ENTRIES = 500;
 
 function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
   const { nodes } = setup;
