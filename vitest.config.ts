@@ -71,6 +71,8 @@ export default defineConfig({
             'lit/decorators.js',
             'lit/directive-helpers.js',
             'lit/directives/guard.js',
+            'lit/directives/keyed.js',
+            'lit/directives/live.js',
             'lit/directives/repeat.js',
             'lit/directives/unsafe-html.js',
             'react',

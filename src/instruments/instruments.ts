@@ -13,6 +13,7 @@ import type { Storage } from '../storage/storage.ts';
 import { Recording } from '../trace/recording.ts';
 import type { Stamp, Tracer } from '../trace/tracer.ts';
 import { NodeTrace, timed } from './node-trace.ts';
+import { RegisterWatch } from './register-watch.ts';
 
 export interface InstrumentParts {
   readonly clock: Clock;
@@ -41,6 +42,7 @@ interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
 export class Instruments implements NodeHooks {
   readonly proxy: MessageProxy<Outgoing>;
   readonly trace: NodeTrace | null;
+  readonly registers = new RegisterWatch();
   #recording: Recording | null = null;
 
   constructor(
@@ -92,6 +94,7 @@ export class Instruments implements NodeHooks {
   }
 
   readonly onRegisterStep = (inputs: readonly RegisterInput[], effects: readonly RegisterEffect[]): void => {
+    this.registers.onStep(inputs, effects);
     this.#recording?.onRegisterStep(inputs, effects, this.parts.now(), this.parts.tracer?.seq ?? 0);
   };
 

@@ -13,6 +13,7 @@ import type { NodeNotice } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
+import { CallLog } from './call-log.ts';
 import { takeFounding } from './classroom/founding.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
@@ -49,6 +50,8 @@ export class LabController implements PageController {
   #wasDiscarded = document.wasDiscarded === true;
   readonly #sight = new PageVisibility(() => this.#member?.tell());
   readonly #keeping = new StoragePersistence(() => this.#changed());
+  readonly #calls = new CallLog(() => this.#changed());
+  readonly follow = this.#calls.follow;
   readonly #listeners = new Set<() => void>();
   /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
   readonly #awaiting = new Set<() => void>();
@@ -211,7 +214,9 @@ export class LabController implements PageController {
     return new Lessons({
       stage: {
         port,
-        view: () => this.view,
+        follow: this.follow,
+        // The page's view follows a moment later, and a lesson's picture must have the answer that it has just got.
+        view: () => ({ ...this.view, live: { ...this.view.live, calls: this.#calls.list } }),
         subscribe: (listener) => this.subscribe(listener),
         transferLeadership: (name) => this.api.raft.transferLeadership(name),
         limits: this.config.limits,
@@ -222,6 +227,8 @@ export class LabController implements PageController {
       testers: () => this.#testers(),
       onChange: () => this.#changed(),
       onRunning: () => {
+        // A lesson's client begins with no earlier calls.
+        if (this.#lessons.running !== null) this.#calls.list = [];
         this.#look();
         this.#member?.tell();
       },
@@ -260,6 +267,7 @@ export class LabController implements PageController {
       lesson: this.#lessons.view,
       keeping: this.#keeping.view,
       wasDiscarded: this.#wasDiscarded,
+      calls: this.#calls.list,
     });
   }
 

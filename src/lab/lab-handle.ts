@@ -365,7 +365,11 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#knownPeers.flatMap(({ page, memberId }) => (memberId === null ? [] : [{ page, memberId }]));
   }
 
-  /** The picture shows no observers, of which there may be hundreds. */
+  otherObservers(): number {
+    return this.status?.isFull === true ? this.#others().length - this.#drawn().length : 0;
+  }
+
+  /** The diagram only counts other observers, of which there may be hundreds. */
   #drawn(): { page: string; memberId: string }[] {
     const { isFull = false, members = [] } = this.status ?? {};
     const others = this.#others();

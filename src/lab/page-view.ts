@@ -2,7 +2,7 @@ import { hasWebRtc, missingPermission, phaseOf } from '../cluster/extend.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';
-import type { LiveView, PageView } from './view.ts';
+import type { ClientCall, LiveView, PageView } from './view.ts';
 
 const NOTHING_LIVE: LiveView = { nodes: [], events: [], skipped: 0, verdicts: [] };
 
@@ -11,6 +11,7 @@ export interface PageFacts extends Pick<
   PageView,
   'joinLink' | 'notices' | 'offline' | 'targetVoters' | 'test' | 'lesson' | 'keeping' | 'wasDiscarded'
 > {
+  readonly calls?: readonly ClientCall[];
   readonly clusterId: string;
   readonly signalingUrl: string;
 }
@@ -18,9 +19,11 @@ export interface PageFacts extends Pick<
 /** Builds the view of a member. Null: no member has been started yet. */
 export function buildPageView(
   member: LabHandle | null,
-  { clusterId, signalingUrl, ...facts }: PageFacts,
+  { clusterId, signalingUrl, calls = [], ...facts }: PageFacts,
 ): PageView {
   const status = statusOf(member, clusterId);
+  const self = status.role === 'observer' ? status.memberId : null;
+  const count = (member?.otherObservers() ?? 0) + (self === null ? 0 : 1);
   return {
     ...facts,
     ...phaseAndDetail(member),
@@ -35,7 +38,8 @@ export function buildPageView(
     links: member?.links() ?? [],
     nodes: nodesOf(member),
     devices: devicesOf(member),
-    live: member?.live.view ?? NOTHING_LIVE,
+    live: { ...(member?.live.view ?? NOTHING_LIVE), calls },
+    ...(count > 0 && { observers: { count, self } }),
   };
 }
 

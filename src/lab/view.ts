@@ -102,6 +102,9 @@ export interface LessonStepView {
   readonly seen: string | null;
   /** When it happened, in milliseconds since the epoch. Null: not yet. */
   readonly span: Span | null;
+  /** The cluster when the step was told, and when its result was seen. */
+  readonly toldIn?: Picture;
+  readonly seenIn?: Picture;
 }
 
 /** A part of what the pictures can show again. */
@@ -152,6 +155,17 @@ export interface LiveNode {
   readonly seq: number;
 }
 
+/** What remains of a node's last report once the node has stopped: its persistent state. */
+export function stopped(node: LiveNode): LiveNode {
+  const detail = { ...node.detail, timer: null, progress: [], campaign: undefined };
+  return { ...node, role: 'stopped', leader: null, detail };
+}
+
+/** The node asks whether it would be elected. Its role is `candidate` then, although it is none yet. */
+export function isInPreVote(node: LiveNode | null | undefined): boolean {
+  return node?.detail.campaign?.isPreVote === true;
+}
+
 /**
  * `gone`: no tab reports about it. `asleep`: neither, since the browser has frozen the tab or has discarded it to save
  * memory. It wakes when somebody looks at it.
@@ -183,6 +197,11 @@ export interface ClientCall {
   /** Null: the client still waits. */
   readonly answer: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly at: number } | null;
 }
+
+/** Takes a call when it is made. The returned function takes its result. */
+export type FollowCall = (
+  call: Omit<ClientCall, 'askedAt' | 'answer'>,
+) => (result: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly value?: unknown }) => void;
 
 /** What all nodes do, while this page watches them. */
 export interface LiveView {
@@ -251,14 +270,22 @@ export interface PageView {
   keeping: PersistenceView;
   /** The browser had discarded this tab, and the person has not been told yet. */
   wasDiscarded: boolean;
+  /** The observers that this page knows, and its own id if it is one of them. Absent: there are none. */
+  observers?: { readonly count: number; readonly self: string | null };
   /** Absent: the nodes are real tabs. */
   simulated?: SimulatedView;
 }
 
 /** What the picture of the cluster shows. */
-export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated'> & {
+export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated' | 'observers'> & {
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
+
+/** A sentence of a lesson, and the cluster when it was said. Null: the sentence is about the present. */
+export interface Said {
+  readonly sentence: string;
+  readonly picture: Picture | null;
+}
 
 export type OpenPairing = () => Promise<Pick<Pairing, 'offer' | 'enter'>>;
 
@@ -287,6 +314,8 @@ export interface PageController {
   dismissDiscarded(): void;
   /** Acts for the reader of a lesson. The view shows the result. */
   lesson(act: LessonAct): void;
+  /** Shows a call of the page's client in the diagram. Absent: the cluster records all calls itself. */
+  readonly follow?: FollowCall;
   /** Absent: the nodes are real tabs. */
   steer?(steer: Steer): void;
 }

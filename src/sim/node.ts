@@ -150,6 +150,10 @@ export class SimNode {
     return this.#run.instruments.trace;
   }
 
+  get registerWatch(): Instruments['registers'] {
+    return this.#run.instruments.registers;
+  }
+
   /** Replaces the fault rules of one source, until the next restart. */
   setRules(source: 'nemesis' | 'person', rules: readonly FaultRule[]): void {
     const { instruments, rules: all } = this.#run;

@@ -48,9 +48,8 @@ test('the simulator loads on demand, and a link opens the same moment in Chromiu
   await page.getByLabel('Nodes').selectOption('5');
   await page.getByLabel('Busy clients').selectOption('Raft');
   await button(page, 'Next commit').click();
-  await button(page, /^Drop: /)
-    .first()
-    .click();
+  await button(page, 'Messages').click();
+  await button(page, 'Drop').click();
   await button(page, /^Let the timer of/)
     .first()
     .click();

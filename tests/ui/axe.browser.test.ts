@@ -31,9 +31,13 @@ import {
   readyView,
   testView,
 } from './fake-controller.ts';
+import { untilPainted } from './painting.ts';
+import { expectReachable } from './reachable.ts';
 
 /** What the page promises: WCAG 2.2, level AA. There are no exceptions. */
 const STANDARD = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
+
+const PHONE = { width: 390, height: 844 };
 
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 
@@ -282,7 +286,8 @@ const STATES: Readonly<Record<string, State>> = {
     const controller = new SimulatedController('');
     await controller.perform({ do: 'next', until: 'election' });
     Object.assign(app, { controller, here: 'play' });
-    await expect.element(page.getByRole('button', { name: /^Drop: / }).first()).toBeVisible();
+    await button('Messages').click();
+    await expect.element(button('Drop')).toBeEnabled();
   },
   'simulated: a rule that is off': async (app) => {
     const controller = new SimulatedController('');
@@ -404,6 +409,11 @@ describe.each([
       nodes.map(({ target, failureSummary }) => `${id}: ${target.flat().join(' ')}: ${failureSummary ?? ''}`),
     );
     expect(found).toEqual([]);
+    expectReachable();
+    if (width > PHONE.width) return;
+    await page.viewport(PHONE.width, PHONE.height);
+    await untilPainted();
+    expectReachable();
   });
 
   test('nothing is wider than the page', async () => {

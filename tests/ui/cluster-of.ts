@@ -14,7 +14,7 @@ const ENTRIES: readonly LogEntryView[] = [
   { index: 2, term: 2, kind: 'noop', data: null },
   { index: 3, term: 2, kind: 'configuration', data: null },
   { index: 4, term: 2, kind: 'session', data: null },
-  written(5, 2, 'lesson-colour', 'blue'),
+  written(5, 2, 'lesson:colour', 'blue'),
   written(6, 2, 'x', '1'),
   { index: 7, term: 3, kind: 'noop', data: null },
   written(8, 3, 'y', '2'),

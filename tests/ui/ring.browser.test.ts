@@ -6,9 +6,9 @@ import type { App } from '../../src/lab/shell/app.ts';
 import { GoToEvent } from '../../src/lab/shell/header.ts';
 import '../../src/lab/shell/theme.css';
 import type { Ring } from '../../src/lab/diagram/ring/ring.ts';
-import type { Marks, PageView } from '../../src/lab/view.ts';
+import type { ClientCall, LiveNode, Marks, PageView } from '../../src/lab/view.ts';
 import { clusterOf, written } from './cluster-of.ts';
-import { FakeController, readyView } from './fake-controller.ts';
+import { FakeController, liveNode, readyView } from './fake-controller.ts';
 
 let app: App;
 let ring: Ring;
@@ -34,6 +34,12 @@ async function show(change: Partial<PageView>): Promise<void> {
   await ring.updateComplete;
 }
 
+/** The rows follow their width a frame later. */
+async function resize(width: number, height: number): Promise<void> {
+  await page.viewport(width, height);
+  for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame);
+}
+
 async function goTo(place: string): Promise<void> {
   app.shadowRoot?.querySelector('tabraft-header')?.dispatchEvent(new GoToEvent(place));
   await app.updateComplete;
@@ -44,14 +50,29 @@ const node = (name: string) => page.getByRole('button', { name: new RegExp(`^${n
 const link = (one: string, other: string) =>
   page.getByRole('button', { name: new RegExp(`^The link between ${one} and ${other}`) });
 
-/** The boxes that the strip of a member has room for, oldest first. */
-function boxesOf(name: string): HTMLElement[] {
-  const log = all('.log')[name.charCodeAt(0) - 65];
-  const bottom = log?.getBoundingClientRect().bottom ?? 0;
-  const boxes = [...(log?.querySelectorAll<HTMLElement>('.box') ?? [])];
-  return boxes.filter((box) => box.getBoundingClientRect().top < bottom).reverse();
-}
-const textOf = (box: Element): string => [...box.children].map(({ textContent }) => textContent).join(' ');
+const textOf = (element: Element): string =>
+  [...element.children].map(({ textContent }) => textContent.trim()).join(' ');
+const indexes = (): number[] => all('.heading .place').map(({ textContent }) => Number(textContent));
+const row = (name: string, part = ''): HTMLElement[] => all(`[data-row="${name}"] ${part}`);
+/** The indexes of the places in a member's row that match the selector. */
+const placesWith = (name: string, selector: string): (number | undefined)[] =>
+  row(name, '.place').flatMap((place, at) => (place.matches(selector) ? indexes()[at] : []));
+const boxAt = (name: string, index: number): HTMLElement => {
+  const box = row(name, '.box')[indexes().indexOf(index)];
+  if (box === undefined) throw new Error(`The row of ${name} has no index ${index}.`);
+  return box;
+};
+const changed = (
+  cluster: ReturnType<typeof clusterOf>,
+  at: number,
+  change: Partial<LiveNode>,
+  detail: Partial<LiveNode['detail']> = {},
+): typeof cluster => {
+  const nodes = cluster.live.nodes.map((one, place) =>
+    place === at ? { ...one, ...change, detail: { ...one.detail, ...detail } } : one,
+  );
+  return { ...cluster, live: { ...cluster.live, nodes } };
+};
 
 test('a link that is not direct says its path, whichever end has told it', async () => {
   const view = { ...readyView(), ...clusterOf(3) };
@@ -68,10 +89,9 @@ describe('the layout', () => {
   const ROUND = '.node, .link';
   const PARTS = [
     ROUND,
-    '.few .words :is(.mark, .vote, .log)',
-    '.pip',
-    '.member :is(.badge, .mark, .vote, .log)',
-    '.hint, .legend span',
+    '.calls',
+    '.member :is(.badge, .role, .vote, .place, .numbers)',
+    '.hint, .tool, .legend span',
   ].join();
   /** Rounding, in pixels. */
   const SLACK = 0.5;
@@ -106,7 +126,7 @@ describe('the layout', () => {
     const isOutside = ({ box }: Part): boolean =>
       Math.max(edge.left - box.left, box.right - edge.right, edge.top - box.top, box.bottom - edge.bottom) >
       SLACK;
-    const clipped = all('.few .vote, .member .vote').filter((vote) => vote.scrollWidth > vote.clientWidth);
+    const clipped = all('.role, .vote, .box bdi').filter((part) => part.scrollWidth > part.clientWidth);
     return [
       ...parts.filter(isOutside).map(({ name }) => `${name} crosses the edge`),
       ...clipped.map(({ textContent }) => `${textContent} is clipped`),
@@ -125,14 +145,14 @@ describe('the layout', () => {
     [1920, 1080, 'lessons'],
     [1920, 1080, 'logs'],
   ])('nothing overlaps for 1 to 9 members at %i by %i px, beside the %s', async (width, height, place) => {
-    await page.viewport(width, height);
     await goTo(place);
+    await resize(width, height);
     const marks: Marks = { members: ['A', 'B'], index: 6, term: 3 };
     const found: string[] = [];
     for (let count = 1; count <= 9; count += 1)
       for (const cluster of [clusterOf(count), clusterOf(count, 3), clusterOf(count, count, marks)]) {
         await show(cluster);
-        expect(all('.log')).toHaveLength(count);
+        expect(all('.member')).toHaveLength(count);
         // The handles of a large ring follow the chosen member. The second click closes its panel.
         for (const member of count > 5 ? all('.node') : all('.node').slice(0, 1)) {
           member.click();
@@ -147,28 +167,79 @@ describe('the layout', () => {
 
 describe('a log', () => {
   test('shows writes with their terms, and says by its border too whether they are committed', () => {
-    const boxes = boxesOf('A').slice(-4);
-    expect(boxes.map(textOf)).toEqual(['2 …colour=blue', '2 x=1', '3', '3 y=2']);
+    const boxes = [5, 6, 7, 8].map((index) => boxAt('A', index));
+    expect(boxes.map(textOf)).toEqual(['2 colour=blue', '2 x=1', '3 no-op', '3 y=2']);
     const styles = boxes.map((box) => getComputedStyle(box));
     expect(styles.map(({ borderStyle }) => borderStyle)).toEqual(['solid', 'solid', 'solid', 'dashed']);
     expect(styles[0]?.borderColor).toBe(styles[1]?.borderColor);
     expect(styles[1]?.borderColor).not.toBe(styles[3]?.borderColor);
   });
 
-  test('shows an internal entry as a sliver, with a number only where its term begins', async () => {
-    await show(clusterOf(4));
-    expect(boxesOf('A').slice(0, 4).map(textOf)).toEqual(['1', '2', '', '']);
-    expect(boxesOf('A')[2]?.offsetWidth).toBeLessThan(8);
+  test.each([1, 3, 9])(
+    'stands under its indexes in a cluster of %i, and has more of them in more room',
+    async (count) => {
+      await show(clusterOf(count));
+      const lefts = (places: readonly Element[]): number[] =>
+        places.map((one) => one.getBoundingClientRect().left);
+      for (const member of all('.member'))
+        expect(lefts([...member.querySelectorAll('.place')])).toEqual(lefts(all('.heading .place')));
+      const wide = indexes();
+      await resize(390, 844);
+      expect(indexes().slice(-2)).toEqual([8, 9]);
+      expect(indexes().length).toBeLessThan(wide.length);
+    },
+  );
+
+  test('has its commit index, and the match and next index that the newest leader knows', async () => {
+    const progressOf = (matchIndex: number) => [
+      { name: 'C', state: 'probe', matchIndex, nextIndex: 7 } as const,
+    ];
+    const deposed = changed(clusterOf(3), 1, { role: 'leader', term: 2 }, { progress: progressOf(4) });
+    await show(changed(deposed, 0, {}, { progress: progressOf(5) }));
+    expect(['.commit', '.match', '.next'].map((mark) => placesWith('C', mark))).toEqual([[5], [5], [7]]);
+    expect(['A', 'C'].flatMap((name) => row(name, '.numbers').map(textOf))).toEqual(['7  ', '5 5 7']);
+    await expect.element(node('C')).toHaveAccessibleName(/commit index 5, match index 5, next index 7/);
+  });
+
+  test('stays on the screen when its node has crashed, without its role', async () => {
+    const cluster = clusterOf(3);
+    await show({ ...cluster, nodes: [{ name: 'A', state: 'stopped' }, ...cluster.nodes.slice(1)] });
+    expect(textOf(boxAt('A', 8))).toBe('3 y=2');
+    expect(row('A', '.head').map(textOf)).toEqual(['A Stopped (disk) term 3, voted A']);
+  });
+
+  test('says where it ends if that is before the first column', async () => {
+    const cluster = clusterOf(3);
+    const { log } = cluster.live.nodes[0]?.detail ?? {};
+    await show(changed(cluster, 0, {}, log && { log: { ...log, last: 5000 } }));
+    expect(row('C', '.behind').map(({ textContent }) => textContent)).toEqual(['‹ ends with entry 5']);
+  });
+
+  test('of a learner in a crowd is drawn on request, and observers are counted', async () => {
+    const cluster = clusterOf(20, 3);
+    const own = liveNode('own');
+    const live = { ...cluster.live, nodes: [...cluster.live.nodes, own] };
+    await show({ ...cluster, live, observers: { count: 2, self: own.memberId } });
+    expect(all('.member .role b').map(({ textContent }) => textContent)).toEqual([
+      'Leader',
+      'Follower',
+      'Follower',
+      'Observer',
+    ]);
+    await expect.element(page.getByText(/2 observers: they get/)).toBeVisible();
+    all('.rows .tool')[0]?.click();
+    await ring.updateComplete;
+    expect(all('.member')).toHaveLength(21);
   });
 
   test('does not give an entry the content of another term', () => {
-    expect(boxesOf('B').at(-2)?.title).toBe('Entry 7 of term 2: content not known here, not committed.');
+    expect(boxAt('B', 7).title).toBe('Entry 7 of term 2: content not known here, not committed.');
   });
 
   test('shows markup as text', async () => {
     const cluster = clusterOf(3);
     await show({ ...cluster, live: { ...cluster.live, entries: [written(8, 3, '<u>', '<hr>')] } });
-    expect(boxesOf('A').map(textOf).at(-1)).toBe('3 <u>=<hr>');
+    expect(textOf(boxAt('A', 8))).toBe('3 <u>=<hr>');
   });
 
   test('tells a screen reader its newest write', async () => {
@@ -182,6 +253,98 @@ describe('a log', () => {
     await expect.element(cell('A, entry 6, term 2, applied, shown as 2 x=1')).toHaveTextContent('2 x=1');
     await expect.element(cell('A, entry 7, term 3, applied, shown as 3 no-op')).toHaveClass('internal');
     await expect.element(cell('B, entry 7, term 2, not committed')).toHaveTextContent(/^2$/);
+  });
+});
+
+test.each([
+  [true, 'Pre-vote'],
+  [false, 'Candidate'],
+])('a node that asks for votes shows its tally (pre-vote: %s)', async (isPreVote, word) => {
+  const cluster = changed(
+    clusterOf(5),
+    0,
+    { role: 'candidate' },
+    { campaign: { isPreVote, granted: ['A', 'D'] } },
+  );
+  (app.controller as FakeController).change({ ...cluster, status: { ...cluster.status, role: 'candidate' } });
+  await expect.element(node('A')).toHaveAccessibleName(new RegExp(`^A: ${word} .* for it: A, D`));
+  expect(all('.pip').map(({ textContent }) => textContent.trim())).toEqual(['2/5']);
+  expect(page.getByText('Candidate', { exact: true }).elements()).toHaveLength(isPreVote ? 0 : 2);
+});
+
+describe('the client', () => {
+  const call = (change: Partial<ClientCall>): ClientCall => ({
+    at: 'B',
+    algorithm: 'raft',
+    kind: 'write',
+    key: 'x',
+    value: '1',
+    askedAt: 0,
+    answer: { outcome: 'ok', at: 1 },
+    ...change,
+  });
+
+  test('shows what it has asked, and what it was told', async () => {
+    const cluster = clusterOf(3);
+    const calls = [
+      call({ answer: { outcome: 'unknown', at: 1 } }),
+      call({ kind: 'local-read', value: null }),
+      call({ kind: 'read', at: 'C' }),
+      call({ value: '2', answer: null }),
+    ];
+    await show({ ...cluster, live: { ...cluster.live, calls } });
+    expect(all('.calls li').map(textOf)).toEqual([
+      'write x=1 at B → unknown',
+      'local read x at B → nothing',
+      'read x at C → 1',
+      'write x=2 at B → waits…',
+    ]);
+  });
+
+  test('that uses ABD gets registers, tags and both phases, and no crown', async () => {
+    const tagged = { value: '1', counter: 2, writer: 'B' };
+    const operation = {
+      kind: 'write',
+      key: 'x',
+      queried: ['B', 'C'],
+      storing: tagged,
+      stored: ['B'],
+      outcome: null,
+    } as const;
+    const held = [{ key: 'x', ...tagged }];
+    const one = changed(clusterOf(3), 1, {}, { registers: { held, hasMore: false, operation } });
+    const cluster = changed(one, 2, {}, { registers: { held: [], hasMore: false, operation: null } });
+    await show({ ...cluster, live: { ...cluster.live, calls: [call({ algorithm: 'abd', answer: null })] } });
+    expect(all('.member .box').map(textOf)).toEqual(['2·B 1', '']);
+    expect(row('B', '.phases').map(textOf)).toEqual(['1 query (write x): B C 2 store 2·B: B']);
+    expect(all('.pip')).toEqual([]);
+    await expect.element(page.getByText('Leader', { exact: true })).not.toBeVisible();
+    await page.getByRole('button', { name: 'ABD view' }).click();
+    await expect.element(node('A')).toHaveAccessibleName(/^A: Leader/);
+  });
+});
+
+describe('a sentence', () => {
+  test('marks what it names, also an old index on a phone', async () => {
+    await resize(390, 844);
+    ring.sentence = 'The client hears that B has entry 1 of term 3, and x=1.';
+    await ring.updateComplete;
+    expect(['A', 'B'].map((name) => placesWith(name, ':has(.named)'))).toEqual([[], [1, 6]]);
+    expect(
+      all('.node.named, .member:has(.vote.named)').map(({ dataset }) => dataset['name'] ?? dataset['row']),
+    ).toEqual(['B', 'B']);
+    expect(all('.calls.named')).toHaveLength(1);
+  });
+
+  test('keeps its picture when the cluster changes, until the reader asks for the present', async () => {
+    const said = { ...readyView(), ...clusterOf(3) };
+    ring.saidIn = said;
+    await show(said);
+    expect(all('.past')).toEqual([]);
+    await show(changed(clusterOf(3), 0, { role: 'follower', term: 4 }));
+    await expect.element(node('A')).toHaveAccessibleName(/^A: Leader term 3/);
+    await page.getByRole('button', { name: 'Show now' }).click();
+    await expect.element(node('A')).toHaveAccessibleName(/^A: Follower term 4/);
   });
 });
 
@@ -211,17 +374,14 @@ describe('the handle of a link', () => {
 
 describe('a violation', () => {
   test.each([3, 9])('marks an old entry in each of %i logs on a phone, or its absence', async (count) => {
-    await page.viewport(390, 844);
+    await resize(390, 844);
     const cluster = clusterOf(count, count, { members: ['A', 'C'], index: 6, term: null });
     const nodes = cluster.live.nodes.map((one, at) =>
       at > 0 ? one : { ...one, detail: { ...one.detail, log: { ...one.detail.log, last: 5000 } } },
     );
     await show({ ...cluster, live: { ...cluster.live, nodes } });
-    const marked = (name: string): string[] =>
-      boxesOf(name)
-        .filter((box) => box.matches('.marked'))
-        .map(textOf);
-    expect(['A', 'B', 'C'].map(marked)).toEqual([['2 x=1'], ['2 x=1'], ['none']]);
+    const marked = (name: string): string[] => row(name, '.box.marked').map(textOf);
+    expect(['A', 'B', 'C'].map(marked)).toEqual([['2 x=1'], ['2 x=1'], ['']]);
     expect(all('.node.marked').map(({ dataset }) => dataset['name'])).toEqual(['A', 'C']);
     await expect
       .element(node('C'))
@@ -233,11 +393,8 @@ describe('a violation', () => {
     const cluster = clusterOf(3, 3, { members: ['A'], index: null, term: 3 });
     const nodes = cluster.live.nodes.map((one, at) => (at === 1 ? { ...one, term: 4 } : one));
     await show({ ...cluster, live: { ...cluster.live, nodes } });
-    expect(all('mark').map(({ textContent }) => textContent)).toEqual([
-      'term 3, voted for A',
-      'term 3, voted for B',
-    ]);
-    await expect.element(node('C')).toHaveAccessibleName(/voted for B This vote is marked\./);
+    expect(all('mark').map(({ textContent }) => textContent)).toEqual(['term 3, voted A', 'term 3, voted B']);
+    await expect.element(node('C')).toHaveAccessibleName(/voted B\. This vote is marked\./);
   });
 
   test('shows the log of a member that has crashed since', async () => {

@@ -944,9 +944,9 @@ describe('the ring', () => {
     await app.updateComplete;
     controller.changeStatus({ members });
     await expect.element(node('B')).toBeVisible();
-    // Below the picture and what can be done there.
+    // On a phone, a panel takes its own room below the diagram, so that it covers nothing.
     const top = (): number => {
-      const below = page.getByText('Members, and this node').element();
+      const below = page.getByText(width === 390 ? 'Messages' : 'Members, and this node').element();
       return Math.round(below.getBoundingClientRect().top + scrollY);
     };
     const before = top();

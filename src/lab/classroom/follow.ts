@@ -64,7 +64,7 @@ export class Follow extends LitElement {
     return html`<main>
       <h1>tabraft</h1>
       ${this.isHeard ? nothing : html`<p role="status">${this.#lookingFor(scene)}</p>`}
-      ${scene === null ? nothing : html`<tabraft-ring .isFixed=${true} .view=${pictureOf(scene)}></tabraft-ring>`}
+      ${scene === null ? nothing : html`<tabraft-ring .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''}></tabraft-ring>`}
       ${scene?.lesson ? this.#lesson(scene.lesson) : nothing}
       ${scene !== null && scene.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
     </main>`;

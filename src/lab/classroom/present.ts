@@ -17,9 +17,8 @@ import '../diagram/ring/ring.ts';
 const KEY = 'presented';
 /** How long the answer to a write is the sentence on the screen. */
 const ANSWER_MS = 8000;
-/** The size of the picture before it is enlarged, in CSS pixels. Up to three members need less room. */
-const PICTURE = { width: 560, height: 450 };
-const PICTURE_OF_FEW = { width: 480, height: 370 };
+/** The size of the diagram before it is enlarged, in CSS pixels. Many members make it higher by their rows. */
+const PICTURE = { width: 620, height: 210, ring: 80, row: 36, rows: 9 };
 
 interface Deed {
   readonly key: string;
@@ -151,6 +150,7 @@ export class Present extends LitElement {
           !this.isCodeShown || code === null
             ? html`<tabraft-ring
                 presenting
+                .sentence=${view.lesson === null || view.lesson.now.kind === 'over' ? '' : sentenceOf(view, null)}
                 style="zoom: ${this.#zoom(view)}"
                 .view=${view}
                 .playback=${this.playback}
@@ -170,8 +170,10 @@ export class Present extends LitElement {
 
   #zoom({ status }: PageView): number {
     const { width, height } = this.room;
-    const picture = status.members.length <= 3 ? PICTURE_OF_FEW : PICTURE;
-    return Math.max(0.6, Math.min(width / picture.width, height / picture.height));
+    const { length } = status.members;
+    const needed =
+      PICTURE.height + (length > 3 ? PICTURE.ring : 0) + PICTURE.row * Math.min(length, PICTURE.rows);
+    return Math.max(0.6, Math.min(width / PICTURE.width, height / needed));
   }
 
   readonly #onKey = (event: KeyboardEvent): void => {

@@ -30,14 +30,14 @@ export function sceneOf(
     nodes: nodes.map(({ name, state }) => ({ name, state })),
     rules,
     live: live.nodes.map(({ memberId, role, term, leader, detail }) => {
-      const { votedFor, log } = detail;
+      const { votedFor, log, campaign } = detail;
       const terms = log.terms.map(([first, each]): [number, number] => [first, each]);
       return {
         memberId,
         role,
         term,
         leader,
-        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [] },
+        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [], campaign },
       };
     }),
     lesson: lesson === null ? null : lessonScene(lesson, at, question),

@@ -7,7 +7,7 @@ import type { Playback } from '../common/playback/playback.ts';
 import './ring/ring.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
-import type { PageView } from '../view.ts';
+import type { PageView, Said } from '../view.ts';
 import * as actions from '../common/texts/actions.ts';
 import * as text from './texts/cluster.ts';
 
@@ -17,6 +17,8 @@ export class Cluster extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
+  /** The sentence of a lesson that the reader looks at. */
+  @property({ attribute: false }) said: Said | null = null;
   readonly #memory = new TabMemory(this, 'cluster', () => ({ isOpen: this.isOpen }));
   @state() private isOpen: boolean = this.#memory.before.isOpen ?? false;
 
@@ -28,12 +30,21 @@ export class Cluster extends LitElement {
         display: block;
         min-block-size: 6.4rem;
       }
+      /* ABD has no roles. */
+      section:has(> tabraft-ring[abd]) {
+        --role: hidden;
+      }
       tabraft-members {
         padding-block-start: var(--gap-4);
       }
       @media (max-width: 40rem) {
         /* The picture must leave room for what stands below it. */
         section:not([data-open]) tabraft-playback-bar {
+          display: none;
+        }
+        /* A lesson needs the room. */
+        section[data-lesson]:not([data-open]) :is(slot, details),
+        section[data-lesson] header:not(:has(wa-button)) {
           display: none;
         }
         section {
@@ -55,7 +66,7 @@ export class Cluster extends LitElement {
     const { view } = this;
     if (view === null) return null;
     return html`
-      <section aria-labelledby="heading" ?data-open=${this.isOpen}>
+      <section aria-labelledby="heading" ?data-open=${this.isOpen} ?data-lesson=${this.said !== null}>
         <header>
           <h2 id="heading" class="hidden-text">${text.cluster}</h2>
           <slot name="own"></slot>
@@ -70,7 +81,13 @@ export class Cluster extends LitElement {
               : nothing
           }
         </header>
-        <tabraft-ring .view=${view} .playback=${this.playback} .moments=${this.moments}></tabraft-ring>
+        <tabraft-ring
+          .view=${view}
+          .playback=${this.playback}
+          .moments=${this.moments}
+          .sentence=${this.said?.sentence ?? ''}
+          .saidIn=${this.said?.picture ?? null}
+        ></tabraft-ring>
         ${
           view.simulated
             ? html`<tabraft-time-bar .view=${view.simulated} .playback=${this.playback}></tabraft-time-bar>`

@@ -4,7 +4,7 @@ import type { LessonDescription } from './lessons/catalog.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
-import type { LessonAct, LessonMoment, LessonView, Span } from '../view.ts';
+import type { LessonAct, LessonMoment, LessonView, Said, Span } from '../view.ts';
 import { placeAfter, screensOf, type Screen } from './lessons/screens.ts';
 import * as text from './texts/lessons/lesson.ts';
 
@@ -22,10 +22,10 @@ export class ShowAgainEvent extends CustomEvent<Span | null> {
   }
 }
 
-/** The reader looks at this screen now. */
-export class TurnToEvent extends CustomEvent<number> {
-  constructor(at: number) {
-    super('tabraft-turn-to', { detail: at, bubbles: true, composed: true });
+/** The reader looks at the screen `at` now. Null: at none. */
+export class TurnToEvent extends CustomEvent<(Said & { readonly at: number }) | null> {
+  constructor(detail: TurnToEvent['detail']) {
+    super('tabraft-turn-to', { detail, bubbles: true, composed: true });
   }
 }
 
@@ -35,7 +35,7 @@ const ENDS = {
   left: { mark: 'info', word: text.left, tone: 'calm' },
 } as const;
 
-/** A lesson, running or over. It says one sentence at a time, and its buttons stay where they are. */
+/** A lesson, running or over. It adds one sentence at a time to the earlier ones, and its buttons stay where they are. */
 @customElement('tabraft-lesson')
 export class Lesson extends LitElement {
   @property({ attribute: false }) lesson: LessonView | null = null;
@@ -66,13 +66,25 @@ export class Lesson extends LitElement {
       h3 {
         font-size: 1rem;
       }
-      /* Room for the longest sentence with its answers, so that the buttons below stay where they are. */
+      /* The earlier sentences take the room that is left, so that the buttons below stay where they are. */
       .screen {
-        min-block-size: min(15rem, 36dvh);
+        block-size: clamp(9rem, 100dvh - 21rem, 30rem);
         display: grid;
+        grid-template-rows: minmax(0, auto);
+        grid-auto-rows: max-content;
         align-content: start;
-        gap: var(--gap-4);
+        gap: var(--gap-3);
         overflow-wrap: anywhere;
+      }
+      /* It starts at its end. */
+      .earlier {
+        display: flex;
+        flex-direction: column-reverse;
+        overflow-y: auto;
+        color: var(--ink-soft);
+      }
+      .earlier p + p {
+        margin-block-start: var(--gap-2);
       }
       .text {
         max-inline-size: 48ch;
@@ -84,9 +96,16 @@ export class Lesson extends LitElement {
         font-size: 1rem;
       }
       .answers {
-        display: grid;
-        justify-items: start;
+        display: flex;
+        flex-wrap: wrap;
         gap: var(--gap-2);
+      }
+      /* A long label wraps. */
+      wa-button::part(base) {
+        block-size: auto;
+        min-block-size: var(--control);
+        white-space: normal;
+        line-height: 1.2;
       }
       .busy,
       .wrong {
@@ -118,16 +137,28 @@ export class Lesson extends LitElement {
         background: var(--surface);
       }
       @media (max-width: 40rem) {
+        :host {
+          gap: var(--gap-2);
+        }
         .screen {
-          min-block-size: 0;
+          gap: var(--gap-2);
+        }
+        .foot {
+          padding-block: var(--gap-2) 0;
+          /* The views are at the bottom. */
+          scroll-margin-block-end: calc(var(--control) + var(--gap-4));
         }
         .text {
           font-size: 1.0625rem;
         }
-        /* Above the views, where the thumb is. */
-        .foot {
-          position: sticky;
-          inset-block-end: calc(var(--control) + var(--gap-3));
+      }
+      /* There is no room to reserve. The page scrolls to the buttons instead. */
+      @media (max-width: 40rem), (max-height: 38rem) {
+        .screen {
+          block-size: auto;
+        }
+        .earlier {
+          max-block-size: 3lh;
         }
       }
     `,
@@ -161,6 +192,7 @@ export class Lesson extends LitElement {
         }
       </div>
       <div class="screen">
+        ${earlierOf(screens.slice(0, this.at))}
         <p class="text" role="status" aria-label=${text.lesson} aria-atomic="true">
           ${textOf(screen, lesson.now)}
         </p>
@@ -178,21 +210,33 @@ export class Lesson extends LitElement {
 
   override updated(changed: Map<PropertyKey, unknown>): void {
     if (changed.has('at')) this.#show();
-    if (changed.has('at') || changed.has('lesson')) this.dispatchEvent(new TurnToEvent(this.at));
+    if (changed.has('at') || changed.has('lesson')) this.dispatchEvent(new TurnToEvent(this.#said()));
     if (!this.follows) return;
     const hasFocus = this.matches(':focus-within');
     const isElsewhere = !hasFocus && document.activeElement !== document.body;
     const isNew = changed.has('lesson') && placeOf(formerIn(changed)) !== placeOf(this.lesson);
     // The pressed button may be gone.
-    if (!isElsewhere && (isNew || !hasFocus)) void this.#focusNext();
+    if (!isElsewhere && (isNew || changed.has('at') || !hasFocus)) void this.#focusNext(isNew || !hasFocus);
   }
 
-  async #focusNext(): Promise<void> {
+  /** While a step plays, and after a wrong answer, the diagram shows the present. */
+  #said(): TurnToEvent['detail'] {
+    const { lesson, at } = this;
+    const screens = lesson === null ? [] : screensOf(lesson);
+    const now = at >= screens.length - 1 ? lesson?.now : undefined;
+    if (now?.kind === 'asking' && now.wrong !== null) return { at, sentence: now.wrong.text, picture: null };
+    const { text: sentence = '', picture = null, kind } = screens[at] ?? {};
+    return { at, sentence, picture: now?.kind === 'busy' && kind === 'told' ? null : picture };
+  }
+
+  /** Brings the newest sentence and its buttons into sight. */
+  async #focusNext(takesFocus: boolean): Promise<void> {
     const target = this.renderRoot.querySelector<HTMLElement & { updateComplete?: Promise<unknown> }>(
       '.next',
     );
     await target?.updateComplete;
-    target?.focus();
+    if (takesFocus) target?.focus({ preventScroll: true });
+    requestAnimationFrame(() => this.renderRoot.querySelector('.foot')?.scrollIntoView({ block: 'nearest' }));
   }
 
   #turn(screens: 1 | -1): void {
@@ -295,6 +339,17 @@ export class Lesson extends LitElement {
 /** The lesson before an update. */
 function formerIn(changed: Map<PropertyKey, unknown>): LessonView | null {
   return (changed.get('lesson') as LessonView | null | undefined) ?? null;
+}
+
+/** One paragraph for what each step has told, and one for what it has seen. */
+function earlierOf(screens: readonly Screen[]): unknown {
+  if (screens.length === 0) return nothing;
+  const paragraphs = new Map<string, string>();
+  for (const { step, kind, text: sentence } of screens)
+    paragraphs.set(`${step} ${kind}`, `${paragraphs.get(`${step} ${kind}`) ?? ''} ${sentence}`);
+  return html`<div class="earlier small" role="region" aria-label=${text.earlier} tabindex="0">
+    <div>${[...paragraphs.values()].map((paragraph) => html`<p>${paragraph}</p>`)}</div>
+  </div>`;
 }
 
 function nextButton(label: string, onClick: () => void): unknown {

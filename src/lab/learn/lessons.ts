@@ -1,22 +1,17 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { LESSONS, type LessonDescription } from './lessons/catalog.ts';
-import { hindranceOf, type Hindrance } from './lessons/hindrance.ts';
+import { hindranceOf } from './lessons/hindrance.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
 import { label } from '../common/label.ts';
 import type { LessonView, PageView } from '../view.ts';
-import './lesson.ts';
+import { TurnToEvent } from './lesson.ts';
 import { rememberLesson, seenLessons } from './seen.ts';
 import * as text from './texts/lessons/lessons.ts';
 import { openTab } from '../common/texts/actions.ts';
 import * as views from '../shell/texts/views.ts';
-
-const READY: Hindrance = {
-  text: text.ready,
-  remedy: null,
-};
 
 const COURSES = [
   { course: 1, title: text.firstCourse },
@@ -40,21 +35,29 @@ export class Lessons extends LitElement {
   static override readonly styles = [
     controls,
     css`
-      wa-callout {
-        padding: var(--gap-3) var(--gap-4);
+      :host {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-4);
+      }
+      .welcome {
+        gap: var(--gap-3);
+      }
+      .welcome h2 {
+        font-size: 1.375rem;
+        line-height: 1.2;
+      }
+      .welcome wa-button {
+        flex: 1 1 9rem;
+        --wa-form-control-height: 2.875rem;
       }
       /* Room for the longest text, so that nothing moves when lessons become impossible. */
       .state {
-        display: flex;
-        flex-wrap: wrap;
-        align-items: center;
-        justify-content: space-between;
-        gap: var(--gap-2) var(--gap-4);
-        min-block-size: 3.4rem;
+        min-block-size: 2lh;
       }
       @media (max-width: 40rem) {
         .state {
-          min-block-size: 6.6rem;
+          min-block-size: 3lh;
         }
       }
       /* “Begin” and “Simulate” leave the same room for the text beside them. */
@@ -69,9 +72,6 @@ export class Lessons extends LitElement {
         align-items: baseline;
         justify-content: space-between;
         gap: var(--gap-3);
-      }
-      .state p {
-        flex: 1 1 16rem;
       }
       ol {
         counter-reset: lesson;
@@ -140,13 +140,17 @@ export class Lessons extends LitElement {
     if (view === null) return nothing;
     const { lesson } = view;
     const count = LESSONS.filter(({ name }) => this.seen.includes(name)).length;
+    const isListed = lesson === null || lesson === this.closed;
+    // A simulated cluster starts anew for a lesson, so nothing hinders it.
+    const hindrance = view.simulated ? null : hindranceOf(view);
     return html`
+      ${isListed ? this.#welcome(view, hindrance) : nothing}
       <section aria-labelledby="heading">
         <header>
           <h2 id="heading">${views.lessons}</h2>
           <span class="small soft">${text.seenOf(count, LESSONS.length)}</span>
         </header>
-        ${lesson === null || lesson === this.closed ? this.#list(view) : this.#lesson(lesson)}
+        ${isListed ? this.#list(hindrance) : this.#lesson(lesson)}
       </section>
     `;
   }
@@ -167,17 +171,40 @@ export class Lessons extends LitElement {
 
   async #close(lesson: LessonView): Promise<void> {
     this.closed = lesson;
+    this.dispatchEvent(new TurnToEvent(null));
     await this.updateComplete;
     // The pressed button is gone, so the focus needs another place.
-    this.renderRoot.querySelector<HTMLElement>('wa-button:not([disabled])')?.focus({ preventScroll: true });
+    this.renderRoot.querySelector<HTMLElement>('li wa-button')?.focus({ preventScroll: true });
   }
 
-  #list(view: PageView): unknown {
-    // A simulated cluster starts anew for a lesson, so nothing hinders it.
-    const hindrance = view.simulated ? null : hindranceOf(view);
+  /** What consensus is for, and the two ways to begin. */
+  #welcome({ simulated }: PageView, hindrance: string | null): unknown {
+    return html`<section class="welcome" aria-labelledby="welcome">
+      <h2 id="welcome">${text.welcome}</h2>
+      <p>${text.whyConsensus}</p>
+      <div class="row">
+        <wa-button variant="brand" @click=${this.#ask({ kind: 'story', name: 'opening' })}
+          >${text.watch}</wa-button
+        >
+        ${simulated ? nothing : html`<wa-button variant="brand" appearance="outlined" @click=${this.#ask({ kind: 'open-tab' })}>${openTab}</wa-button>`}
+      </div>
+      <p class="state small soft">${simulated ? text.aboutSimulated : (hindrance ?? text.ready)}</p>
+    </section>`;
+  }
+
+  #ask(action: Action): () => void {
+    return () => this.dispatchEvent(new ActionEvent(action));
+  }
+
+  #list(hindrance: string | null): unknown {
+    const elsewhere = (title: string, button: string, place: string): unknown =>
+      html`<div class="course">
+        <h3>${title}</h3>
+        <wa-button appearance="outlined" @click=${this.#ask({ kind: 'simulate', place })}
+          >${button}</wa-button
+        >
+      </div>`;
     return html`
-      <p>${view.simulated ? text.aboutSimulated : text.about}</p>
-      ${view.simulated ? nothing : stateBox(hindrance ?? READY, (action) => this.dispatchEvent(new ActionEvent(action)))}
       ${COURSES.map(({ course, title }) => {
         const lessons = LESSONS.filter((lesson) => lesson.course === course);
         const minutes = lessons.reduce((sum, lesson) => sum + lesson.minutes, 0);
@@ -191,14 +218,8 @@ export class Lessons extends LitElement {
           </ol>
         `;
       })}
-      <div class="course">
-        <h3>${views.whyRules}</h3>
-        <wa-button
-          appearance="outlined"
-          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'simulate', place: 'rules' }))}
-          >${text.switchOff}</wa-button
-        >
-      </div>
+      ${elsewhere(views.whyRules, text.switchOff, 'rules')}
+      ${elsewhere(text.challenges, text.solve, 'challenges')}
       <p class="small soft">${text.sections(PAPER)}</p>
     `;
   }
@@ -230,29 +251,6 @@ export class Lessons extends LitElement {
       >
     </li>`;
   }
-}
-
-const OPEN_TAB = { label: openTab, action: { kind: 'open-tab' } } as const;
-
-function stateBox(state: Hindrance, act: (action: Action) => void): unknown {
-  const { remedy } = state;
-  const offer = remedy === null ? null : OPEN_TAB;
-  const isReady = state === READY;
-  return html`<wa-callout
-    variant=${isReady ? 'neutral' : 'brand'}
-    appearance=${isReady ? 'plain' : 'filled-outlined'}
-  >
-    <div class="state">
-      <p>${state.text}</p>
-      ${
-        offer === null
-          ? nothing
-          : html`<wa-button appearance="outlined" @click=${() => act(offer.action)}
-              >${offer.label}</wa-button
-            >`
-      }
-    </div>
-  </wa-callout>`;
 }
 
 declare global {

@@ -7,7 +7,7 @@ import { describeEntry } from './log-view.ts';
 /** A longer command is not decoded, because the node would pay for it with each write. */
 const MAX_COMMAND_BYTES = 16_384;
 /** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
-const MAX_TEXT_LENGTH = 32;
+export const MAX_TEXT_LENGTH = 32;
 /** A box shows the first change of a transaction, and whether there is another. */
 const MAX_CHANGES = 2;
 

@@ -34,6 +34,40 @@ export interface ProgressView {
   readonly nextIndex: number;
 }
 
+/** The votes that a node has collected, its own first. */
+export interface Campaign {
+  /** The node only asks whether it would be elected. Its term and its vote have not changed. */
+  readonly isPreVote: boolean;
+  readonly granted: readonly string[];
+}
+
+/** A value of ABD with its tag. Long values are shortened. */
+export interface Tagged {
+  readonly value: string | null;
+  readonly counter: number;
+  readonly writer: string;
+}
+
+/** An operation of ABD, with the replicas that have answered in each phase. */
+export interface Phases {
+  readonly kind: 'read' | 'write';
+  readonly key: string;
+  readonly queried: readonly string[];
+  /** What the second phase stores. Null: it has not begun, or a read has needed none. */
+  readonly storing: Tagged | null;
+  readonly stored: readonly string[];
+  readonly outcome: 'ok' | 'failed' | 'unknown' | null;
+}
+
+export interface RegisterDetail {
+  /** The registers that were written last, the newest last. */
+  readonly held: readonly (Tagged & { readonly key: string })[];
+  /** The replica has further registers. */
+  readonly hasMore: boolean;
+  /** The newest operation that this node has run. */
+  readonly operation: Phases | null;
+}
+
 /**
  * The state of a server as the paper describes it. Members are named by their display names, or by their ids if they
  * have none.
@@ -45,6 +79,10 @@ export interface NodeDetail {
   readonly log: LogSummary;
   /** Empty unless this node leads. */
   readonly progress: readonly ProgressView[];
+  /** Absent: the node asks for no votes, or is of an earlier release. */
+  readonly campaign?: Campaign | undefined;
+  /** Absent: the node has no registers, or is of an earlier release. */
+  readonly registers?: RegisterDetail | undefined;
 }
 
 /** A node as the lab shows it. */

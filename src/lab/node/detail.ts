@@ -1,8 +1,11 @@
+import type { Found } from '../../core/abd/register.ts';
 import type { MemberId } from '../../core/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import type { LogSummary, NodeDetail } from './contract.ts';
+import type { RegisterSight } from '../../instruments/register-watch.ts';
+import { MAX_TEXT_LENGTH } from './brief-entries.ts';
+import type { LogSummary, NodeDetail, RegisterDetail, Tagged } from './contract.ts';
 
 /** The runs of equal terms in a summary of a log. Older runs are left out. */
 const MAX_TERM_RUNS = 64;
@@ -13,7 +16,7 @@ type NameOf = (id: MemberId) => string | null;
  * The state of a server as Figure 2 describes it. `deferredTicks`: ticks that have passed without the core being told.
  */
 export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): NodeDetail {
-  const { votedFor, leadership } = raft;
+  const { votedFor, leadership, role } = raft;
   const named = (id: MemberId): string => nameOf(id) ?? id;
   return {
     votedFor: votedFor === null ? null : named(votedFor),
@@ -25,6 +28,38 @@ export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): Nod
       matchIndex,
       nextIndex,
     })),
+    ...((role === 'candidate' || role === 'preCandidate') && {
+      campaign: {
+        isPreVote: role === 'preCandidate',
+        granted: [raft.id, ...grantedByOthers(raft)].map(named),
+      },
+    }),
+  };
+}
+
+function grantedByOthers({ id, election }: Raft): MemberId[] {
+  return election.votes.flatMap(({ voter, granted }) => (granted && voter !== id ? voter : []));
+}
+
+/** A replica of ABD as the diagram shows it. */
+export function registersOf({ held, hasMore, operation }: RegisterSight, nameOf: NameOf): RegisterDetail {
+  const named = (id: MemberId): string => nameOf(id) ?? id;
+  const tagged = ({ tag, value }: Found): Tagged => ({
+    value: value?.slice(0, MAX_TEXT_LENGTH) ?? null,
+    counter: tag.counter,
+    writer: named(tag.writer),
+  });
+  return {
+    held: held.map((register) => ({ key: register.key.slice(-MAX_TEXT_LENGTH), ...tagged(register) })),
+    hasMore,
+    operation: operation && {
+      kind: operation.kind,
+      key: operation.key.slice(-MAX_TEXT_LENGTH),
+      queried: [...operation.queried].map(named),
+      storing: operation.storing && tagged(operation.storing),
+      stored: [...operation.stored].map(named),
+      outcome: operation.outcome,
+    },
   };
 }
 

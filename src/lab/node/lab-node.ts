@@ -24,7 +24,7 @@ import type { Stamp, Tracer } from '../../trace/tracer.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 import { CapturedStates } from './captured-states.ts';
 import type { LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
-import { detailOf } from './detail.ts';
+import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { registerRules } from '../../instruments/rules.ts';
@@ -45,8 +45,11 @@ export class LabNode implements HostedReplica<LabStatus> {
   readonly #captured = new CapturedStates(systemClock);
 
   static async start(parts: LabNodeParts): Promise<LabNode> {
-    const plug = new Plug(parts, await parts.storage.loadRegisters());
-    return new LabNode(parts, plug, await NetworkedReplica.start(parts, plug));
+    const stored = await parts.storage.loadRegisters();
+    const plug = new Plug(parts, stored);
+    const node = await NetworkedReplica.start(parts, plug);
+    plug.instruments.registers.add(stored.registers);
+    return new LabNode(parts, plug, node);
   }
 
   private constructor(
@@ -79,12 +82,16 @@ export class LabNode implements HostedReplica<LabStatus> {
   status(): LabStatus {
     const { raft, driver } = this.#node.core;
     const status = this.#node.status();
+    const nameOf = (id: MemberId): string | null => this.#node.nameOf(id);
     return {
       ...status,
       counters: { ...status.counters, ...this.plug.counters },
       traffic: this.plug.traffic.views(new Set(status.members.map(({ id }) => id as MemberId))),
       registers: this.#registerStatus(),
-      detail: detailOf(raft, driver.deferredTicks, (id) => this.#node.nameOf(id)),
+      detail: {
+        ...detailOf(raft, driver.deferredTicks, nameOf),
+        registers: registersOf(this.plug.instruments.registers, nameOf),
+      },
     };
   }
 

@@ -14,6 +14,7 @@ import './footer.ts';
 import './header.ts';
 import './library.ts';
 import './own-node.ts';
+import type { TurnToEvent } from '../learn/lesson.ts';
 import { LocalStates } from '../use/local-states.ts';
 import { LockRequests } from '../use/lock-requests.ts';
 import { chromaOf, hueOf } from '../common/names.ts';
@@ -81,8 +82,8 @@ export class App extends LitElement {
   });
   /** What the search looks for, besides what the person types. */
   @state() private wanted = '';
-  /** The screen of the lesson that shows. */
-  @state() private lessonAt = 0;
+  /** The screen of the lesson that shows. Null: none does. */
+  @state() private said: TurnToEvent['detail'] = null;
   #isSeen = false;
   #isExporting = false;
 
@@ -96,7 +97,7 @@ export class App extends LitElement {
     this.addEventListener('tabraft-reveal', ({ detail }) => void this.#reveal(detail));
     this.addEventListener('tabraft-search-for', ({ detail }) => void this.#searchFor(detail));
     this.addEventListener('tabraft-why', ({ detail }) => void this.#actions.tellStory(detail));
-    this.addEventListener('tabraft-turn-to', ({ detail }) => (this.lessonAt = detail));
+    this.addEventListener('tabraft-turn-to', ({ detail }) => (this.said = detail));
     this.addEventListener('tabraft-show-again', ({ detail }) => void this.#showAgain(detail));
   }
 
@@ -156,7 +157,7 @@ export class App extends LitElement {
   override updated(): void {
     const view = this.controller?.view;
     if (view === undefined) return;
-    this.#actions.class?.show(view, this.lessonAt);
+    this.#actions.class?.show(view, this.said?.at ?? 0);
     const { name } = view.status;
     this.style.setProperty('--hue', String(hueOf(name)));
     this.style.setProperty('--chroma', String(chromaOf(name)));
@@ -187,6 +188,7 @@ export class App extends LitElement {
           <tabraft-cluster
             id="cluster"
             .view=${view('cluster')}
+            .said=${this.here === 'lessons' && current.lesson !== null ? this.said : null}
             .playback=${this.#playback}
             .moments=${this.#moments}
             ><tabraft-own-node slot="own" .view=${current}></tabraft-own-node

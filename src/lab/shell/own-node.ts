@@ -3,7 +3,8 @@ import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
 import { icon, type IconName } from '../common/icons.ts';
 import { statusText } from './texts/status.ts';
-import type { PageView } from '../view.ts';
+import { preVote } from '../common/texts/roles.ts';
+import { isInPreVote, type PageView } from '../view.ts';
 import * as text from './texts/own-node.ts';
 
 /** The name of this tab's member, and how its node is. */
@@ -35,6 +36,7 @@ export class OwnNode extends LitElement {
         font-size: 1rem;
       }
       .role {
+        visibility: var(--role, inherit);
         display: flex;
         align-items: center;
         gap: 0.4rem;
@@ -53,7 +55,9 @@ export class OwnNode extends LitElement {
     return html`
       ${plate(view.status.name)}
       <div>
-        <div class="role">${icon(roleIcon(view))}${text.role(view.status.role, isPaused(view))}</div>
+        <div class="role">
+          ${icon(roleIcon(view))}${asksFirst(view) ? preVote : text.role(view.status.role, isPaused(view))}
+        </div>
         <p class="small soft" role="status" aria-label=${text.state} aria-atomic="true">
           ${view.simulated?.seatText ?? statusText(view)}
         </p>
@@ -69,12 +73,18 @@ function plate(name: string | null): unknown {
   </div>`;
 }
 
+function asksFirst(view: PageView): boolean {
+  const { status, live } = view;
+  const own = live.nodes.find(({ memberId }) => memberId === status.memberId);
+  return status.role === 'candidate' && !isPaused(view) && isInPreVote(own);
+}
+
 function isPaused({ paused, status }: PageView): boolean {
   return paused && status.role !== 'stopped';
 }
 
 function roleIcon(view: PageView): IconName {
-  return isPaused(view) ? 'paused' : view.status.role;
+  return isPaused(view) ? 'paused' : asksFirst(view) ? 'unknown' : view.status.role;
 }
 
 declare global {

@@ -9,6 +9,8 @@ export interface MessageView {
   readonly from: string;
   readonly to: string;
   readonly type: string;
+  /** The number of the event in which it was sent. */
+  readonly sent: number | null;
   readonly arrivesInMs: number;
 }
 

@@ -11,12 +11,11 @@ import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as text from './texts/free-play.ts';
 
-const MAX_MESSAGES = 16;
 const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;
 
-/** What only a simulated cluster offers: its setup, single messages and timers, and a link. */
+/** What only a simulated cluster offers: its setup, its timers, and a link. */
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -33,17 +32,6 @@ export class FreePlay extends LitElement {
       }
       .setup {
         align-items: end;
-      }
-      li {
-        display: flex;
-        align-items: center;
-        gap: var(--gap-2);
-        padding-block: var(--gap-1);
-      }
-      li > :first-child {
-        flex: 1;
-        min-inline-size: 0;
-        overflow-wrap: anywhere;
       }
     `,
   ];
@@ -67,10 +55,6 @@ export class FreePlay extends LitElement {
       <div class="part">
         <h3>${text.timers}</h3>
         ${timersOf(view)}
-      </div>
-      <div class="part">
-        <h3>${text.inFlight}</h3>
-        ${messagesOf(simulated)}
       </div>
     </section>`;
   }
@@ -139,23 +123,6 @@ function timersOf({ status, live, nodes }: PageView): unknown {
     <div class="row">
       ${waiting.map(({ name }) => steerButton(name, { do: 'act', act: ['time-out', name] }, text.timeOut(name)))}
     </div>`;
-}
-
-/** A list that changes many times a second could not be clicked. */
-function messagesOf({ isPaused, messages }: SimulatedView): unknown {
-  if (!isPaused) return html`<div class="row">${steerButton(text.pauseToList, { do: 'pause' })}</div>`;
-  if (messages.length === 0) return html`<p class="small soft">${text.noMessages}</p>`;
-  return html`<ul>
-      ${messages.slice(0, MAX_MESSAGES).map(({ id, from, to, type, arrivesInMs }) => {
-        const message = text.message(type, from, to);
-        return html`<li>
-          <span>${message} <span class="small soft number">${text.arrivesIn(arrivesInMs)}</span></span>
-          ${steerButton(text.drop, { do: 'act', act: ['drop', id] }, `${text.drop}: ${message}`)}
-          ${steerButton(text.delay, { do: 'act', act: ['delay', id] }, `${text.delay}: ${message}`)}
-        </li>`;
-      })}
-    </ul>
-    ${messages.length > MAX_MESSAGES ? html`<p class="small soft">${text.moreMessages(messages.length - MAX_MESSAGES)}</p>` : nothing}`;
 }
 
 declare global {

@@ -1,6 +1,7 @@
 import { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
-import { configurationInForce, snapshotIndex } from '../../core/raft/state.ts';
+import { configurationInForce, createRaft, snapshotIndex } from '../../core/raft/state.ts';
+import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/role.ts';
 import type { SimNode } from '../../sim/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
@@ -10,7 +11,7 @@ import type { TraceEvent } from '../../trace/event.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
 import { flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
-import { detailOf } from '../node/detail.ts';
+import { detailOf, registersOf } from '../node/detail.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { describeEvent } from '../node/notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
@@ -19,7 +20,7 @@ import type { MessageView } from './contract.ts';
 const MAX_EVENTS = 12_000;
 const MAX_NOTICES = 200;
 /** The entries of each log whose content is shown. */
-const SHOWN_ENTRIES = 12;
+const SHOWN_ENTRIES = 20;
 const SHOWN_CALLS = 12;
 const MOMENT_MS = 250;
 /** Moments are the largest part of a busy run's memory. A rewind reaches the older ones. */
@@ -155,8 +156,9 @@ export class WorldView {
   messages(): MessageView[] {
     const { network, scheduler } = this.run.world;
     return [...network.flights.values()]
-      .map(({ id, message: { from, to, type }, arrivesAt }) => ({
+      .map(({ id, message: { from, to, type }, stamp, arrivesAt }) => ({
         id,
+        sent: stamp?.seq ?? null,
         from: nameOf(from),
         to: nameOf(to),
         type,
@@ -234,8 +236,18 @@ export class WorldView {
   }
 
   #liveNode(node: SimNode): LiveNode {
-    const { id, raft, driver, isUp } = node;
-    const detail = detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf);
+    const { id, driver, isUp, disk } = node;
+    // A crash leaves only what the disk holds.
+    const { hardState, snapshot, entries, registers } = disk.image;
+    const raft = isUp
+      ? node.raft
+      : createRaft(node.raft.options, { hardState, snapshot, entries: [...entries] });
+    const { held, hasMore } = new RegisterWatch().add([...registers.values()]);
+    const operation = isUp ? node.registerWatch.operation : null;
+    const detail = {
+      ...detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf),
+      ...(this.run.world.hasRegisters && { registers: registersOf({ held, hasMore, operation }, nameOf) }),
+    };
     const leader = raft.leader === null ? null : nameOf(raft.leader);
     return {
       memberId: id,

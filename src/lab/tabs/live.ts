@@ -9,7 +9,7 @@ import type { Seen } from '../../trace/export.ts';
 import type { parseTrace } from '../../trace/lines.ts';
 import { isFrequent } from '../../trace/sample.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
-import type { LiveNode, LiveView } from '../view.ts';
+import { stopped, type LiveNode, type LiveView } from '../view.ts';
 import type { LabStatus, Watched, WatchedEvents } from '../node/contract.ts';
 
 /** The time between two questions to the nodes. */
@@ -152,12 +152,13 @@ export class LiveFeed {
     this.#take(node, { events, ...watched }, askedAt);
   }
 
-  /** Forgets the nodes of all members but these, because they can no longer be heard. */
+  /** Only these members' pages can be heard. Of the others, the diagram keeps the last report. */
   keep(others: readonly string[]): void {
-    const own = this.deps.snapshot()?.memberId;
-    for (const id of this.#nodes.keys()) {
+    const { memberId: own, members } = this.deps.snapshot() ?? {};
+    for (const [id, node] of this.#nodes) {
       if (id === own || others.includes(id)) continue;
-      this.#nodes.delete(id);
+      if (members?.some((member) => member.id === id) === false) this.#nodes.delete(id);
+      else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
       this.#times?.forget(id as MemberId);
     }
   }
@@ -301,10 +302,9 @@ function inOrder(events: TraceEvent[], from: number): TraceEvent[] {
 
 /** The same detail with the types of the schema for control messages. */
 function mutable(detail: LiveNode['detail']): Live['detail'] {
-  const { votedFor, timer, log, progress } = detail;
+  const { log, progress } = detail;
   return {
-    votedFor,
-    timer: timer && { ...timer },
+    ...detail,
     log: { ...log, terms: log.terms.map(([index, term]) => [index, term]) },
     progress: progress.map((one) => ({ ...one })),
   };

@@ -121,6 +121,25 @@ const LogSchema = v.object({
   terms: v.pipe(v.array(v.tuple([Index, Index])), v.maxLength(MAX_TERM_RUNS)),
 }) satisfies v.GenericSchema<LogSummary>;
 
+const Names = v.pipe(v.array(Name), v.maxLength(MAX_LINKS), v.readonly());
+const TAGGED = { value: v.nullable(Name), counter: Index, writer: Name };
+const MAX_REGISTERS = 16;
+
+const RegistersSchema = v.object({
+  held: v.pipe(v.array(v.object({ key: Name, ...TAGGED })), v.maxLength(MAX_REGISTERS), v.readonly()),
+  hasMore: v.boolean(),
+  operation: v.nullable(
+    v.object({
+      kind: v.picklist(['read', 'write']),
+      key: Name,
+      queried: Names,
+      storing: v.nullable(v.object(TAGGED)),
+      stored: Names,
+      outcome: v.nullable(v.picklist(['ok', 'failed', 'unknown'])),
+    }),
+  ),
+});
+
 const DetailSchema = v.object({
   votedFor: v.nullable(Name),
   timer: v.nullable(v.object({ elapsedMs: v.number(), timeoutMs: v.number() })),
@@ -136,7 +155,9 @@ const DetailSchema = v.object({
     ),
     v.maxLength(MAX_LINKS),
   ),
-}) satisfies v.GenericSchema<NodeDetail>;
+  campaign: v.optional(v.object({ isPreVote: v.boolean(), granted: Names })),
+  registers: v.optional(RegistersSchema),
+}) satisfies v.GenericSchema<unknown, NodeDetail>;
 
 /** What a page tells of its node. */
 export const LiveNodeSchema = {

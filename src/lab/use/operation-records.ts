@@ -1,6 +1,6 @@
 import type { ReactiveControllerHost } from 'lit';
 import { pageTime } from '../page-time.ts';
-import { timeOf, type PageController } from '../view.ts';
+import { timeOf, type ClientCall, type PageController } from '../view.ts';
 import { runOperation, type Operation, type OperationRecord } from './operation.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/operation-records.ts';
@@ -41,7 +41,9 @@ export class OperationRecords {
     this.#change([record, ...this.list].slice(0, MAX_RECORDS));
     const now = (): number => controller.view.simulated?.date ?? performance.now();
     const start = now();
+    const onResult = controller.follow?.({ at: view.status.name, ...askedBy(operation) });
     const outcome = await runOperation(operation, api);
+    onResult?.(outcome);
     const result = { outcome, durationMs: Math.max(0, now() - start) };
     this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
   }
@@ -67,4 +69,18 @@ function afterReload(record: OperationRecord): OperationRecord {
   const reason = text.reloaded;
   const durationMs = pageTime() - record.startedAt;
   return { ...record, result: { outcome: { outcome: 'unknown', code: 'reloaded', reason }, durationMs } };
+}
+
+/** Of a transaction, the diagram shows the last change. */
+function askedBy(operation: Operation): Pick<ClientCall, 'algorithm' | 'kind' | 'key' | 'value'> {
+  if (operation.kind === 'transaction') {
+    const { key = '', val = null } = operation.instructions.findLast(({ op }) => op === 'SET') ?? {};
+    return { algorithm: 'raft', kind: 'write', key, value: val };
+  }
+  const { key } = operation;
+  const algorithm = 'algorithm' in operation ? operation.algorithm : 'raft';
+  if (operation.kind !== 'get')
+    return { algorithm, kind: 'write', key, value: 'value' in operation ? operation.value : null };
+  const isLocal = algorithm === 'raft' && operation.consistency === 'local';
+  return { algorithm, kind: isLocal ? 'local-read' : 'read', key, value: null };
 }

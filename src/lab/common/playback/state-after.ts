@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../../trace/event.ts';
-import type { LogSummary } from '../../node/contract.ts';
+import type { Campaign, LogSummary } from '../../node/contract.ts';
 import type { LiveRole } from '../../node/live-role.ts';
-import type { LiveNode } from '../../view.ts';
+import { stopped, type LiveNode } from '../../view.ts';
 
 const ROLES: Readonly<Partial<Record<string, LiveRole>>> = {
   follower: 'follower',
@@ -17,9 +17,14 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
   const named = (memberId: string): string => nameOf(memberId) ?? memberId;
   switch (event.kind) {
     case 'start':
-      return { ...afterStart(inTerm(node, event.term), event), role: roleOf(node, 'follower'), leader: null };
+      return { ...afterStart(inTerm(stopped(node), event.term), event), role: roleOf(node, 'follower') };
     case 'role': {
-      const next = { ...inTerm(node, event.term), role: roleOf(node, event.role) };
+      const asks = event.role === 'candidate' || event.role === 'preCandidate';
+      const campaign = { isPreVote: event.role === 'preCandidate', granted: [named(event.node)] };
+      const next = {
+        ...campaigning(inTerm(node, event.term), asks ? campaign : undefined),
+        role: roleOf(node, event.role),
+      };
       // A candidate votes for itself.
       return event.role === 'candidate' ? voted(next, named(event.node)) : next;
     }
@@ -29,7 +34,7 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
       // A pre-vote is an opinion, and binds nobody.
       return event.preVote ? null : voted(inTerm(node, event.term), named(event.candidate));
     case 'receive':
-      return afterReceiving(node, event);
+      return afterGrant(node, event, named(event.from)) ?? afterReceiving(node, event);
     case 'send':
       return afterSending(node, event, named(event.node));
     default:
@@ -49,6 +54,24 @@ function afterStart(node: LiveNode, event: TraceEvent & { kind: 'start' }): Live
   const terms = cut(log.terms, last + 1);
   const kept = { last, commitIndex, snapshotIndex, appliedIndex: snapshotIndex, durableIndex: last, terms };
   return { ...node, detail: { ...node.detail, log: { ...log, ...kept } } };
+}
+
+function campaigning(node: LiveNode, campaign: Campaign | undefined): LiveNode {
+  return { ...node, detail: { ...node.detail, campaign } };
+}
+
+/** Null: the message adds no vote to the node's tally. */
+function afterGrant(
+  node: LiveNode,
+  { message, facts }: TraceEvent & { kind: 'receive' },
+  voter: string,
+): LiveNode | null {
+  const { campaign } = node.detail;
+  if (campaign === undefined || facts['granted'] !== true || campaign.granted.includes(voter)) return null;
+  const counts = campaign.isPreVote
+    ? message === 'preVoteResponse' && facts['term'] === node.term + 1
+    : message === 'voteResponse' && facts['term'] === node.term;
+  return counts ? campaigning(node, { ...campaign, granted: [...campaign.granted, voter] }) : null;
 }
 
 const RESPONSES_WITH_TERM = ['voteResponse', 'appendResponse', 'heartbeatResponse', 'snapshotResponse'];
@@ -71,7 +94,9 @@ function afterSending(node: LiveNode, event: TraceEvent & { kind: 'send' }, name
   if (!isOwnTerm || typeof term !== 'number' || term <= node.term) return null;
   const next = inTerm(node, term);
   // It asks for votes again, and has voted for itself.
-  return event.message === 'voteRequest' ? voted(next, name) : next;
+  return event.message === 'voteRequest'
+    ? campaigning(voted(next, name), { isPreVote: false, granted: [name] })
+    : next;
 }
 
 /** In a new term, a node has not voted yet. */

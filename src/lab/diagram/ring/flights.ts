@@ -1,6 +1,7 @@
 import type { MessageType } from '../../../core/message.ts';
 import type { TraceEvent } from '../../../trace/event.ts';
 import { firstAt } from '../../../trace/first-at.ts';
+import type { Algorithm } from '../../api.ts';
 
 /** A message as it is drawn. `end`: what happens to it. */
 export interface Flight {
@@ -28,8 +29,11 @@ export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
   });
 }
 
-export const FLIGHT_KINDS = ['vote', 'append', 'heartbeat', 'snapshot', 'other'] as const;
-export type FlightKind = (typeof FLIGHT_KINDS)[number];
+export const FLIGHT_KINDS = {
+  raft: ['vote', 'append', 'heartbeat', 'snapshot', 'other'],
+  abd: ['query', 'store'],
+} as const;
+export type FlightKind = (typeof FLIGHT_KINDS)[Algorithm][number];
 
 /** Real messages take a fraction of a millisecond. None is drawn faster than this, by the reader's clock. */
 export const FLIGHT_MS = 450;
@@ -41,7 +45,17 @@ export function flightKind(type: MessageType): FlightKind {
   if (/vote/i.test(type) || type === 'timeoutNow') return 'vote';
   if (type.startsWith('append')) return 'append';
   if (type.startsWith('heartbeat')) return 'heartbeat';
+  if (type.startsWith('registerQuery')) return 'query';
+  if (type.startsWith('registerStore')) return 'store';
   return type.startsWith('snapshot') ? 'snapshot' : 'other';
+}
+
+export function isSameMessage(one: Flight, other: Flight): boolean {
+  return one.from === other.from && one.to === other.to && one.sent === other.sent;
+}
+
+export function algorithmOf({ type }: Pick<Flight, 'type'>): Algorithm {
+  return type.startsWith('register') ? 'abd' : 'raft';
 }
 
 export interface InFlight {

@@ -8,18 +8,17 @@ export interface Place {
   readonly isSmall: boolean;
 }
 
-/** Up to three members have their words and logs beside them. Each gets half of the stage's width. */
 const FEW: readonly (readonly (readonly [x: number, y: number])[])[] = [
   [],
   [[50, 50]],
   [
-    [25, 50],
-    [75, 50],
+    [15, 50],
+    [85, 50],
   ],
   [
-    [50, 10],
-    [75, 90],
-    [25, 90],
+    [50, 12],
+    [85, 88],
+    [15, 88],
   ],
 ];
 /** So many members have room on one circle. */
@@ -30,11 +29,6 @@ const VOTERS_RADIUS = 27;
 const LEARNERS_RADIUS = 47;
 
 type Members = readonly Pick<MemberStatus, 'kind'>[];
-
-/** Whether the members have their words and logs beside them. Otherwise these are rows beside the ring. */
-export function areFew(members: Members): boolean {
-  return members.length < FEW.length;
-}
 
 /** Whether the members without a vote are drawn small, around the voters. */
 export function isCrowd(members: Members): boolean {

@@ -1,5 +1,6 @@
 import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
+import type { Algorithm } from '../../api.ts';
 import { isCalm } from '../../common/reduced-motion.ts';
 import { controls } from '../../common/controls.ts';
 import { InSight } from '../../common/in-sight.ts';
@@ -8,24 +9,22 @@ import { momentOf, type Moment, type Moments } from '../../common/playback/momen
 import type { Playback } from '../../common/playback/playback.ts';
 import { whenVisible } from '../../shell/when-visible.ts';
 import { timeOf, type Picture } from '../../view.ts';
-import type { Chosen } from './details/below.ts';
+import type { Choice } from './details/choice.ts';
 import type * as Details from './details/details.ts';
 import { figuresOf } from './figures.ts';
-import type { Flight, InFlight } from './flights.ts';
+import type { Flight } from './flights.ts';
 import { nodeAt } from './node.ts';
 import { drawnLinks } from './links.ts';
-import { areFew, isCrowd, placesOf } from './places.ts';
+import { placesOf } from './places.ts';
 import { styles } from './styles.ts';
 import * as text from '../texts/ring/ring.ts';
 
-/** How often the words beside the members are updated during playback, in milliseconds. */
+/** How often the rows are updated during playback, in milliseconds. */
 const RENEW_MS = 60;
 /** The animation stops this long after the last event, until another comes. */
 const SILENCE_MS = 3000;
-/** So many members have room for a handle on each link. The voters within a crowd have less room. */
-const ALL_HANDLES = { ring: 5, crowd: 4 };
 
-/** The members as a ring, with their roles, their election timers and the messages between them. */
+/** The diagram: the members as a ring with their messages, the client, and a row for each member's log or registers. */
 @customElement('tabraft-ring')
 export class Ring extends LitElement {
   @property({ attribute: false }) view: Picture | null = null;
@@ -37,14 +36,20 @@ export class Ring extends LitElement {
   @property({ attribute: false }) flights: readonly Flight[] = [];
   /** The diagram marks what this sentence names. */
   @property({ attribute: false }) sentence = '';
-  /** The member on which a person acts, or the two ends of a link. */
-  @state() private chosen: Chosen | null = null;
+  /** The cluster when the sentence was said. The diagram shows it in place of a present that differs. */
+  @property({ attribute: false }) saidIn: Picture | null = null;
   /** Null: not loaded yet. */
   @state() private details: typeof Details | null = null;
+  /** The width of the rows, in CSS pixels. */
+  @state() private width = 0;
   @query('canvas') private readonly canvas!: HTMLCanvasElement | null;
 
+  /** What the person has chosen in the diagram. Null: the details are not loaded yet. */
+  #choice: Choice | null = null;
   #moment: Moment | null = null;
-  #hub: string | null = null;
+  /** Null: the diagram shows the present, or what the playback says. */
+  #held: Picture | null = null;
+  #algorithm: Algorithm = 'raft';
   #frame: number | null = null;
   #isDrawn = false;
   #renewedAt = 0;
@@ -55,7 +60,9 @@ export class Ring extends LitElement {
   readonly #inSight = new InSight(this, () => this.#animate());
   readonly #palette = new Palette(this, () => this.#animate());
   readonly #resized = new ResizeObserver((entries) => {
-    this.#size = entries.at(-1)?.contentRect ?? this.#size;
+    for (const { target, contentRect } of entries)
+      if (target === this.#measured) this.#size = contentRect;
+      else this.width = Math.floor(contentRect.width);
     this.#animate();
   });
 
@@ -80,11 +87,9 @@ export class Ring extends LitElement {
       this.#unsubscribe?.();
       this.#unsubscribe = this.playback?.subscribe(() => this.#onPlayback()) ?? null;
     }
+    this.#held = this.#isLive ? (this.#choice?.heldPicture() ?? null) : null;
     this.#moment = this.#shownMoment();
-    const ends = [this.chosen ?? []].flat();
-    const isThere = (name: string): boolean =>
-      this.#moment?.members.some((one) => one.name === name) === true;
-    if (!ends.every(isThere)) this.chosen = null;
+    this.#choice?.follow(this.#moment);
   }
 
   override firstUpdated(): void {
@@ -92,80 +97,79 @@ export class Ring extends LitElement {
   }
 
   override updated(): void {
+    this.toggleAttribute('abd', this.#algorithm === 'abd');
     this.#measure(this.canvas);
     this.#animate();
   }
 
   override render(): unknown {
-    const { view } = this;
+    const { view, details } = this;
     const moment = this.#moment;
     if (view === null || moment === null) return nothing;
-    const { members } = moment;
-    const isLive = (this.playback?.mode ?? 'live') === 'live';
     // Keep the bar while looking back, also at a time without members: the reader needs it to return.
-    if (members.length === 0 && isLive) return nothing;
+    if (moment.members.length === 0 && this.#isLive) return nothing;
+    const picture = this.#held ?? view;
+    const figures = figuresOf(moment, picture.live.marks);
+    const choice = this.#choice;
+    const until = this.#isLive ? Infinity : (this.playback?.at ?? Infinity);
+    const sight =
+      choice && details?.sightOf({ picture, moment, figures, until, sentence: this.sentence, choice });
+    this.#algorithm = sight?.algorithm ?? 'raft';
+    const links = drawnLinks(moment, placesOf(moment.members));
+    const rows = figures.filter(({ place }) => !place.isSmall).length;
     return html`
-      <div class="scene ${isLive ? '' : 'past'}" @keydown=${this.#onKey}>${this.#scene(view, moment)}</div>
-      ${
-        this.isFixed
-          ? nothing
-          : html`<div class="below" @keydown=${this.#onKey}>
-              ${this.details?.below(view, this.chosen, this.#hubOf(moment) !== null, () => this.#letGo())}
-            </div>`
-      }
+      <div
+        class="scene ${this.#isLive && this.#held === null ? '' : 'past'}"
+        @keydown=${choice?.onKey ?? nothing}
+      >
+        <div
+          class="layout ${figures.length > 3 ? 'many' : 'few'} ${this.isFixed ? 'fixed' : ''}"
+          style="--members: ${figures.length}; --rows: ${rows}"
+        >
+          <div class="top">
+            <div class="client small">${sight && details?.client(sight)}</div>
+            <div class="stage" @click=${this.#onStageClick}>
+              <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+                ${links.map(
+                  ({ state, path, a, b }) =>
+                    svg`<line class=${path === null ? state : `${state} indirect`} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
+                )}
+                ${sight && details?.clientLine(sight)}
+              </svg>
+              ${figures.length === 0 ? html`<p class="nobody soft">${text.nobody}</p>` : nothing}
+              ${figures.map((figure) =>
+                nodeAt(figure, {
+                  isAbd: this.#algorithm === 'abd',
+                  voters: moment.members.filter(({ kind }) => kind === 'voter').length,
+                  isNamed: sight?.named.members.includes(figure.name) === true,
+                  isChosen: choice?.chosen === figure.name,
+                  spoken: (sight && details?.spoken(sight, figure)) ?? '',
+                  onChoose: this.isFixed ? null : () => this.#choice?.choose(figure.name),
+                }),
+              )}
+              ${this.isFixed ? nothing : sight && details?.handles(links, sight)}
+              <canvas aria-hidden="true"></canvas>
+            </div>
+          </div>
+          <div class="rows">${sight && details?.rows(sight, this.width)}</div>
+        </div>
+      </div>
+      <div class="below ${this.isFixed ? 'fixed' : ''}" @keydown=${choice?.onKey ?? nothing}>
+        ${sight && details?.below(sight, this.#held !== null)}
+      </div>
     `;
   }
 
-  #scene(view: Picture, moment: Moment): unknown {
-    const { details, chosen } = this;
-    const figures = figuresOf(moment, view.live.marks);
-    const names = figures.flatMap(({ name, place }) => (place.isSmall ? [] : name));
-    const links = drawnLinks(moment, placesOf(moment.members));
-    const hasRows = !areFew(moment.members);
-    const reports = details && new details.Reports(figures, view.live, hasRows);
-    return html`<div
-      class="layout ${hasRows ? 'many' : 'few'}"
-      style="--members: ${figures.length}; --rows: ${names.length}"
-    >
-      <div class="stage">
-        <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-          ${links.map(
-            ({ state, path, a, b }) =>
-              svg`<line class=${path === null ? state : `${state} indirect`} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`,
-          )}
-        </svg>
-        <canvas aria-hidden="true"></canvas>
-        ${figures.length === 0 ? html`<p class="nobody soft">${text.nobody}</p>` : nothing}
-        ${figures.map((figure) =>
-          nodeAt(
-            figure,
-            reports?.at(figure),
-            chosen === figure.name,
-            this.isFixed ? null : () => this.#choose(figure.name),
-          ),
-        )}
-        ${
-          this.isFixed
-            ? nothing
-            : details?.handles(links, {
-                names,
-                hub: this.#hubOf(moment),
-                rules: view.rules,
-                chosen,
-                onChoose: (ends) => this.#choose(ends),
-              })
-        }
-      </div>
-      ${hasRows ? html`<div class="rows small" aria-hidden="true">${reports?.rows()}</div>` : nothing}
-    </div>`;
+  /** The messages of the shown algorithm that are in flight at the shown moment. */
+  inFlight(): readonly Flight[] {
+    const { view, playback, details } = this;
+    if (view === null || details === null || this.#held !== null) return [];
+    const flights = playback?.inFlight(view.live.events).flights ?? this.flights;
+    return flights.filter((flight) => details.algorithmOf(flight) === this.#algorithm);
   }
 
-  /** The member whose links have handles: the one that was chosen last, or else the leader. Null: all have. */
-  #hubOf({ members, leader }: Moment): string | null {
-    const isCrowded = isCrowd(members);
-    const names = members.flatMap(({ name, kind }) => (kind === 'voter' || !isCrowded ? name : []));
-    if (names.length <= ALL_HANDLES[isCrowded ? 'crowd' : 'ring']) return null;
-    return [this.#hub, leader, ...names].find((name) => name !== null && names.includes(name)) ?? null;
+  get #isLive(): boolean {
+    return (this.playback?.mode ?? 'live') === 'live';
   }
 
   async #load(): Promise<void> {
@@ -173,47 +177,40 @@ export class Ring extends LitElement {
     const details = await import('./details/details.ts').catch(() => null);
     if (details === null) return;
     adoptStyles(this.renderRoot as ShadowRoot, [...Ring.elementStyles, ...details.styles]);
+    this.#choice = new details.Choice(this);
     this.details = details;
   }
 
-  readonly #onKey = ({ key }: KeyboardEvent): void => {
-    if (key === 'Escape' && this.chosen !== null) this.#letGo();
+  /** A click beside the buttons chooses the nearest message. The keyboard has the button below the diagram. */
+  readonly #onStageClick = ({ target, clientX, clientY }: MouseEvent): void => {
+    const { canvas, details } = this;
+    if (canvas === null || details === null || this.isFixed || (target as Element).closest('button') !== null)
+      return;
+    const box = canvas.getBoundingClientRect();
+    const flight = details.flightNear(clientX - box.x, clientY - box.y, box, this.inFlight(), this.#places());
+    if (flight !== null) this.#choice?.chooseMessage(flight);
   };
-
-  /** Returns the focus to where the panel was opened. */
-  #letGo(): void {
-    const name = String(this.chosen);
-    this.chosen = null;
-    for (const node of this.renderRoot.querySelectorAll<HTMLElement>('.node, .link'))
-      if (node.dataset['name'] === name) node.focus();
-  }
-
-  #choose(chosen: Chosen): void {
-    // The handle of a chosen link must stay, even if another member begins to lead.
-    this.#hub = typeof chosen === 'string' ? chosen : this.#moment && this.#hubOf(this.#moment);
-    this.chosen = String(this.chosen) === String(chosen) ? null : chosen;
-  }
 
   #shownMoment(): Moment | null {
     const { view, playback, moments } = this;
     if (view === null) return null;
-    if (playback === null || moments === null || playback.mode === 'live')
-      return momentOf(view, timeOf(view));
+    if (playback === null || moments === null || this.#isLive)
+      return momentOf(this.#held ?? view, timeOf(view));
     return this.details?.momentAt(moments, playback.at, view.live.events) ?? moments.before(playback.at);
   }
 
-  #inFlight(): InFlight {
-    const { view, playback } = this;
-    if (view === null || playback === null) return { flights: [], skipped: 0 };
-    return playback.inFlight(view.live.events);
+  #places(): Map<string, ReturnType<typeof placesOf>[number]> {
+    const members = this.#moment?.members ?? [];
+    return new Map(placesOf(members).map((place, at) => [members[at]?.id ?? '', place]));
   }
 
-  /** Watches the canvas, which comes and goes with the members. */
+  /** Watches the canvas and the rows, which come and go with the members. */
   #measure(canvas: HTMLCanvasElement | null): void {
     if (canvas === this.#measured) return;
     this.#measured = canvas;
     this.#resized.disconnect();
-    if (canvas !== null) this.#resized.observe(canvas);
+    if (canvas === null) return;
+    for (const part of this.renderRoot.querySelectorAll('canvas, .rows')) this.#resized.observe(part);
   }
 
   #onPlayback(): void {
@@ -235,17 +232,16 @@ export class Ring extends LitElement {
 
   #draw(now: number): void {
     const { canvas, view, playback } = this;
-    const moment = this.#moment;
-    if (canvas === null || view === null || playback === null || moment === null) return;
-    const { members } = moment;
-    const places = new Map(placesOf(members).map((place, at) => [members[at]?.id ?? '', place]));
-    const { isStill } = playback;
+    if (canvas === null || view === null) return;
+    const isStill = playback?.isStill ?? true;
     const calm = isCalm();
-    const { flights } = calm && !isStill ? { flights: [] } : this.#inFlight();
-    if (flights.length > 0 || this.#isDrawn)
-      this.details?.drawFlights(canvas, this.#size, flights, places, this.#palette.of);
+    const flights = calm && !isStill ? [] : this.inFlight();
+    if (flights.length > 0 || this.#isDrawn) {
+      const chosen = this.#choice?.message ?? null;
+      this.details?.drawFlights(canvas, this.#size, { flights, chosen }, this.#places(), this.#palette.of);
+    }
     this.#isDrawn = flights.length > 0;
-    if (isStill || calm) return;
+    if (playback === null || isStill || calm) return;
     if (playback.mode === 'playing' && now - this.#renewedAt > RENEW_MS) {
       this.#renewedAt = now;
       this.requestUpdate();

@@ -11,39 +11,49 @@ export const styles = css`
     outline-offset: -1px;
   }
   .layout {
-    --row: 1.5rem;
+    --row: 2.25rem;
+    --size: clamp(6.5rem, min(24cqi, 20dvh), 10rem);
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     align-items: center;
-    column-gap: var(--gap-5);
-  }
-  .stage {
-    position: relative;
-    inline-size: var(--size);
-    block-size: var(--size);
-    margin: 1.3rem auto 0.8rem;
+    gap: var(--gap-1) var(--gap-5);
   }
   .many {
     --size: clamp(11.5rem, var(--members) * 1.55rem, 15rem);
   }
-  /* The words of the members are above and below the stage. */
-  .few {
-    --width: min(100cqi, 32rem);
-    --height: clamp(10rem, min(30dvh, 52cqi), 18rem);
+  /* Without handles, the ring needs less room. */
+  .many.fixed {
+    --size: clamp(var(--members) * 1.3rem, min(26cqi, 22dvh), 15rem);
   }
-  .few .stage {
-    inline-size: var(--width);
-    block-size: var(--height);
-    margin-block: calc(5.3rem - var(--height) / 10);
+  .top {
+    display: flex;
+    flex-wrap: wrap-reverse;
+    align-items: center;
+    justify-content: center;
+    gap: 0 var(--gap-2);
+  }
+  .client {
+    flex: 1 1 7rem;
+    max-inline-size: 15rem;
+    block-size: 7rem;
+  }
+  .stage {
+    position: relative;
+    flex: 1 0 max(var(--size), 9.5rem);
+    max-inline-size: calc(var(--size) * 2.2);
+    block-size: var(--size);
+    margin: 0.6rem 0.25rem;
   }
   .rows {
-    min-block-size: calc(var(--rows) * var(--row));
+    min-block-size: calc(var(--rows) * var(--row) + 1.2rem);
   }
-  @container (width >= 35rem) {
-    .many {
-      --size: 15.5rem;
-      --row: 2.6rem;
-      grid-template-columns: 17.5rem minmax(0, 1fr);
+  @container (width >= 56rem) {
+    .layout {
+      grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
     }
+  }
+  .stage > svg {
+    overflow: visible;
   }
   .stage > svg,
   canvas,
@@ -135,37 +145,31 @@ export const styles = css`
     color: var(--ink-soft);
     outline: 2px dashed var(--line-strong);
   }
-  .words {
-    position: absolute;
-    inset: calc(100% + 3px) auto auto 50%;
-    translate: -50%;
-    inline-size: calc(var(--width) / 2 - 6px);
-    line-height: 1.25;
-    white-space: nowrap;
-  }
-  /* The words of the upper member are above its badge, so that no link crosses them. */
-  .upper .words {
-    inset-block: auto calc(100% + 3px);
-  }
-  /* The rows show them. A screen reader finds them here. */
-  .many .words {
-    inline-size: 1px;
-    block-size: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
-  }
   .pip {
-    display: none;
+    position: absolute;
+    inset: -0.55rem auto auto calc(100% - 0.6rem);
+    display: flex;
+    align-items: center;
+    gap: 2px;
+    padding: 2px;
+    border: 1px solid var(--line-strong);
+    border-radius: 1rem;
+    background: var(--surface);
+    font-size: 0.75rem;
+    font-weight: 650;
+    line-height: 1;
   }
-  .below {
-    display: grid;
-    grid-template-rows: auto 1fr;
-    min-block-size: 6.6rem;
+  .pip.left {
+    inset-inline: auto calc(100% - 0.6rem);
+  }
+  /* Room for the panel of a member, so that nothing moves when it opens. A phone has none to spare. */
+  .below:not(.fixed) {
+    min-block-size: 7.625rem;
     margin-block-start: var(--gap-1);
   }
   @media (max-width: 40rem) {
-    .below {
-      min-block-size: 2.5rem;
+    .below:not(.fixed) {
+      min-block-size: 3rem;
     }
   }
 `;

@@ -1,6 +1,6 @@
 import type { MemberStatus, Role } from '../../api.ts';
 import type { LogSummary } from '../../node/contract.ts';
-import type { LiveNode } from '../../view.ts';
+import { isInPreVote, type LiveNode } from '../../view.ts';
 
 /**
  * How far an entry has got on one member.
@@ -24,6 +24,7 @@ export interface LogRow {
   /** The member's own report. Null: it has not reported. */
   readonly role: Role | null;
   readonly term: number | null;
+  readonly isInPreVote: boolean;
   /** Whether it leads the highest term. A deposed leader may not know yet that it is deposed. */
   readonly isLeader: boolean;
   readonly log: LogSummary | null;
@@ -67,6 +68,7 @@ export function logRows(members: readonly MemberStatus[], nodes: readonly LiveNo
       name,
       role: node?.role ?? null,
       term: node?.term ?? null,
+      isInPreVote: isInPreVote(node),
       isLeader: id === leader?.memberId,
       log: node?.detail.log ?? null,
       matchIndex: progress?.matchIndex ?? null,

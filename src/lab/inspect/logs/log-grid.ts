@@ -340,13 +340,16 @@ function placeOf(target: EventTarget | null): Place | null {
   return cell === null ? null : { row: Number(cell.dataset['row']), index: Number(cell.dataset['index']) };
 }
 
-function about({ name, role, term, log, isLeader, matchIndex, nextIndex }: LogRow): TemplateResult {
+function about(row: LogRow): TemplateResult {
+  const { name, role, term, log, isInPreVote, isLeader, matchIndex, nextIndex } = row;
   return html`
     <span class="badge" style="--hue: ${hueOf(name)}">${name}</span>
     ${
       role === null || log === null
         ? html`<span class="soft">${text.silent}</span>`
-        : html`<span class="mark">${icon(role)}${text.role(role, term)}</span>
+        : html`<span class="mark"
+              >${icon(isInPreVote ? 'unknown' : role)}${isInPreVote ? text.inPreVote(term) : text.role(role, term)}</span
+            >
             <span class="soft number"> ${text.progress(log.commitIndex, log.appliedIndex)}</span>`
     }
     ${

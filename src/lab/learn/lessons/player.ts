@@ -74,8 +74,7 @@ export class Lessons {
     const { findScript, hindranceOf, LessonRun } = await import('./play.ts');
     const script = findScript(name);
     const [other] = this.deps.testers();
-    const hindrance =
-      other === undefined ? (hindranceOf(this.deps.view())?.text ?? null) : text.otherRuns(other);
+    const hindrance = other === undefined ? hindranceOf(this.deps.view()) : text.otherRuns(other);
     if (hindrance !== null) {
       this.#end(name, hindrance);
       return;

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../core/error-text.ts';
-import type { LessonMoment, LessonView, Span } from '../../view.ts';
+import type { LessonMoment, LessonView, Picture, Span } from '../../view.ts';
 import { NotSeen, Stage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
 
@@ -20,8 +20,8 @@ export interface Step<T> {
 
 export interface Option {
   readonly label: string;
-  /** Why this option is wrong, if it is. */
-  readonly no: string;
+  /** Why this option is wrong. Absent: it should be right. If it is not, the reader is told what happened. */
+  readonly no?: string;
 }
 
 /** A question that the reader answers first, and the cluster after that. */
@@ -35,6 +35,13 @@ export interface Question<T> {
 }
 
 export type Script = (run: LessonRun) => Promise<void>;
+
+interface Played<T> {
+  readonly found: T;
+  readonly span: Span;
+  /** The cluster at the end. */
+  readonly picture: Picture;
+}
 
 /** What the reader may do now. */
 type Awaited = { readonly kind: 'go-on' | 'answer'; readonly done: (option: number) => void } | null;
@@ -92,15 +99,15 @@ export class LessonRun {
     this.#add(tell);
     await this.#reader('go-on', { kind: 'ready', button });
     this.#moment({ kind: 'busy', text: text.happens });
-    const { found, span } = await this.#timed(play);
-    this.#seen(seen(found), span);
-    return found;
+    const played = await this.#timed(play);
+    this.#seen(seen(played.found), played);
+    return played.found;
   }
 
   async ask<T>({ ask, options, play, judge }: Question<T>): Promise<T> {
     this.#add(ask);
     const labels = options.map(({ label }) => label);
-    let played: { readonly found: T; readonly span: Span } | null = null;
+    let played: Played<T> | null = null;
     let wrong: { readonly option: number; readonly text: string } | null = null;
     for (;;) {
       const option = await this.#reader('answer', { kind: 'asking', options: labels, wrong });
@@ -110,10 +117,10 @@ export class LessonRun {
       const { right, seen } = judge(played.found);
       if (option === right) {
         this.#show({ isAnswered: true });
-        this.#seen(text.right(seen), played.span);
+        this.#seen(text.right(seen), played);
         return played.found;
       }
-      wrong = { option, text: text.wrong(options[option]?.no ?? '') };
+      wrong = { option, text: text.wrong(options[option]?.no ?? seen) };
     }
   }
 
@@ -141,22 +148,27 @@ export class LessonRun {
     return option;
   }
 
-  async #timed<T>(play: () => Promise<T>): Promise<{ found: T; span: Span }> {
+  async #timed<T>(play: () => Promise<T>): Promise<Played<T>> {
     const from = this.stage.scene.now;
     const found = await play();
     this.#end.signal.throwIfAborted();
-    return { found, span: { from, to: this.stage.scene.now } };
+    return { found, span: { from, to: this.stage.scene.now }, picture: this.stage.picture };
   }
 
   #add(tell: string): void {
     this.#end.signal.throwIfAborted();
-    this.#show({ steps: [...this.#view.steps, { tell, seen: null, span: null }] });
+    this.#show({
+      steps: [...this.#view.steps, { tell, seen: null, span: null, toldIn: this.stage.picture }],
+    });
   }
 
-  #seen(seen: string, span: Span): void {
+  #seen(seen: string, played: Played<unknown>): void {
     const { steps } = this.#view;
+    const seenIn = played.picture;
     const isNewest = (at: number): boolean => at === steps.length - 1;
-    this.#show({ steps: steps.map((step, at) => (isNewest(at) ? { ...step, seen, span } : step)) });
+    this.#show({
+      steps: steps.map((step, at) => (isNewest(at) ? { ...step, seen, span: played.span, seenIn } : step)),
+    });
   }
 
   /** Shows the next moment, unless the lesson has ended early. */

@@ -1,5 +1,5 @@
 import { sentencesOf } from '../texts/lessons/words.ts';
-import type { LessonView } from '../../view.ts';
+import type { LessonView, Picture } from '../../view.ts';
 
 /** One sentence of a lesson. */
 export interface Screen {
@@ -8,15 +8,23 @@ export interface Screen {
   /** `told`: before the step is played. `seen`: after it. `over`: the lesson has ended. */
   readonly kind: 'told' | 'seen' | 'over';
   readonly text: string;
+  /** The cluster when it was said. */
+  readonly picture: Picture | undefined;
 }
 
 /** All that the lesson has said so far. On the last screen the reader acts, or waits. */
 export function screensOf({ steps, now }: LessonView): Screen[] {
-  const screens = steps.flatMap(({ tell, seen }, at): Screen[] => [
-    ...sentencesOf(tell).map((text) => ({ step: at + 1, kind: 'told' as const, text })),
-    ...sentencesOf(seen ?? '').map((text) => ({ step: at + 1, kind: 'seen' as const, text })),
+  const screens = steps.flatMap(({ tell, seen, toldIn, seenIn }, at): Screen[] => [
+    ...sentencesOf(tell).map((text) => ({ step: at + 1, kind: 'told' as const, text, picture: toldIn })),
+    ...sentencesOf(seen ?? '').map((text) => ({
+      step: at + 1,
+      kind: 'seen' as const,
+      text,
+      picture: seenIn,
+    })),
   ]);
-  if (now.kind === 'over') screens.push({ step: steps.length, kind: 'over', text: now.text });
+  if (now.kind === 'over')
+    screens.push({ step: steps.length, kind: 'over', text: now.text, picture: undefined });
   return screens;
 }
 

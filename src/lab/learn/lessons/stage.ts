@@ -2,7 +2,8 @@ import type { FaultRule, Failure, Instruction, NodeAction, ReadResult, WriteResu
 import type { ClusterPort } from '../../consistency/cluster.ts';
 import { messageOf } from '../../../core/error-text.ts';
 import { systemClock, type Clock } from '../../../runtime/clock.ts';
-import { timeOf, type PageView } from '../../view.ts';
+import { timeOf, type FollowCall, type PageView, type Picture } from '../../view.ts';
+import { LESSON_KEY } from '../../common/entry-label.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from './rule-prefix.ts';
 import { describeScene, disorderIn, holders, sceneOf, type Scene } from './scene.ts';
@@ -25,6 +26,8 @@ export interface StageDeps {
   readonly port: ClusterPort;
   /** The cluster's time. Absent: real time. */
   readonly clock?: Pick<Clock, 'now' | 'after'>;
+  /** Shows a call in the diagram. Absent: the cluster records all calls itself. */
+  readonly follow?: FollowCall;
   view(): PageView;
   /** Calls back after every change of the view. Returns a function that ends this. */
   subscribe(listener: () => void): () => void;
@@ -88,6 +91,12 @@ export class Stage {
   get scene(): Scene {
     const view = this.deps.view();
     return sceneOf(view, timeOf(view));
+  }
+
+  /** What the diagram shows now, without the messages. */
+  get picture(): Picture {
+    const { status, rules, nodes, live } = this.deps.view();
+    return { status, rules, nodes, live: { ...live, events: [] } };
   }
 
   get clock(): Pick<Clock, 'now' | 'after'> {
@@ -313,7 +322,7 @@ export class Stage {
   // ── Reading and writing, at any member ────────────────────────────────────────────────────────
 
   async put(at: string, key: string, value: string, timeoutMs = CALL_MS): Promise<Timed<WriteResult>> {
-    return this.transact(at, { [key]: value }, timeoutMs);
+    return this.#write(at, key, [value], timeoutMs);
   }
 
   /** Writes, and waits until so many members have the entry on disk. By default, a majority. */
@@ -326,14 +335,18 @@ export class Stage {
     });
   }
 
-  async transact(
+  /** One entry sets the key to each of the values. Only the last one stays. */
+  async #write(
     at: string,
-    values: Readonly<Record<string, string>>,
+    name: string,
+    values: readonly string[],
     timeoutMs: number,
   ): Promise<Timed<WriteResult>> {
-    const instructions = Object.entries(values).map(([key, val]): Instruction => ({ op: 'SET', key, val }));
-    for (const key of Object.keys(values)) this.#keys.raft.add(key);
-    return this.#call<WriteResult>(at, 'raft.transact', [instructions, { timeoutMs }]);
+    const key = LESSON_KEY + name;
+    this.#keys.raft.add(key);
+    const instructions = values.map((val): Instruction => ({ op: 'SET', key, val }));
+    const call = { at, algorithm: 'raft', kind: 'write', key, value: values.at(-1) ?? null } as const;
+    return this.#call<WriteResult>(call, 'raft.transact', [instructions, { timeoutMs }]);
   }
 
   /**
@@ -343,43 +356,63 @@ export class Stage {
    */
   async writeAlone(
     leader: string,
-    values: Readonly<Record<string, string>>,
+    key: string,
+    values: readonly string[],
     timeoutMs: number,
   ): Promise<WriteResult> {
     const voters = [this.cast.leader, ...this.cast.followers];
     const messages: Route['messages'] = ['appendRequest', 'snapshotRequest'];
     await this.disturb('appends', 'drop', { from: voters, to: voters, messages });
-    const result = await this.transact(leader, values, timeoutMs);
+    const result = await this.#write(leader, key, values, timeoutMs);
     await this.isolate(leader);
     return result;
   }
 
   async get(
     at: string,
-    key: string,
+    name: string,
     consistency: 'linearizable' | 'local' = 'linearizable',
   ): Promise<Timed<ReadResult>> {
-    return this.#call<ReadResult>(at, 'raft.get', [key, { consistency, timeoutMs: SEE_MS }]);
+    const key = LESSON_KEY + name;
+    const call = {
+      at,
+      algorithm: 'raft',
+      kind: consistency === 'local' ? 'local-read' : 'read',
+      key,
+      value: null,
+    } as const;
+    return this.#call<ReadResult>(call, 'raft.get', [key, { consistency, timeoutMs: SEE_MS }]);
   }
 
   async putRegister(
     at: string,
-    key: string,
+    name: string,
     value: string,
     timeoutMs = CALL_MS,
   ): Promise<Timed<WriteResult>> {
+    const key = LESSON_KEY + name;
     this.#keys.abd.add(key);
-    return this.#call<WriteResult>(at, 'abd.put', [key, value, { timeoutMs }]);
+    return this.#call<WriteResult>({ at, algorithm: 'abd', kind: 'write', key, value }, 'abd.put', [
+      key,
+      value,
+      { timeoutMs },
+    ]);
   }
 
   async #call<R extends WriteResult | ReadResult>(
-    at: string,
+    call: Parameters<FollowCall>[0] & { readonly at: string },
     method: 'raft.transact' | 'raft.get' | 'abd.put',
     args: readonly unknown[],
   ): Promise<Timed<R>> {
     this.hooks.signal.throwIfAborted();
     const begun = this.clock.now();
-    const result = (await this.deps.port.call(at, method, args)) as R;
+    const { at } = call;
+    const onResult = this.deps.follow?.(call);
+    const result = (await this.deps.port.call(at, method, args).catch((error: unknown) => {
+      onResult?.({ outcome: 'unknown' });
+      throw error;
+    })) as R;
+    onResult?.(result);
     // The call never reached a node, so its result says nothing about an algorithm.
     if (result.outcome === 'failed' && result.code === 'unreachable')
       throw new NotSeen(text.notThere(at, result.reason));

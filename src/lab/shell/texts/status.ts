@@ -12,7 +12,7 @@ export function statusText(view: PageView): string {
   if (phase === 'starting') return 'Starting';
   if (phase === 'joining') return 'Joining the cluster';
   if (phase === 'alone') return 'Alone: this tab leads a cluster of one';
-  if (role === 'candidate') return 'Candidate: this tab asks for votes, or first whether it would get them';
+  if (role === 'candidate') return 'Election: this tab asks for votes, or first whether it would get them';
   if (hearsNoLeader(view)) return 'No leader heard: this tab waits for one';
   if (phase === 'no-quorum') return `No quorum: ${roles[role].toLowerCase()} without a majority`;
   if (role === 'leader') return 'Ready: this tab leads';

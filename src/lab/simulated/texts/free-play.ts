@@ -18,12 +18,6 @@ export const timers = 'Election timers';
 export const aboutTimers =
   'Let a timer run out. Its node first asks whether it would get the votes (pre-vote).';
 
-export const inFlight = 'Messages in flight';
-export const pauseToList = 'Pause to choose one';
-export const noMessages = 'No message is in flight. Go to the next one.';
-export const drop = 'Drop';
-export const delay = 'Delay 1 s';
-
 export function run(seed: number): string {
   return `Seed ${seed}, trace hash`;
 }
@@ -34,16 +28,4 @@ export function ruleIsOff(rule: string): string {
 
 export function timeOut(name: string): string {
   return `Let the timer of ${name} run out`;
-}
-
-export function message(type: string, from: string, to: string): string {
-  return `${type} from ${from} to ${to}`;
-}
-
-export function arrivesIn(ms: number): string {
-  return `in ${ms} ms`;
-}
-
-export function moreMessages(count: number): string {
-  return `${count} more arrive later.`;
 }

@@ -44,7 +44,7 @@ export const shownBy = ({ view: { live, nodes, rules, links, simulated } }: Simu
   entries: live.entries,
   marks: live.marks,
   hash: simulated?.hash,
-  messages: simulated?.messages,
+  messages: simulated?.messages.map((message) => ({ ...message, sent: 0 })),
   states: live.nodes.map((node) => ({ ...node, seq: 0 })),
 });
 

@@ -1,9 +1,8 @@
 import { html, nothing, svg } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { FaultRule } from '../../../api.ts';
 import { icon } from '../../../common/icons.ts';
 import type { DrawnLink } from '../links.ts';
-import type { Chosen } from './below.ts';
+import type { Sight } from './sight.ts';
 import { linkText, paths, withPath } from '../../texts/ring/link.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
@@ -13,19 +12,13 @@ const ON_DIAGONAL = 0.66;
 /** In a large ring, the middle of a link to the next member but one is too close to the member between them. */
 const PAST_NEIGHBOUR = 0.72;
 
-interface HandleOptions {
-  /** The members that are drawn large, clockwise. */
-  readonly names: readonly string[];
-  /** Only the links of this member have handles. Null: all have. */
-  readonly hub: string | null;
-  readonly rules: readonly FaultRule[];
-  readonly chosen: Chosen | null;
-  readonly onChoose: (ends: DrawnLink['ends']) => void;
-}
-
 /** A button on each link, by which a person breaks and heals it. */
-export function handles(links: readonly DrawnLink[], options: HandleOptions): unknown {
-  const { names, hub, rules, chosen, onChoose } = options;
+export function handles(
+  links: readonly DrawnLink[],
+  { figures, choice, picture: { rules } }: Sight,
+): unknown {
+  const { hub, chosen } = choice;
+  const names = figures.flatMap(({ name, place }) => (place.isSmall ? [] : name));
   const shown = links.filter(
     ({ ends, a, b }) => !a.isSmall && !b.isSmall && (hub === null || ends.includes(hub)),
   );
@@ -42,7 +35,7 @@ export function handles(links: readonly DrawnLink[], options: HandleOptions): un
         aria-pressed=${String(chosen) === String(ends) ? 'true' : 'false'}
         aria-label=${label}
         title=${label}
-        @click=${() => onChoose(ends)}
+        @click=${() => choice.choose(ends)}
       >
         ${state === 'cut' ? icon('failed') : state === 'disturbed' ? icon('slow') : SCISSORS}
         ${path === null ? nothing : html`<span class="path">${paths[path]}</span>`}

@@ -1,4 +1,5 @@
 import { css } from 'lit';
+import { GAP_WIDTH } from './columns.ts';
 
 const handleStyles = css`
   .link {
@@ -11,17 +12,6 @@ const handleStyles = css`
     background: var(--surface);
     box-shadow: 0 1px 3px #0005;
     font-size: 14px;
-  }
-  .few .link {
-    inline-size: 30px;
-    block-size: 30px;
-    font-size: 17px;
-  }
-  /* Room for a finger. */
-  .few .link::before {
-    content: '';
-    position: absolute;
-    inset: calc(50% - var(--control) / 2);
   }
   .link .path {
     position: absolute;
@@ -55,259 +45,346 @@ const handleStyles = css`
   }
 `;
 
-/** A term has the same hue as in the grid of all logs. The number says it too, and the border says what the fill says. */
-const logStyles = css`
-  /* The newest entry comes first. Older ones that do not fit wrap out of sight. */
-  .log {
-    display: flex;
-    flex-flow: row-reverse wrap;
-    justify-content: center;
-    align-items: center;
-    gap: 1rem 2px;
-    block-size: 1.5rem;
-    padding: 0.15rem 3px;
-    overflow: hidden;
+const clientStyles = css`
+  .calls {
+    display: grid;
+    grid-template-rows: auto minmax(0, 1fr);
+    block-size: 100%;
+    padding: var(--gap-1) var(--gap-2);
+    border: 1px solid var(--line-strong);
+    border-radius: var(--radius-small);
+    font-size: 0.75rem;
+    line-height: 1.35;
   }
-  .box,
-  .later {
-    flex: none;
-    block-size: 1.2rem;
-    font: 600 var(--box-font, 0.75rem) / 1 var(--mono);
+  /* Whole lines only: the oldest calls leave at the top. */
+  .calls ol {
+    display: flex;
+    flex-direction: column;
+    justify-content: flex-end;
+    align-self: start;
+    max-block-size: 5lh;
+    overflow: clip;
+  }
+  .calls li {
+    overflow-wrap: anywhere;
+  }
+  .calls b {
     white-space: nowrap;
   }
-  .later {
-    inline-size: calc(var(--width) * 1ch + 3px);
-    color: var(--ink-soft);
-    line-height: 1.2rem;
-    text-align: end;
+  line.call {
+    stroke-width: 1;
+    stroke-dasharray: 1 3;
   }
-  .box {
-    --strong: light-dark(
-      oklch(0.46 0.11 calc(var(--term) * 137.5)),
-      oklch(0.8 0.1 calc(var(--term) * 137.5))
-    );
-    display: inline-flex;
-    align-items: center;
-    padding-inline: 2.5px;
-    gap: 0.4ch;
-    inline-size: calc(var(--width) * 1ch + 8px);
-    max-inline-size: 75%;
-    border: 1.5px dashed var(--strong);
-    border-radius: 3px;
-    background: var(--surface);
-    color: var(--strong);
-    /* Its fill carries the meaning. */
-    forced-color-adjust: none;
-  }
-  .box b {
-    font-weight: 400;
-  }
-  .box.write b {
-    padding-inline-end: 0.4ch;
-    border-inline-end: 1px solid color-mix(in srgb, currentColor 50%, transparent);
-  }
-  .box bdi {
-    overflow: hidden;
-    text-overflow: ellipsis;
-    line-height: 1.3;
-  }
-  .box.committed {
-    border-style: solid;
-    background: var(--strong);
-    color: var(--surface);
-  }
-  .box.internal:not(.marked) {
-    border-width: 1px;
-    scale: 1 0.85;
-  }
-  .box.internal.committed {
-    border-color: transparent;
-    background: color-mix(in oklab, var(--strong) 24%, var(--surface));
-    color: var(--ink);
-  }
-  .box.thin {
-    inline-size: 6px;
-    padding: 0;
-  }
-  .box.none,
-  .box.compacted {
-    border: 1px solid var(--line);
-    color: var(--ink);
-  }
-  .box.compacted:not(.marked) {
-    background: repeating-linear-gradient(45deg, transparent 0 3px, var(--line) 3px 4px);
-  }
-  .vote {
-    display: block;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    font-variant-numeric: tabular-nums;
+  line.call.open {
+    stroke: var(--focus);
+    stroke-width: 2;
   }
 `;
 
 const rowStyles = css`
-  .member {
-    display: grid;
-    grid-template-columns: auto 9.6rem minmax(0, 1fr);
-    align-items: center;
-    column-gap: var(--gap-1);
-    block-size: var(--row);
+  .table {
+    font-size: 11px;
+    line-height: 1.2;
     white-space: nowrap;
   }
-  .member .badge {
+  .heading,
+  .member {
+    display: flex;
+    align-items: start;
+  }
+  .heading {
+    block-size: 1.2rem;
+    color: var(--ink-soft);
+  }
+  .member {
+    block-size: var(--row);
+  }
+  .head {
+    flex: none;
+    inline-size: var(--head);
+  }
+  .heading .head {
+    padding-inline-end: var(--gap-2);
+    text-align: end;
+  }
+  .member .head {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    align-items: center;
+    column-gap: 5px;
+    block-size: 28px;
+    padding-inline: 2px;
+  }
+  .head .badge {
+    grid-row: span 2;
     inline-size: 1.25rem;
     min-inline-size: 0;
     block-size: 1.25rem;
     padding: 0;
     font-size: 0.75rem;
   }
-  .about {
+  .off .badge {
+    background: none;
+    color: var(--ink-soft);
+    border: 1.5px dashed var(--line-strong);
+  }
+  .role,
+  .vote,
+  .phases > *,
+  .heading .place {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    font-variant-numeric: tabular-nums;
+  }
+  .vote {
+    justify-self: start;
+    max-inline-size: 100%;
+  }
+  .numbers {
     display: flex;
-    column-gap: 0.4em;
-    line-height: 1.25;
+    margin-inline-start: auto;
+    text-align: end;
   }
-  .member .log {
-    justify-content: flex-end;
+  .numbers > * {
+    inline-size: var(--width);
   }
-  .pip {
-    position: absolute;
-    /* Outside the ring, where no link is. */
-    --angle: atan2(var(--y) - 50, var(--x) - 50);
-    inset: calc(50% + sin(var(--angle)) * 1.6rem) auto auto calc(50% + cos(var(--angle)) * 1.6rem);
-    translate: -50% -50%;
-    font-size: 0.9rem;
-    line-height: 0;
+  .member .numbers,
+  .behind {
+    font-size: 13px;
+    line-height: 28px;
+    font-variant-numeric: tabular-nums;
   }
-  .many .node:not(.follower, .learner, .small-node) .pip {
-    display: block;
+  .phases {
+    display: grid;
+    padding-inline-start: var(--gap-1);
   }
-  /* One line: the icon stands for the role. */
-  @container (width < 35rem) {
-    .member:not(.silent) .mark span {
-      display: none;
-    }
-    .member:not(.silent) .mark .icon {
-      margin: 0;
-    }
-    .rows:not(:has(mark)) .member {
-      grid-template-columns: auto 8.6rem minmax(0, 1fr);
-    }
+  .role:last-child {
+    grid-row: span 2;
   }
-  @container (width >= 35rem) {
-    .member {
-      grid-template-columns: auto minmax(0, 1fr);
-      align-content: center;
-      column-gap: var(--gap-2);
-    }
-    .member .badge {
-      grid-row: span 2;
-      inline-size: 1.6rem;
-      block-size: 1.6rem;
-      font-size: 0.875rem;
-    }
-    .about {
-      column-gap: var(--gap-3);
-      padding-inline-start: 3px;
-    }
+  .phases .now {
+    font-weight: 700;
+  }
+  .observers {
+    margin-block: var(--gap-1);
   }
 `;
 
-const markStyles = css`
-  .marked > .badge {
-    outline: 3px solid var(--bad);
-    outline-offset: 3px;
+/** A term has the same hue as in the grid of all logs. The number says it too, and the border says what the fill says. */
+const boxStyles = css`
+  .place {
+    position: relative;
+    flex: none;
+    inline-size: var(--width);
+    padding-inline: 1.5px;
+    text-align: center;
   }
-  .member.marked > .badge {
-    outline-width: 2px;
+  .after-gap {
+    margin-inline-start: ${GAP_WIDTH}px;
+  }
+  .heading .after-gap {
+    overflow: visible;
+  }
+  .heading .after-gap::before {
+    content: '…';
+    position: absolute;
+    inset-inline-end: 100%;
+  }
+  .box {
+    --strong: light-dark(
+      oklch(0.46 0.11 calc(var(--term) * 137.5)),
+      oklch(0.8 0.1 calc(var(--term) * 137.5))
+    );
+    display: grid;
+    align-content: center;
+    block-size: 28px;
+    border: 1.5px dashed var(--strong);
+    border-radius: 3px;
+    background: var(--surface);
+    color: var(--strong);
+    font: 600 11px / 12px var(--mono);
+    /* Its fill carries the meaning. */
+    forced-color-adjust: none;
+  }
+  .box b {
+    font-weight: 400;
+  }
+  .box bdi {
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+  .box.internal bdi {
+    font-size: 9px;
+    font-weight: 400;
+  }
+  .box.committed {
+    border-style: solid;
+    background: var(--strong);
+    color: var(--surface);
+  }
+  .box.internal.committed {
+    background: color-mix(in oklab, var(--strong) 24%, var(--surface));
+    color: var(--ink);
+  }
+  .box.volatile {
+    border: 1.5px dotted var(--line-strong);
+    background: var(--sunken);
+    color: var(--ink-soft);
+  }
+  .box.none,
+  .box.compacted {
+    border: 1px solid var(--line);
+    color: var(--ink-soft);
+  }
+  .box.compacted {
+    background: repeating-linear-gradient(45deg, transparent 0 3px, var(--line) 3px 4px);
+  }
+  /* The commit index is a bar after its entry. The match index is a dot below, and the next index an arrow. */
+  .commit::before,
+  .match::after,
+  .next::after {
+    content: '';
+    position: absolute;
+    inset: 29px auto auto calc(50% - 3px);
+    inline-size: 6px;
+    block-size: 6px;
+    background: var(--ink);
+    forced-color-adjust: none;
+  }
+  .commit::before {
+    inset: -2px -1px auto auto;
+    inline-size: 2px;
+    block-size: 32px;
+  }
+  .match::after {
+    border-radius: 50%;
+  }
+  .next::after {
+    inline-size: 8px;
+    clip-path: polygon(50% 0, 100% 100%, 0 100%);
+  }
+`;
+
+/** Red marks belong to a violation. Yellow ones are what a sentence names. */
+const markStyles = css`
+  .named:not(.marked) {
+    --glow: light-dark(#ffd23f, #8a6d00);
+    border-radius: 3px;
+    box-shadow: 0 0 0 3px var(--glow);
+  }
+  .node.named {
+    border-radius: 50%;
+    box-shadow: 0 0 0 5px var(--glow);
+  }
+  .vote.named,
+  .heading .named {
+    background: var(--glow);
+    box-shadow: none;
+    color: var(--ink);
+  }
+  .node.marked > .badge,
+  .badge.marked,
+  .box.marked {
+    outline: 2px solid var(--bad);
     outline-offset: 1px;
   }
-  .box.marked {
-    margin-inline: 2px;
-    outline: 2px solid var(--bad);
-    outline-offset: 0.5px;
+  .node.marked > .badge {
+    outline-width: 3px;
+    outline-offset: 3px;
   }
   mark.vote {
-    inline-size: fit-content;
-    max-inline-size: 100%;
-    padding-inline: 2px;
     border-radius: 3px;
     background: var(--bad);
     color: var(--surface);
   }
-  .words mark {
-    margin-inline: auto;
-  }
 `;
 
 const belowStyles = css`
+  .tools {
+    display: flex;
+    align-items: center;
+    gap: var(--gap-2);
+  }
   .hint {
-    text-align: center;
+    flex: 1;
+    line-height: 1.15;
+  }
+  .tool {
+    min-block-size: 1.75rem;
+    padding-inline: var(--gap-2);
+    border: 1px solid var(--line-strong);
+    border-radius: var(--radius-small);
+    background: none;
+    font-size: 0.8125rem;
+    white-space: nowrap;
+  }
+  .tool[aria-pressed='true'] {
+    background: var(--ink);
+    color: var(--surface);
   }
   .legend,
-  .panel {
-    grid-area: 2 / 1;
-    align-self: center;
-    text-align: center;
-  }
-  .legend p,
-  .legend span {
+  .legend > * {
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    justify-content: center;
-    gap: 0 var(--gap-3);
+    gap: 0 var(--gap-1);
   }
-  .legend p + p {
+  .legend {
+    column-gap: var(--gap-3);
     margin-block-start: var(--gap-1);
-  }
-  .legend span {
-    gap: var(--gap-1);
+    font-size: 0.75rem;
   }
   .legend .box {
     --term: 2;
-    --width: 5;
+    inline-size: 14px;
+    block-size: 12px;
   }
-  .flight-vote {
+  .sign {
+    display: flex;
+  }
+  .sign::before,
+  .sign::after {
+    position: static;
+  }
+  .sign.commit::before {
+    block-size: 12px;
+  }
+  .flight-vote,
+  .flight-query {
     color: var(--doubt);
   }
-  .flight-append {
+  .flight-append,
+  .flight-store {
     color: var(--calm);
   }
   .flight-snapshot {
     color: var(--good);
   }
-  /* The panel takes the room of the legend, so that nothing moves. */
-  @media (width > 40rem) {
-    .legend:has(+ .panel) {
-      visibility: hidden;
-    }
+  /* A panel takes its own room, so that it covers nothing. */
+  .panel {
+    margin-block-start: var(--gap-2);
+    padding-block-start: var(--gap-2);
+    border-block-start: 1px solid var(--line);
+    text-align: center;
+    /* A phone has the views at the bottom. */
+    scroll-margin-block-end: calc(var(--control) + var(--gap-4));
   }
   @media (max-width: 40rem) {
-    /* Where the thumb is, above the views. Nothing moves when it comes. */
-    .panel {
-      position: fixed;
-      inset-inline: 0;
-      inset-block-end: calc(var(--control) + var(--gap-3));
-      padding: var(--gap-3);
-      border-block-start: 1px solid var(--line-strong);
-      background: var(--surface);
-    }
-    .legend .wide {
+    .legend .wide,
+    .fixed .legend {
       display: none;
+    }
+    .hint {
+      font-size: 0.75rem;
     }
   }
 `;
 
 const presentingStyles = css`
   :host([presenting]) .scene {
-    --box-font: 0.8125rem;
-    inline-size: 37rem;
+    inline-size: 38rem;
   }
   :host([presenting]) .few {
-    --height: 15.5rem;
-  }
-  :host([presenting]) .scene:has(.few) {
-    inline-size: 31rem;
+    --size: 10rem;
   }
   :host([presenting]) .below:not(:has(.panel)) {
     display: none;
@@ -315,4 +392,12 @@ const presentingStyles = css`
 `;
 
 /** The ring adds these to its own styles. They take no room that it has not reserved. */
-export const styles = [handleStyles, logStyles, rowStyles, markStyles, belowStyles, presentingStyles];
+export const styles = [
+  handleStyles,
+  clientStyles,
+  rowStyles,
+  boxStyles,
+  markStyles,
+  belowStyles,
+  presentingStyles,
+];

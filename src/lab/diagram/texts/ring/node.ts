@@ -12,3 +12,12 @@ export function paused(role: Role): string {
 export function vote(term: number, votedFor: string | null): string {
   return `term ${term}, ${votedFor === null ? 'no vote' : `voted ${votedFor}`}`;
 }
+
+export const isPaused = 'Paused';
+export const replica = 'Replica';
+export const noReplica = 'No replica';
+
+/** The votes of a candidate, in a few characters. */
+export function tally(votes: number, voters: number): string {
+  return `${votes}/${voters}`;
+}

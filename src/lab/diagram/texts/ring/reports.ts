@@ -1,20 +1,43 @@
-import type { CellKind } from '../../../inspect/logs/grid.ts';
-import { formatCount } from '../../../common/texts/format.ts';
+import type { Campaign, LogSummary, ProgressView } from '../../../node/contract.ts';
+import { formatCount, plural } from '../../../common/texts/format.ts';
 import type { Box } from '../../ring/details/columns.ts';
 
 export const involved = 'Involved in the violation.';
 export const voteIsMarked = 'This vote is marked.';
 
-/** In a marked box without an entry. At most five characters. */
-export const instead: Readonly<Partial<Record<CellKind, string>>> = { none: 'none', compacted: 'snap' };
+export const index = 'index';
+export const register = 'key';
+export const commit = 'commit';
+export const match = 'match';
+export const next = 'next';
+/** After the state of a member that is away: its row shows what its disk holds. */
+export const disk = '(disk)';
 
-export function markedVote(term: number, votedFor: string): string {
-  return `term ${term}, voted for ${votedFor}`;
+export function votesOf(voters: readonly string[]): string {
+  return voters.join(',');
 }
 
-/** The log has so many entries after the marked one. */
-export function later(count: number): string {
-  return `+${formatCount(count)}`;
+export function spokenVotes({ isPreVote, granted }: Campaign): string {
+  return `${isPreVote ? 'These would vote for it' : 'These have voted for it'}: ${granted.join(', ')}.`;
+}
+
+export function endsAt(last: number): string {
+  return `‹ ends with entry ${formatCount(last)}`;
+}
+
+export function allRows(members: number): string {
+  return `All ${formatCount(members)} logs`;
+}
+
+export function observers(count: number): string {
+  return `${plural(count, 'observer')}: ${count === 1 ? 'it gets' : 'they get'} committed entries, and no vote`;
+}
+
+/** `progress`: what the leader knows of this log. */
+export function indexes({ last, commitIndex }: LogSummary, progress: ProgressView | undefined): string {
+  const known =
+    progress === undefined ? '' : `, match index ${progress.matchIndex}, next index ${progress.nextIndex}`;
+  return `Last index ${last}, commit index ${commitIndex}${known}.`;
 }
 
 export function entry(index: number, { kind, term, label }: Box, isMarked: boolean): string {
@@ -22,6 +45,11 @@ export function entry(index: number, { kind, term, label }: Box, isMarked: boole
   if (kind === 'none') return `${name} is not in this log.`;
   if (kind === 'compacted') return `${name} is in the snapshot.`;
   const content = label.kind === 'unknown' ? 'content not known here' : label.text;
-  const state = kind === 'applied' || kind === 'committed' ? 'committed' : 'not committed';
+  const state =
+    kind === 'applied' || kind === 'committed'
+      ? 'committed'
+      : kind === 'volatile'
+        ? 'not on disk yet'
+        : 'not committed';
   return `${name}${term === null ? '' : ` of term ${term}`}: ${content}, ${state}.`;
 }

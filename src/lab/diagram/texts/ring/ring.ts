@@ -2,7 +2,7 @@ import type { FlightKind } from '../../ring/flights.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 
 export const nobody = 'At that moment this tab knew of no member.';
-export const hint = 'Choose a tab or scissors to break something.';
+export const hint = 'Choose a member, scissors or a message.';
 
 /** Each kind of message has its own shape as well as its own colour. */
 export const flights: Readonly<Record<FlightKind, string>> = {
@@ -11,6 +11,8 @@ export const flights: Readonly<Record<FlightKind, string>> = {
   heartbeat: '● heartbeat',
   snapshot: '◆ snapshot',
   other: '+ other',
+  query: '○ query',
+  store: '■ store',
 };
 
 /** `untold`: the nodes did not tell of so many. */

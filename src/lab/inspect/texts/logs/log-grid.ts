@@ -1,5 +1,5 @@
 import { formatCount } from '../../../common/texts/format.ts';
-import { roles } from '../../../common/texts/roles.ts';
+import { preVote, roles } from '../../../common/texts/roles.ts';
 import type { Role } from '../../../api.ts';
 
 export const logs = 'Logs of all members';
@@ -9,6 +9,10 @@ export const next = 'next';
 
 export function role(now: Role, term: number | null): string {
   return `${roles[now]}, term ${term}`;
+}
+
+export function inPreVote(term: number | null): string {
+  return `${preVote}, term ${term}`;
 }
 
 export function progress(committed: number, applied: number): string {

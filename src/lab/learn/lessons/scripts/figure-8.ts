@@ -61,7 +61,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
     button: text.cutOffAndWrite(s1),
     play: async () => {
       // Appends stay lost. So the first entry of the next leader reaches nobody.
-      const result = await stage.writeAlone(s1, largeWrite(stage), ALONE_MS);
+      const result = await stage.writeAlone(s1, 'x', [...padding(stage), '1'], ALONE_MS);
       if (result.outcome !== 'unknown') throw new NotSeen(text.wasAnswered(result.outcome, s1));
       return stage.until(text.entryAlone(s1), (scene) => {
         const actor = actorIn(scene, s1);
@@ -73,13 +73,13 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
   });
 }
 
-/** Larger than one append message, so that no other entry travels with it. */
-function largeWrite({ limits }: Stage): Record<string, string> {
+/** Values that the same entry overwrites. They make it larger than one append message, so that it travels alone. */
+function padding({ limits }: Stage): string[] {
   const { appendBytes, valueBytes, transactionInstructions } = limits;
   const count = Math.floor(appendBytes / valueBytes) + 1;
-  if (count > transactionInstructions) throw new NotSeen(text.tooSmall);
+  if (count >= transactionInstructions) throw new NotSeen(text.tooSmall);
   const value = noise(valueBytes);
-  return Object.fromEntries(Array.from({ length: count }, (_, at) => [`lesson-figure-8-${at}`, value]));
+  return Array.from({ length: count }, () => value);
 }
 
 /** Random letters, which stay as large when they are compressed. They are repeated too far apart to be recognised. */
@@ -151,15 +151,15 @@ async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: 
 
 async function ask(run: LessonRun, plot: Plot): Promise<void> {
   const { stage } = run;
-  const { s1, index } = plot;
+  const { s1, s5, index } = plot;
   await run.ask<number>({
     ask: text.isCommitted(index),
     options: [
       {
         label: text.yes,
-        no: text.butNotFilled(s1),
+        no: text.butOlderTerm(s1, s5, index),
       },
-      { label: text.no, no: text.butFilled(s1) },
+      { label: text.no },
     ],
     play: async () => {
       const told = new Set<number>();

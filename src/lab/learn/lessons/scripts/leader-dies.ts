@@ -20,7 +20,7 @@ export async function leaderDies(run: LessonRun): Promise<void> {
   const written = await run.step({
     tell: text.isEnough,
     button: text.write,
-    play: () => stage.store(self, 'lesson', 'without it'),
+    play: () => stage.store(self, 'x', '1'),
     seen: ({ index, held }) => text.written(index, held),
   });
   await run.step({
@@ -45,7 +45,7 @@ async function ask(run: LessonRun, victim: string, handed: string): Promise<void
     ask: text.whatHappens(victim, handed),
     options: [
       { label: text.nobodyWrites, no: text.butLeaderAgain },
-      { label: text.anotherLeads, no: text.butOnlyOneGone(victim) },
+      { label: text.anotherLeads },
       { label: text.allWait(victim), no: text.butTimers },
     ],
     play: async () => {

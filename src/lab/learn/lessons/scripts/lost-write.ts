@@ -5,8 +5,8 @@ import { expectOk, NotSeen } from '../stage.ts';
 import { shownOutcome, shownRead } from '../../texts/lessons/words.ts';
 import * as text from '../../texts/lessons/scripts/lost-write.ts';
 
-const KEPT = 'lesson-first';
-const LOST = 'lesson-second';
+const KEPT = 'x';
+const LOST = 'y';
 /** How long the client of the isolated leader waits for its answer. */
 const ALONE_MS = 1500;
 
@@ -30,7 +30,7 @@ export async function lostWrite(run: LessonRun): Promise<void> {
   await run.step({
     tell: text.normalWrite(leader),
     button: text.firstWrite,
-    play: () => stage.store(leader, KEPT, 'here'),
+    play: () => stage.store(leader, KEPT, '1'),
     seen: ({ index, term, held }) => text.firstStored(index, term, held),
   });
   const alone = await writeAlone(run);
@@ -44,7 +44,7 @@ async function writeAlone(run: LessonRun): Promise<Alone> {
     tell: text.cutOff(leader),
     button: text.secondWrite(leader),
     play: async () => {
-      const result = await stage.writeAlone(leader, { [LOST]: 'here' }, ALONE_MS);
+      const result = await stage.writeAlone(leader, LOST, ['2'], ALONE_MS);
       if (result.outcome === 'ok') throw new NotSeen(text.committedAfterAll);
       await stage.clear('appends');
       return stage.until(text.entryAlone(leader), (scene) => {
@@ -67,7 +67,6 @@ async function ask(run: LessonRun, { index }: Alone): Promise<void> {
     options: [
       {
         label: text.firstOnly,
-        no: text.butLogs,
       },
       {
         label: text.secondOnly,

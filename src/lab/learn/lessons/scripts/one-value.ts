@@ -6,7 +6,7 @@ import { shownRead } from '../../texts/lessons/words.ts';
 import * as actions from '../../../common/texts/actions.ts';
 import * as text from '../../texts/lessons/scripts/one-value.ts';
 
-const KEY = 'lesson-colour';
+const KEY = 'colour';
 
 export async function oneValue(run: LessonRun): Promise<void> {
   const { stage } = run;
@@ -58,7 +58,7 @@ async function ask(run: LessonRun, away: string): Promise<void> {
     ask: text.howMany(away),
     options: [
       { label: text.one, no: text.butGoneWithIt(leader) },
-      { label: text.two, no: text.butBoxes },
+      { label: text.two },
       {
         label: text.three,
         no: text.butConfirmed(away),

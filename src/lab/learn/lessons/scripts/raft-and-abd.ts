@@ -7,7 +7,7 @@ import * as actions from '../../../common/texts/actions.ts';
 import * as algorithms from '../../../common/texts/algorithms.ts';
 import * as text from '../../texts/lessons/scripts/raft-and-abd.ts';
 
-const KEY = 'lesson-both';
+const KEY = 'x';
 const ALONE_MS = 1500;
 /** People do not notice a smaller difference. */
 const SAME_MS = 100;
@@ -37,7 +37,7 @@ export async function raftAndAbd(run: LessonRun): Promise<void> {
     tell: text.stillCutOff(leader),
     button: text.writeAt(leader),
     play: async () => {
-      const both = await together(run, leader, ALONE_MS);
+      const both = await together(run, leader, '3', ALONE_MS);
       if (both.raft.outcome === 'ok' || both.abd.outcome === 'ok') throw new NotSeen(text.couldWrite(leader));
       return both;
     },
@@ -64,12 +64,12 @@ async function ask(run: LessonRun, writer: string, mate: string): Promise<void> 
     ask: text.whichFirst(leader, writer),
     options: [
       { label: algorithms.raft, no: text.butNeedsLeader(leader) },
-      { label: algorithms.abd, no: text.butCompare },
+      { label: algorithms.abd },
       { label: text.bothAtOnce, no: text.butOneWaits },
     ],
     play: async () => {
       await stage.isolate(leader);
-      const both = await together(run, writer);
+      const both = await together(run, writer, '2');
       expectOk(both.raft, text.writeWithRaft);
       expectOk(both.abd, text.writeWithAbd);
       const elected = await stage.until(text.newLeader, (scene) => {
@@ -87,17 +87,17 @@ async function ask(run: LessonRun, writer: string, mate: string): Promise<void> 
 
 /** Writes with one algorithm after the other, so that neither has to wait for the other. */
 async function writeWithBoth({ stage }: LessonRun, at: string): Promise<Both> {
-  const raft = await stage.put(at, KEY, 'before');
-  const abd = await stage.putRegister(at, KEY, 'before');
+  const raft = await stage.put(at, KEY, '1');
+  const abd = await stage.putRegister(at, KEY, '1');
   expectOk(raft, text.writeWithRaft);
   expectOk(abd, text.writeWithAbd);
   return { raft, abd };
 }
 
-async function together({ stage }: LessonRun, at: string, timeoutMs?: number): Promise<Both> {
+async function together({ stage }: LessonRun, at: string, value: string, timeoutMs?: number): Promise<Both> {
   const [raft, abd] = await Promise.all([
-    stage.put(at, KEY, `at ${at}`, timeoutMs),
-    stage.putRegister(at, KEY, `at ${at}`, timeoutMs),
+    stage.put(at, KEY, value, timeoutMs),
+    stage.putRegister(at, KEY, value, timeoutMs),
   ]);
   return { raft, abd };
 }

@@ -5,7 +5,7 @@ import { expectOk } from '../stage.ts';
 import { shownRead } from '../../texts/lessons/words.ts';
 import * as text from '../../texts/lessons/scripts/stale-read.ts';
 
-const KEY = 'lesson-colour';
+const KEY = 'colour';
 /** Long enough to watch how one of the reads waits. */
 const WAIT_MS = 1000;
 
@@ -68,7 +68,7 @@ async function ask(run: LessonRun, behind: string, index: number): Promise<void>
   await run.ask<Reads>({
     ask: text.whatSays(behind),
     options: [
-      { label: text.blue, no: text.butLogEnds },
+      { label: text.blue },
       { label: text.green, no: text.butNotHeard(behind, index) },
       { label: text.nothing, no: text.butNeverWaits },
     ],

@@ -91,7 +91,6 @@ async function ask(run: LessonRun, old: Leader, young: Leader): Promise<Writes> 
       },
       {
         label: text.thatOf(young.name),
-        no: text.butNotCommitted,
       },
       {
         label: text.both,
@@ -113,8 +112,8 @@ async function ask(run: LessonRun, old: Leader, young: Leader): Promise<Writes> 
 async function writeAtBoth({ stage }: LessonRun, old: Leader, young: Leader): Promise<Writes> {
   await stage.bringBack(old.name);
   const [alone, other] = await Promise.all([
-    stage.put(old.name, 'lesson', `of ${old.name}`, ALONE_MS),
-    stage.put(young.name, 'lesson', `of ${young.name}`),
+    stage.put(old.name, 'x', '1', ALONE_MS),
+    stage.put(young.name, 'x', '2'),
   ]);
   const { index: wonAt, term } = expectOk(other, text.writeAt(young.name));
   return stage.until(text.bothEntries, (scene) => {

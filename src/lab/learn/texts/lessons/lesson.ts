@@ -4,6 +4,7 @@ export const left = 'Left';
 
 export const leave = 'Leave';
 export const lesson = 'Lesson';
+export const earlier = 'Earlier sentences';
 export const back = 'Back';
 export const next = 'Next';
 export const showAgain = 'Show it again, slowly';

@@ -24,11 +24,12 @@ function truthOf({ id, raft }: SimNode): LiveNode {
   return { memberId: id, role, term, leader: leader === null ? null : nameOf(leader), detail, at: 0, seq: 0 };
 }
 
-const shown = ({ role, term, leader, detail: { votedFor, log } }: LiveNode): unknown => ({
+const shown = ({ role, term, leader, detail: { votedFor, log, campaign } }: LiveNode): unknown => ({
   role,
   term,
   leader,
   votedFor,
+  isPreVote: campaign?.isPreVote,
   last: log.last,
   commitIndex: log.commitIndex,
   appliedIndex: log.appliedIndex,
@@ -84,7 +85,12 @@ describe('the state of a node after its events', () => {
     ['voteResponse', false, 9],
     ['preVoteRequest', false, undefined],
   ])('after a %s of a newer term that is granted: %s, has the term %s', (message, granted, term) => {
-    const event = { kind: 'receive', message, facts: { term: 9, granted } } as unknown as TraceEvent;
+    const event = {
+      kind: 'receive',
+      from: 'member-A',
+      message,
+      facts: { term: 9, granted },
+    } as unknown as TraceEvent;
     expect(stateAfter(liveNode('B'), event, nameOf)?.term).toBe(term);
   });
 

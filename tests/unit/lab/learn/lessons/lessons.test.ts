@@ -3,7 +3,7 @@ import type { FaultRule, Status } from '../../../../../src/lab/api.ts';
 import type { ClusterPort } from '../../../../../src/lab/consistency/cluster.ts';
 import { unreached } from '../../../../../src/lab/consistency/endpoint.ts';
 import { LESSONS, type LessonName } from '../../../../../src/lab/learn/lessons/catalog.ts';
-import { hindranceOf, type Hindrance } from '../../../../../src/lab/learn/lessons/hindrance.ts';
+import { hindranceOf } from '../../../../../src/lab/learn/lessons/hindrance.ts';
 import { LessonRun, type Script } from '../../../../../src/lab/learn/lessons/run.ts';
 import {
   describeScene,
@@ -233,7 +233,7 @@ describe('a run', () => {
     expect(now.kind === 'over' && now.text).toMatch(
       /^The lesson waited 20 s for a miracle, in vain\. Seen instead: A: leader, term 7, log up to 4, committed up to 4; B: follower/,
     );
-    expect(steps).toEqual([{ tell: 'Nothing will come of it.', seen: null, span: null }]);
+    expect(steps).toMatchObject([{ tell: 'Nothing will come of it.', seen: null, span: null }]);
     expect(isAnswered).toBe(false);
     expect(port.rules).toEqual([]);
     expect(port.asked).toEqual(['crash C', 'raft.transact at A', 'restart C', 'raft.transact at A']);
@@ -262,7 +262,7 @@ describe('a run', () => {
     const port = new StillCluster();
     port.answer = unreached('There is no connection to the tab of A.');
     const script: Script = async ({ stage }) => {
-      const { outcome } = await stage.put('A', 'lesson-key', 'value');
+      const { outcome } = await stage.put('A', 'key', 'value');
       throw new Error(`told as ${outcome}`);
     };
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
@@ -272,7 +272,7 @@ describe('a run', () => {
     expect(view().now).toEqual({
       kind: 'over',
       end: 'missed',
-      text: 'A is not there: There is no connection to the tab of A. These keys could not be deleted: lesson-key.',
+      text: 'A is not there: There is no connection to the tab of A. These keys could not be deleted: lesson:key.',
     });
   });
 
@@ -398,14 +398,13 @@ describe('what is in the way of a lesson', () => {
   const view = readyView();
   const { status } = view;
 
-  it.each<[string, Partial<PageView>, RegExp | null, Hindrance['remedy']]>([
-    ['nothing', {}, null, null],
-    ['a node that joins', { phase: 'joining' }, /once this tab is part of a cluster/, null],
+  it.each<[string, Partial<PageView>, RegExp | null]>([
+    ['nothing', {}, null],
+    ['a node that joins', { phase: 'joining' }, /once this tab is part of a cluster/],
     [
       'too few tabs',
       { status: { ...status, members: [member('A')] }, nodes: [{ name: 'A', state: 'running' }] },
       /need three tabs/,
-      { tabs: 2 },
     ],
     [
       'tabs without a vote yet',
@@ -416,15 +415,13 @@ describe('what is in the way of a lesson', () => {
         },
       },
       /get their votes in a moment/,
-      null,
     ],
     [
       'too many',
       { status: { ...status, members: ['A', 'B', 'C', 'D', 'E'].map((name) => member(name)) } },
       /has 5/,
-      null,
     ],
-    ['a learner’s tab', { status: { ...status, name: 'D' } }, /A, B or C: this tab has no vote/, null],
+    ['a learner’s tab', { status: { ...status, name: 'D' } }, /A, B or C: this tab has no vote/],
     [
       'nodes that do not run',
       {
@@ -434,10 +431,9 @@ describe('what is in the way of a lesson', () => {
         ],
       },
       /^B is paused and C is not open\. Lessons need/,
-      { tabs: 1 },
     ],
-    ['a node that is paused', { nodes: [{ name: 'B', state: 'paused' }] }, /^B is paused/, null],
-    ['rules', { rules: [{ id: 'mine', kind: 'drop' }] }, /Something is broken/, null],
+    ['a node that is paused', { nodes: [{ name: 'B', state: 'paused' }] }, /^B is paused/],
+    ['rules', { rules: [{ id: 'mine', kind: 'drop' }] }, /Something is broken/],
     [
       'a lesson in another tab, which nobody is to disturb',
       {
@@ -448,12 +444,10 @@ describe('what is in the way of a lesson', () => {
         nodes: [{ name: 'C', state: 'stopped' }],
       },
       /A lesson is under way in another tab/,
-      null,
     ],
-  ])('%s', (_, change, text, remedy) => {
+  ])('%s', (_, change, text) => {
     const hindrance = hindranceOf({ ...view, ...change });
-    expect(hindrance?.remedy ?? null).toEqual(remedy);
     if (text === null) expect(hindrance).toBeNull();
-    else expect(hindrance?.text).toMatch(text);
+    else expect(hindrance).toMatch(text);
   });
 });

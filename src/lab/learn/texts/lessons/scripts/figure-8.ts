@@ -3,7 +3,7 @@ export { toFollow } from '../words.ts';
 // S1, S2 and S5 are the servers of the paper's figure.
 
 export function cutOff(s1: string, term: number): string {
-  return `This lesson plays a famous picture of the Raft paper. ${s1}, this tab, leads in term ${term}. It is cut off, and gets a write that only its own log has.`;
+  return `This lesson plays a famous picture of the Raft paper. ${s1}, this tab, leads in term ${term}. Next, it is cut off, and gets the write x=1.`;
 }
 
 export function cutOffAndWrite(s1: string): string {
@@ -74,12 +74,8 @@ export function isCommitted(index: number): string {
 export const yes = 'Yes';
 export const no = 'No';
 
-export function butNotFilled(s1: string): string {
-  return `${s1} leads, and has not committed it: in its log, the box of the entry is not filled.`;
-}
-
-export function butFilled(s1: string): string {
-  return `${s1} has committed it: in its log, the box of the entry is filled.`;
+export function butOlderTerm(s1: string, s5: string, index: number): string {
+  return `Entry ${index} is older than the term of ${s1}, and the log of ${s5} ends with a later term. So ${s5} could still be elected, and would overwrite it.`;
 }
 
 export function toCommitOrLeave(s1: string): string {
@@ -107,7 +103,7 @@ export function partD(
 
 /** `index`, `term`: of the newest entry of S1. */
 export function ownTerm(s1: string, s2: string, index: number, term: number): string {
-  return `So a leader counts copies only for entries of its own term. ${s1} has such an entry: number ${index}, of term ${term}. Let it through to ${s2}.`;
+  return `So a leader counts copies only for entries of its own term. ${s1} has one: entry ${index}, of term ${term}. Let it through to ${s2}.`;
 }
 
 export function letThrough(index: number): string {
@@ -119,7 +115,7 @@ export function toCommit(s1: string): string {
 }
 
 export function partE(s1: string, s2: string, commitIndex: number): string {
-  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed ${commitIndex} entries. Nobody who lacks them can become the leader any more. That is part (e).`;
+  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed up to entry ${commitIndex}. Nobody who lacks that entry can become the leader any more. That is part (e).`;
 }
 
 /** `otherTerm`: that of the entry of S5. `now`: that of the leader. */

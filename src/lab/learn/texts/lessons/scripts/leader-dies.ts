@@ -10,14 +10,12 @@ export function handedOver(self: string): string {
 }
 
 export const nobodyWrites = 'Nobody can write any more';
-export const butLeaderAgain = 'Look at the picture: there is a leader again.';
+export const butLeaderAgain =
+  'Two of the three tabs are left, and they are a majority. So they can elect a new leader, which takes the writes.';
 export const anotherLeads = 'Another tab becomes the leader';
 export const anotherLeader = 'another leader';
-export const butTimers = 'They waited only until their timers ran out.';
-
-export function butOnlyOneGone(victim: string): string {
-  return `Look at the picture: only ${victim} is gone.`;
-}
+export const butTimers =
+  'Nobody can know whether a silent tab will return. So the others wait only until their election timers run out.';
 
 export function allWait(victim: string): string {
   return `All wait for ${victim}`;
@@ -27,11 +25,11 @@ export function elected(
   victim: string,
   { name, term, voters, ms }: { name: string; term: number; voters: readonly string[]; ms: number },
 ): string {
-  return `${victim} fell silent, and the timers of the others ran out. The first one to notice asked for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}. The number and the colour of a box in the picture tell the term of its entry.`;
+  return `${victim} fell silent, and the timers of the others ran out. The first one to notice asked for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}. The upper number and the colour of a box tell the term of its entry.`;
 }
 
 export const isEnough = 'Two of the three tabs are left. Is that enough to write?';
-export const write = 'Write';
+export const write = 'Write x=1';
 
 export function written(index: number, held: readonly string[]): string {
   return `It is: entry ${index} is on the disks of ${listed(held)}. Two of three are a majority, so the entry is committed.`;

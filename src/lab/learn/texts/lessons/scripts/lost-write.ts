@@ -2,7 +2,7 @@ import { listed } from '../words.ts';
 export { toFollow } from '../words.ts';
 
 export function normalWrite(leader: string): string {
-  return `First, a normal write. The leader, ${leader}, says “ok” as soon as two of the three tabs have stored it.`;
+  return `First, the client makes a normal write: x=1. The leader, ${leader}, says “ok” as soon as two of the three tabs have stored it.`;
 }
 
 export const firstWrite = 'Make the first write';
@@ -12,7 +12,7 @@ export function firstStored(index: number, term: number, held: readonly string[]
 }
 
 export function cutOff(leader: string): string {
-  return `Now ${leader} is cut off, and gets a second write. It stores the write itself, and then waits for the others.`;
+  return `Now ${leader} is cut off, and gets a second write: y=2. It stores the write itself, and then waits for the others.`;
 }
 
 export function secondWrite(leader: string): string {
@@ -34,13 +34,13 @@ export function whichStays(one: string, other: string, leader: string): string {
 }
 
 export const firstOnly = 'The first only';
-export const butLogs = 'Look at the logs of the members.';
 export const secondOnly = 'The second only';
 export const butMajority =
-  'A majority has the first, and a new leader needs the vote of one of them. So no leader can lack it.';
+  'Two of three tabs have the first, and a new leader needs the vote of one of them. So no leader can lack it.';
 export const both = 'Both';
 export const neither = 'Neither';
-export const butPromised = 'A leader said “ok” to the first, and that is a promise.';
+export const butPromised =
+  'The first was “ok”, so a majority has it. Every later leader needs a vote from that majority, and gets it only with that entry.';
 
 export function butNeverHeard(one: string, other: string): string {
   return `${one} and ${other} have never heard of the second, and elected a leader that does not have it.`;
@@ -52,7 +52,7 @@ export const readFirst = 'The read of the first';
 export const readSecond = 'The read of the second';
 
 export function reads(first: string, second: string): string {
-  return `The first write reads ${first}, and the second one ${second}.`;
+  return `The client reads ${first} for x, and ${second} for y.`;
 }
 
 /** `old`: the leader that was cut off. `replacement`: the term of the entry in the place of its own. */

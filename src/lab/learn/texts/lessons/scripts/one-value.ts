@@ -2,13 +2,13 @@ import { listed } from '../words.ts';
 
 /** The leader comes first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
-  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: the boxes in the picture are its newest entries. ${leader} is the leader, and every write goes through it. Write the colour blue, and watch the boxes.`;
+  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: a row in the picture, with a box for each entry. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the rows.`;
 }
 
 export const writeBlue = 'Write “blue”';
 
 export function blueStored(index: number, leader: string, held: readonly string[]): string {
-  return `“Blue” is entry ${index} of the log. ${leader} wrote it to its own disk, and sent it to the others. Now it is on the disks of ${listed(held)}.`;
+  return `The write colour=blue is entry ${index} of the log. ${leader} wrote it to its own disk, and sent it to the others. Now it is on the disks of ${listed(held)}.`;
 }
 
 export function howMany(away: string): string {
@@ -17,7 +17,6 @@ export function howMany(away: string): string {
 
 export const one = 'One: the leader';
 export const two = 'Two';
-export const butBoxes = 'Look at the boxes: which tabs have the newest entry?';
 export const three = 'All three';
 
 export function butGoneWithIt(leader: string): string {
@@ -25,7 +24,7 @@ export function butGoneWithIt(leader: string): string {
 }
 
 export function butConfirmed(away: string): string {
-  return `${away} is cut off and does not have it, and the write was confirmed all the same.`;
+  return `Then one tab that fails would stop every write. ${away} is cut off and does not have it, and the write was confirmed all the same.`;
 }
 
 export function notCutOff(away: string): string {
@@ -33,7 +32,7 @@ export function notCutOff(away: string): string {
 }
 
 export function majority(held: readonly string[]): string {
-  return `${listed(held)} have it, and the write was confirmed. Two of three are a majority. An entry that a majority has stored is called committed: it stays, whichever tab dies.`;
+  return `${listed(held)} have it, and the write was confirmed. Two of three are a majority. An entry that a majority has stored is called committed: it stays, whichever tab dies, and its box is filled.`;
 }
 
 export function lacksGreen(away: string): string {

@@ -2,7 +2,7 @@ import { duration } from '../words.ts';
 export { toFollow } from '../words.ts';
 
 export function noLeader(writer: string): string {
-  return `ABD is another algorithm that keeps a value on several tabs. It has no leader: whoever writes asks a majority for the newest version, and stores a newer one at a majority. First, ${writer} writes with each algorithm while nothing is broken.`;
+  return `ABD is another algorithm that keeps a value on several tabs. ABD has no leader and no log: each copy has a tag, which tells how new it is. In phase 1, an ABD writer asks a majority for their tags. In phase 2, ABD stores the value with a higher tag on a majority. First, ${writer} writes with each algorithm while nothing is broken.`;
 }
 
 export const writeWithBoth = 'Write with both';
@@ -11,7 +11,7 @@ export const writeWithAbd = 'The write with ABD';
 
 /** `raft`, `abd`: how long each took, in milliseconds. */
 export function took(raft: number, abd: number): string {
-  return `Raft took ${duration(raft)}, ABD ${duration(abd)}.`;
+  return `Raft took ${duration(raft)} to commit x=1 in its log. ABD took ${duration(abd)} for both phases, and x=1 has a tag now.`;
 }
 
 export function whichFirst(leader: string, writer: string): string {
@@ -19,12 +19,12 @@ export function whichFirst(leader: string, writer: string): string {
 }
 
 export function butNeedsLeader(leader: string): string {
-  return `A write of Raft needs a leader, and ${leader} cannot be reached.`;
+  return `Each write of Raft needs a leader, and ${leader} cannot be reached.`;
 }
 
-export const butCompare = 'Compare the two times.';
 export const bothAtOnce = 'Both at once';
-export const butOneWaits = 'One of them has to wait for something, and the other does not.';
+export const butOneWaits =
+  'ABD needs only a majority, which is still there. Raft also needs a leader, so it must wait for an election.';
 export const newLeader = 'the new leader to be known here';
 
 /** `raft`, `abd`: how long each took, in milliseconds. */

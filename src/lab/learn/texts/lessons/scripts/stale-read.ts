@@ -24,13 +24,13 @@ export function whatSays(behind: string): string {
 }
 
 export const blue = 'Blue';
-export const butLogEnds = 'Look at where its log ends, and at what it has applied.';
 export const green = 'Green';
 export const nothing = 'Nothing';
-export const butNeverWaits = 'A local read asks no other member, so it never waits.';
+export const butNeverWaits =
+  'Local reads ask no other member, so they never wait. They return whatever the own copy has.';
 
 export function butNotHeard(behind: string, index: number): string {
-  return `${behind} has not heard of green: its log ends before entry ${index}.`;
+  return `Local reads use only the own copy. When ${behind} was asked, it had not got entry ${index}, so its copy was still blue.`;
 }
 
 /** What a read said, and how long it took. */
@@ -40,5 +40,5 @@ interface Answer {
 }
 
 export function twoAnswers(local: Answer, linearizable: Answer, leader: string, behind: string): string {
-  return `The local read said ${local.said} after ${duration(local.ms)}. A linearizable read began at the same moment, and said ${linearizable.said} after ${duration(linearizable.ms)}. It first asked ${leader} how long the log is, and then waited until ${behind} had all of it.`;
+  return `The local read said ${local.said} after ${duration(local.ms)}. The client began a linearizable read at the same moment, which said ${linearizable.said} after ${duration(linearizable.ms)}. It first asked ${leader} how long the log is, and then waited until ${behind} had all of it.`;
 }

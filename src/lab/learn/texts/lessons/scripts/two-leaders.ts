@@ -34,7 +34,6 @@ export function butReachesNone(old: string, one: string, other: string): string 
   return `${old} would need ${one} or ${other} to store its entry, too, and reaches neither.`;
 }
 
-export const butNotCommitted = 'Look at the logs of the members: its entry is not committed.';
 export const both = 'Both';
 export const butInCommon =
   'Each would need two of three to store its entry, and two such majorities have a member in common.';

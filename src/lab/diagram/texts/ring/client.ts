@@ -1,0 +1,18 @@
+import type { ClientCall } from '../../../view.ts';
+
+export const client = 'Client';
+export const silent = 'It has asked nothing yet.';
+export const onlyOthers = 'Yours has asked nothing yet. Other clients are busy.';
+export const waits = 'waits…';
+export const absent = 'nothing';
+
+const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };
+
+/** `what`: the write, such as `x=1`, or the key of a read. */
+export function asked({ kind, algorithm, at }: ClientCall, what: string): string {
+  return `${algorithm === 'abd' ? 'ABD ' : ''}${VERBS[kind]} ${what}${at === null ? '' : ` at ${at}`}`;
+}
+
+export function told(answer: string): string {
+  return `→ ${answer}`;
+}

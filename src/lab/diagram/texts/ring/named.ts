@@ -1,0 +1,29 @@
+import type { Algorithm } from '../../../api.ts';
+
+/** What a sentence names. The diagram marks it. */
+export interface Named {
+  readonly members: readonly string[];
+  readonly indexes: readonly number[];
+  readonly terms: readonly number[];
+  /** Such as `x=1`. */
+  readonly writes: readonly string[];
+  readonly isClient: boolean;
+  /** The one that it names first. */
+  readonly algorithm: Algorithm | null;
+}
+
+/** A member's name counts wherever it is a word of its own. So no sentence may begin with the article "A". */
+export function namedIn(sentence: string, members: readonly string[]): Named {
+  const words = sentence.split(/[^\p{L}\p{N}_=-]+/u);
+  const numbers = (pattern: RegExp): number[] =>
+    [...sentence.matchAll(pattern)].flatMap(([found]) => found.match(/\d+/g) ?? []).map(Number);
+  const algorithm = words.find((word) => word === 'Raft' || word === 'ABD');
+  return {
+    members: members.filter((name) => words.includes(name)),
+    indexes: numbers(/\b(?:entry|index) \d+|\bentries \d+(?:(?:, | and | to )\d+)*/gi),
+    terms: numbers(/\bterm \d+/gi),
+    writes: words.filter((word) => word.includes('=')),
+    isClient: /\bclient\b/i.test(sentence),
+    algorithm: algorithm === undefined ? null : algorithm === 'ABD' ? 'abd' : 'raft',
+  };
+}

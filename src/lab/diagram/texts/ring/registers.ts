@@ -1,0 +1,30 @@
+import { shortKey } from '../../../common/entry-label.ts';
+import type { Phases, Tagged } from '../../../node/contract.ts';
+
+export const phases = 'its newest operation';
+export const deleted = 'deleted';
+/** The replica has more registers than it reports. */
+export const notKnown = '?';
+
+export function tag({ counter, writer }: Tagged): string {
+  return `${counter}·${writer}`;
+}
+
+export function register(held: Tagged & { readonly key: string }): string {
+  return `${shortKey(held.key)} is ${held.value ?? deleted}, with the tag ${tag(held)}`;
+}
+
+/** `isLong`: there is room for the operation's kind and key. */
+export function firstPhase({ kind, key, queried }: Phases, isLong: boolean): string {
+  return `1 query${isLong ? ` (${kind} ${shortKey(key)})` : ''}: ${answers(queried)}`;
+}
+
+export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolean): string {
+  const end = outcome === null || !isLong ? '' : ` → ${outcome}`;
+  if (storing !== null) return `2 store ${tag(storing)}: ${answers(stored)}${end}`;
+  return `2 store: ${outcome === null ? 'later' : outcome === 'ok' ? 'not needed' : 'never begun'}${end}`;
+}
+
+function answers(replicas: readonly string[]): string {
+  return replicas.length === 0 ? 'waits' : replicas.join(' ');
+}
