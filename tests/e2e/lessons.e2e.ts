@@ -35,7 +35,7 @@ async function readOn(page: Page): Promise<string> {
   await expect(sentence(page)).not.toBeEmpty();
   const said = [await sentence(page).innerText()];
   while (await next(page).isVisible()) {
-    await next(page).click();
+    await next(page).press('Enter');
     await expect(sentence(page)).not.toHaveText(said.at(-1) ?? '');
     said.push(await sentence(page).innerText());
   }
@@ -101,6 +101,9 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const reader = await begin(tabs, 'One value, three copies', 'follower');
     const { page, leader } = reader;
     expect(await press(page, 'Write “blue”')).toContain('on the disks of A, B and C');
+    await expect(page.getByRole('group', { name: 'Client' })).toContainText(
+      `write colour=blue at ${reader.own} → ok`,
+    );
     expect(await answerWrongly(page, 'All three')).toContain('is cut off and does not have it');
     expect(await answer(page, 'Two')).toMatch(/^Right\. [ABC] and [ABC] have it/);
     expect(await press(page, 'Heal')).toContain('All three logs end with entry');
@@ -116,6 +119,9 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const alive: Tab[] = [];
     for (const tab of tabs) if ((await tab.status()).role !== 'stopped') alive.push(tab);
     expect(alive.length).toBe(2);
+    await expect(
+      page.locator('tabraft-ring .member').filter({ hasText: 'Stopped (disk)' }).locator('.box.committed'),
+    ).not.toHaveCount(0);
     const leading = await (await agreedLeader(alive)).status();
     const dead =
       ['A', 'B', 'C'].find((name) => alive.every((tab) => tab !== tabs['ABC'.indexOf(name)])) ?? '';
@@ -123,7 +129,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     expect(seen).toContain(`Right. ${dead} fell silent`);
     expect(seen).toContain(`${leading.name} has been the leader since`);
     expect(seen).toContain(`this one is term ${leading.term}.`);
-    expect(await press(page, 'Write')).toMatch(/entry \d+ is on the disks of [ABC] and [ABC]/);
+    expect(await press(page, 'Write x=1')).toMatch(/entry \d+ is on the disks of [ABC] and [ABC]/);
     expect(await press(page, `Restart ${dead}`)).toContain(`${dead} is a follower of ${leading.name} now.`);
     await expectHealed(reader);
     await lesson(page).getByRole('button', { name: 'All lessons' }).click();
@@ -159,9 +165,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const seen = await press(page, `Cut ${leader} off, and make the second write`);
     expect(seen).toContain(`in the log of ${leader} only. The answer is “unknown”`);
     await answerWrongly(page, 'Neither');
-    expect(await answer(page, 'The first only')).toContain(
-      'The first write reads “here”, and the second one nothing.',
-    );
+    expect(await answer(page, 'The first only')).toContain('The client reads “1” for x, and nothing for y.');
     await expectHealed(reader);
   });
 
@@ -178,7 +182,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
       await answerWrongly(page, 'Yes');
       expect(await answer(page, 'No')).toContain(`has committed nothing after entry ${commitIndex}.`);
       expect(await press(page, `Let entry ${commitIndex + 2} through`)).toContain(
-        `has committed ${commitIndex + 2} entries`,
+        `has committed up to entry ${commitIndex + 2}`,
       );
       expect(await press(page, 'Heal')).toContain('has taken its place');
       await expectHealed(reader);
@@ -197,8 +201,10 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   test('Raft and ABD under the same fault', async () => {
     const reader = await begin(tabs, 'Without a leader: ABD', 'follower');
     const { page, leader } = reader;
-    expect(await press(page, 'Write with both')).toMatch(/^Raft took .*s, ABD .*s\./);
+    expect(await press(page, 'Write with both')).toMatch(/^Raft took .*s to commit x=1 .* ABD took .*s for/);
     await answerWrongly(page, 'Raft');
+    await page.getByRole('button', { name: 'ABD view' }).click();
+    await expect(page.locator('tabraft-ring .member .box').filter({ hasText: /^2·[ABC]2$/ })).toHaveCount(2);
     expect(await answer(page, 'ABD')).toMatch(
       /Raft took .*, because it first had to elect a leader: [ABC], in term \d+/,
     );

@@ -946,7 +946,7 @@ describe('the ring', () => {
     await expect.element(node('B')).toBeVisible();
     // On a phone, a panel takes its own room below the diagram, so that it covers nothing.
     const top = (): number => {
-      const below = page.getByText(width === 390 ? 'Messages' : 'Members, and this node').element();
+      const below = (width === 390 ? button('Messages') : page.getByText('Members, and this node')).element();
       return Math.round(below.getBoundingClientRect().top + scrollY);
     };
     const before = top();

@@ -257,6 +257,7 @@ export class SimulatedController implements PageController {
         transferLeadership: (name) => inLesson(() => this.api.raft.transferLeadership(name)),
         limits: this.#config.limits,
         replaceVoterMs: null,
+        isPatient: true,
       },
       view,
       ruleIds: () => [],

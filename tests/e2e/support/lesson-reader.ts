@@ -18,7 +18,7 @@ export async function goOn(page: Page): Promise<void> {
     if (await over.isVisible()) return;
     const before = await sentence(page).innerText();
     if (!(await answers(page).isVisible())) {
-      await forward.click();
+      await forward.press('Enter');
       await expect(sentence(page)).not.toHaveText(before);
       continue;
     }

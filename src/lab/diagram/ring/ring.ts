@@ -116,15 +116,17 @@ export class Ring extends LitElement {
       choice && details?.sightOf({ picture, moment, figures, until, sentence: this.sentence, choice });
     this.#algorithm = sight?.algorithm ?? 'raft';
     const links = drawnLinks(moment, placesOf(moment.members));
-    const rows = figures.filter(({ place }) => !place.isSmall).length;
+    // A moment with fewer members takes the room of the present, so that the slider below stays where it is.
+    const sizing = view.status.members.length > figures.length ? view.status.members : moment.members;
+    const rows = placesOf(sizing).filter(({ isSmall }) => !isSmall).length;
     return html`
       <div
         class="scene ${this.#isLive && this.#held === null ? '' : 'past'}"
         @keydown=${choice?.onKey ?? nothing}
       >
         <div
-          class="layout ${figures.length > 3 ? 'many' : 'few'} ${this.isFixed ? 'fixed' : ''}"
-          style="--members: ${figures.length}; --rows: ${rows}"
+          class="layout ${sizing.length > 3 ? 'many' : 'few'} ${this.isFixed ? 'fixed' : ''}"
+          style="--members: ${sizing.length}; --rows: ${rows}"
         >
           <div class="top">
             <div class="client small">${sight && details?.client(sight)}</div>

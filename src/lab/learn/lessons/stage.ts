@@ -40,6 +40,8 @@ export interface StageDeps {
   };
   /** After this time, a learner takes the place of an unreachable voter. Null: never. */
   readonly replaceVoterMs: number | null;
+  /** Nobody else needs this cluster, so the lesson waits for its reader without a limit. */
+  readonly isPatient?: true;
 }
 
 interface StageHooks {
@@ -250,12 +252,13 @@ export class Stage {
   /** Something is about to be broken. From now on the lesson has a time limit. */
   #begin(): void {
     this.hooks.signal.throwIfAborted();
-    if (this.#patience !== null) return;
+    if (this.#unwatch !== null) return;
     const { replaceVoterMs } = this.deps;
     const isReplaced = this.scene.learners > 0 && replaceVoterMs !== null;
     const limitMs = isReplaced ? Math.min(PATIENCE_MS, 0.8 * replaceVoterMs) : PATIENCE_MS;
     const reason = text.tooLong(limitMs, isReplaced);
-    this.#patience = this.clock.after(limitMs, () => this.hooks.onEnd(new NotSeen(reason)));
+    const end = (): void => this.hooks.onEnd(new NotSeen(reason));
+    if (this.deps.isPatient === undefined) this.#patience = this.clock.after(limitMs, end);
     this.#unwatch = this.#watchRules();
   }
 
