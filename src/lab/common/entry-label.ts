@@ -14,8 +14,8 @@ export interface EntryLabel {
   readonly text: string;
 }
 
-/** `term`: null if it is not known. */
-export type LabelOf = (index: number, term: number | null) => EntryLabel;
+/** `term`: null if it is not known. `own`: the entries of the log in question, if they are known. */
+export type LabelOf = (index: number, term: number | null, own?: readonly LogEntryView[]) => EntryLabel;
 
 const UNKNOWN: EntryLabel = { kind: 'unknown', text: '' };
 /** A key and its value share so many characters. */
@@ -29,7 +29,9 @@ export const LESSON_KEY = 'lesson:';
 /** Finds entries by index and term, which identify an entry in every log (§5.3). */
 export function labelsOf(entries: readonly LogEntryView[] = []): LabelOf {
   const found = new Map<string, EntryLabel>();
-  return (index, term) => {
+  return (index, term, own) => {
+    const held = own?.find((one) => one.index === index && one.term === term);
+    if (held !== undefined) return labelOf(held);
     const id = `${index} ${term}`;
     let label = found.get(id);
     if (label === undefined) {

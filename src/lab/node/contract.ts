@@ -24,6 +24,8 @@ export interface LogSummary {
    * too many.
    */
   readonly terms: readonly (readonly [number, number])[];
+  /** The newest entries, in a simulated run that has violated an invariant. Index and term may not identify them then. */
+  readonly entries?: readonly LogEntryView[];
 }
 
 /** What a leader knows of another member. */

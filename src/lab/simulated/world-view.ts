@@ -1,5 +1,7 @@
 import { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
+import type { RaftLog } from '../../core/raft/log.ts';
+import type { Entry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/role.ts';
@@ -254,7 +256,10 @@ export class WorldView {
       role: isUp ? roleOf(raft) : 'stopped',
       term: raft.term,
       leader,
-      detail,
+      detail:
+        this.run.violation === null
+          ? detail
+          : { ...detail, log: { ...detail.log, entries: newestOf(raft.log).map(describeEntry) } },
       at: this.run.now(),
       seq: this.run.seqOf(id),
     };
@@ -263,9 +268,8 @@ export class WorldView {
   #entries(marks: Marks | null): LogEntryView[] {
     const entries = this.run.world.members().flatMap(({ raft: { log } }) => {
       const marked = marks?.index ?? 0;
-      const newest = log.range(Math.max(log.firstIndex, log.lastIndex - SHOWN_ENTRIES + 1), log.lastIndex);
       return [
-        ...newest,
+        ...newestOf(log),
         ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
       ];
     });
@@ -290,6 +294,10 @@ export class WorldView {
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
     return { members, index: null, term: null, ...violation.about };
   }
+}
+
+function newestOf(log: RaftLog): Entry[] {
+  return log.range(Math.max(log.firstIndex, log.lastIndex - SHOWN_ENTRIES + 1), log.lastIndex);
 }
 
 function stateOf(node: SimNode | undefined): NodeState {

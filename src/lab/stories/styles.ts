@@ -67,6 +67,7 @@ export const styles = css`
   }
   .caption {
     min-block-size: 2.5em;
+    font-size: max(1em, 1.5vw);
   }
   .caption h3,
   .caption p {
@@ -87,7 +88,14 @@ export const styles = css`
     inset-block-start: 50%;
     inset-inline-start: 50%;
     translate: -50% -50%;
+    padding: 0.3rem 0.2rem;
     font-size: 1rem;
+  }
+  /* Two sides stay level, although their verdicts differ in length. */
+  :is(.on, .off) tabraft-ring {
+    inset-block-start: 0;
+    translate: -50% 0;
+    transform-origin: top;
   }
   .verdict {
     font-weight: 600;

@@ -162,7 +162,7 @@ export class LogGrid extends LitElement {
     const cell = cellAt(log, index);
     const { kind, term } = cell;
     const spoken = cellText(name, index, cell);
-    const label = labelsOf(this.entries)(index, term);
+    const label = labelsOf(this.entries)(index, term, log?.entries);
     return html`<div
       role="gridcell"
       class="${kind} ${label.kind}"

@@ -44,7 +44,7 @@ function stateAfter(take: Take | undefined): string[] {
   const nodes = live.nodes.map(({ memberId, role, term, detail: { log, votedFor } }) => {
     const entries = Array.from({ length: log.last }, (_, place) => {
       const own = log.terms.findLast(([first]) => first <= place + 1)?.[1] ?? null;
-      const entry = `${own}:${labelOf(place + 1, own).text}`;
+      const entry = `${own}:${labelOf(place + 1, own, log.entries).text}`;
       return place < log.durableIndex ? entry : `(${entry})`;
     });
     const name = status.members.find(({ id }) => id === memberId)?.name;

@@ -1,5 +1,5 @@
 export const oneServer = {
-  tell: 'One server, A, keeps the data. The client asks it to store x=1, and is told ok.',
+  tell: 'The client asks one server, A, to store x=1. The server adds that to its log, the row of boxes, and says ok.',
 };
 
 export const itFails = {
@@ -11,11 +11,11 @@ export const threeServers = {
 };
 
 export const majority = {
-  tell: 'The leader copies x=1 to each server’s log, a list of changes. It says ok once two of the three have it.',
+  tell: 'The client writes x=1. The leader copies it to the others, and says ok once two of the three have it.',
 };
 
 export const leaderFails = {
-  tell: 'The leader crashes. B and C are still a majority, so they elect B.',
+  tell: 'The leader crashes. B and C are still a majority, so they elect B. Its time as the leader is called term 3.',
 };
 
 export const survives = {
