@@ -88,7 +88,8 @@ export const styles = css`
     inset-block-start: 50%;
     inset-inline-start: 50%;
     translate: -50% -50%;
-    padding: 0.3rem 0.2rem;
+    inline-size: 100%;
+    padding: 0.5rem 0.2rem 0.3rem;
     font-size: 1rem;
   }
   /* Two sides stay level, although their verdicts differ in length. */

@@ -21,7 +21,7 @@ export const partC = {
 };
 
 export const partD = {
-  tell: '(d) Node A crashes. E restarts and wins term 5, because its last term is the highest. It overwrites entry 3.',
+  tell: '(d) Node A crashes. E restarts and wins term 5, because B, C and D have older logs. It overwrites entry 3.',
   on: 'No committed entry is lost. The client is told unknown.',
   off: 'The committed x=1 is gone from all nodes that run.',
 };
