@@ -19,8 +19,6 @@ const ONE_STATEMENT_A_LINE = [
   },
 ];
 
-const NO_ENUMS = { selector: 'TSEnumDeclaration', message: 'Use a union of literals.' };
-
 export default tseslint.config(
   {
     ignores: [
@@ -55,19 +53,10 @@ export default tseslint.config(
       '@typescript-eslint/no-non-null-assertion': 'error',
       // The compiler has the same rule. An overridable method may not need all its parameters.
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }],
-      'no-restricted-syntax': ['error', ...ONE_STATEMENT_A_LINE, NO_ENUMS],
+      'no-restricted-syntax': ['error', ...ONE_STATEMENT_A_LINE],
       'no-console': 'error',
       eqeqeq: 'error',
       'max-lines-per-function': ['error', { max: 80, skipBlankLines: true, skipComments: true }],
-    },
-  },
-  {
-    // These rules are slow. The project declares no enums, so they run only where a library brings its own.
-    files: ['**/*.{ts,tsx}'],
-    ignores: ['mutate/**', 'signaling/authority.ts', 'src/text/json.ts', 'src/lab/inspect/curves/plot.ts'],
-    rules: {
-      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
-      '@typescript-eslint/no-unsafe-enum-comparison': 'off',
     },
   },
   {
@@ -87,7 +76,6 @@ export default tseslint.config(
       'no-restricted-syntax': [
         'error',
         ...ONE_STATEMENT_A_LINE,
-        NO_ENUMS,
         { selector: 'AwaitExpression', message: 'The core is synchronous.' },
       ],
     },

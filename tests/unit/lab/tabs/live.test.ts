@@ -3,6 +3,7 @@ import { WatchTurns } from '../../../../src/lab/tabs/in-turn.ts';
 import { LiveFeed, newest } from '../../../../src/lab/tabs/live.ts';
 import type { TraceEvent } from '../../../../src/trace/event.ts';
 import type { LabStatus } from '../../../../src/lab/node/contract.ts';
+import { liveNode } from '../../../ui/fake-controller.ts';
 
 it.each([
   [0, 80],
@@ -91,4 +92,43 @@ it('heartbeats make room for elections, the oldest first', () => {
     ...Array.from({ length: 33 }, (_, at) => at + 67),
   ]);
   expect(newest(events, 5).map(({ seq }) => seq)).toEqual([50, 60, 70, 80, 90]);
+});
+
+it('the last report of a member whose tab has gone stays as its disk, until the member is removed', async () => {
+  let members = [{ id: 'other' }];
+  const live = new LiveFeed({
+    snapshot: () => ({ memberId: 'own', members }) as unknown as LabStatus,
+    watch: () => Promise.resolve(null),
+    entries: () => Promise.resolve(null),
+    others: () => [],
+    send: () => true,
+    onChange: () => undefined,
+    onRejected: expect.unreachable,
+  });
+  onTestFinished(() => live.close());
+  live.setWatching(true);
+  await vi.dynamicImportSettled();
+  const { detail } = liveNode('B');
+  const report = {
+    role: 'leader',
+    term: 7,
+    leader: 'B',
+    detail,
+    lines: '',
+    skipped: 0,
+    after: 0,
+    last: 1,
+    askedAt: null,
+    now: null,
+  };
+  live.onLive('other', report as unknown as Parameters<LiveFeed['onLive']>[1]);
+  live.keep(['other']);
+  expect(live.view.nodes).toMatchObject([{ role: 'leader' }]);
+  live.keep([]);
+  expect(live.view.nodes).toMatchObject([
+    { role: 'stopped', term: 7, leader: null, detail: { log: detail.log, timer: null } },
+  ]);
+  members = [];
+  live.keep([]);
+  expect(live.view.nodes).toEqual([]);
 });

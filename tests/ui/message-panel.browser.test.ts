@@ -1,0 +1,124 @@
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import './all-views.ts';
+import { pageTime } from '../../src/lab/page-time.ts';
+import { App } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import { SimulatedController } from '../../src/lab/simulated/controller.ts';
+import '../../src/lab/simulated/page.ts';
+import type { TraceEvent } from '../../src/trace/event.ts';
+import { id } from '../support/core-cluster.ts';
+import { clusterOf } from './cluster-of.ts';
+import { FakeController, readyView } from './fake-controller.ts';
+import { expectReachable } from './reachable.ts';
+
+let app: App;
+
+afterEach(() => {
+  app.remove();
+  sessionStorage.clear();
+});
+
+const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const panel = () => page.getByRole('group', { name: 'Message', exact: true });
+
+describe('a simulated message', () => {
+  let controller: SimulatedController;
+  let refresh: ReturnType<typeof setInterval>;
+  const inFlight = () => controller.view.simulated?.messages.map(({ type, to }) => `${type} ${to}`);
+
+  /** A's requests for votes have just left, to B and to C. */
+  beforeEach(async () => {
+    await page.viewport(390, 844);
+    controller = new SimulatedController('');
+    const plain = {
+      kind: 'plain',
+      name: '',
+      seed: 1,
+      nodes: 3,
+      learners: 0,
+      diskMs: 10,
+      appendBytes: 99,
+      mutant: null,
+    } as const;
+    await controller.perform({ do: 'start', setup: plain });
+    await controller.player.onFrame(100);
+    await controller.perform({ do: 'act', act: ['campaign', 'A'] });
+    await controller.player.onFrame(60);
+    app = new App(true);
+    app.controller = controller;
+    document.body.append(app);
+    refresh = setInterval(() => controller.refresh(), 20);
+    await expect.element(button('Messages')).toBeVisible();
+    return () => clearInterval(refresh);
+  });
+
+  test('is chosen by a click, which pauses the run, and says why it was granted once it has arrived', async () => {
+    const stage = page.elementLocator(button(/^A:/).element().parentElement ?? app);
+    const { width, height } = stage.element().getBoundingClientRect();
+    // Between A and the handle of its link to C, a little to the outside.
+    await stage.click({ position: { x: 0.42 * width - 12, y: 0.29 * height - 4 } });
+    await expect
+      .element(panel())
+      .toHaveTextContent(/voteRequest from A to C.*term\s*2\s*lastIndex\s*1.*It arrives in 95 ms/);
+    expect(controller.player.isPaused).toBe(true);
+    expectReachable();
+    await button('Deliver').click();
+    await expect.element(panel()).toHaveTextContent('Granted: C has given no other vote in term 2');
+    await expect.element(button('Drop')).toBeDisabled();
+    await button('Done').click();
+    await expect.poll(() => controller.player.isPaused).toBe(false);
+  });
+
+  test('is dropped or delayed by keyboard', async () => {
+    button('Messages').element().focus();
+    await userEvent.keyboard('{Enter}');
+    await expect.element(panel()).toHaveTextContent('voteRequest from A to B');
+    await userEvent.keyboard('{Tab}{Tab}{Tab}{Enter}');
+    await expect.element(panel()).toHaveTextContent('It arrives in 1095 ms');
+    await userEvent.keyboard('{Tab}{Enter}');
+    await expect.element(panel()).toHaveTextContent('voteRequest from A to C');
+    await button('Drop').click();
+    await expect.element(panel()).toHaveTextContent('It has not arrived.');
+    expect(inFlight()).toEqual(['voteRequest B']);
+    button('Done').element().focus();
+    await userEvent.keyboard('{Escape}');
+    await expect.poll(() => button('Messages').element().matches(':focus')).toBe(true);
+  });
+});
+
+test('a real message shows its fields, and its buttons set a rule for the next ones', async () => {
+  await page.viewport(1280, 800);
+  const cluster = clusterOf(3);
+  // One is in flight whenever the diagram stops.
+  const events = Array.from({ length: 1000 }, (_, seq): TraceEvent => {
+    const time = pageTime() + 200 * (seq - 10);
+    const facts = { term: 3, commitIndex: 7 };
+    return {
+      seq,
+      node: id('B'),
+      name: 'B',
+      time,
+      clock: {},
+      kind: 'receive',
+      from: id('A'),
+      message: 'heartbeat',
+      facts,
+      sent: seq,
+      sentAt: time,
+    };
+  });
+  const controller = new FakeController({ ...readyView(), ...cluster, live: { ...cluster.live, events } });
+  app = new App();
+  app.controller = controller;
+  document.body.append(app);
+  await button('Messages').click();
+  await expect.element(panel()).toHaveTextContent(/heartbeat from A to B.*commitIndex\s*7/);
+  await expect.element(button('Play')).toBeVisible();
+  await button('Drop the next ones: heartbeat from A to B').click();
+  await expect
+    .poll(() => controller.calls.find(({ name }) => name === 'faults.set')?.args)
+    .toEqual([{ id: 'heartbeat:A>B', kind: 'drop', from: 'A', to: 'B', messages: ['heartbeat'] }]);
+  await button('Done').click();
+  await expect.element(button('Freeze')).toBeVisible();
+});
