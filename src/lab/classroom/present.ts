@@ -51,7 +51,7 @@ export class Present extends LitElement {
     controls,
     css`
       dialog {
-        inline-size: 100vw;
+        inline-size: 100%;
         block-size: 100dvh;
         max-inline-size: none;
         max-block-size: none;

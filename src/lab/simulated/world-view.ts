@@ -245,6 +245,12 @@ export class WorldView {
       ? node.raft
       : createRaft(node.raft.options, { hardState, snapshot, entries: [...entries] });
     const { held, hasMore } = new RegisterWatch().add([...registers.values()]);
+    // What was committed stays so, although the disk may not say it yet.
+    if (!isUp)
+      raft.commitIndex = Math.max(
+        raft.commitIndex,
+        Math.min(node.raft.commitIndex, node.raft.disk.durableIndex),
+      );
     const operation = isUp ? node.registerWatch.operation : null;
     const detail = {
       ...detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf),

@@ -133,6 +133,7 @@ export class StoryDialog extends LitElement {
       <div class="picture">
         <tabraft-ring
           style=${this.#fit.style}
+          ?simple=${side === null}
           .isFixed=${true}
           .view=${frame.picture}
           .flights=${flightsOf(frame.transits, at)}

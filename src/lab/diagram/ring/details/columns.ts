@@ -41,7 +41,7 @@ export function columnsOf(
     if (taken.has(index)) return true;
     const boxes = logs.map((log) => {
       const cell = cellAt(log, index);
-      return { ...cell, label: labelOf(index, cell.term) };
+      return { ...cell, label: labelOf(index, cell.term, log?.entries) };
     });
     const width = Math.ceil(
       Math.max(LEAST_WIDTH, PADDING + WRITE_CHARACTER * String(index).length, ...boxes.map(widthOf)),

@@ -79,7 +79,7 @@ function boxOf({ picture, named }: Sight, { name }: Figure, index: number, box: 
 export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
   const boxAt = (index: number): Box => {
     const cell = cellAt(log, index);
-    return { ...cell, label: sight.labelOf(index, cell.term) };
+    return { ...cell, label: sight.labelOf(index, cell.term, log.entries) };
   };
   const marked = sight.picture.live.marks?.index ?? null;
   const newest = Array.from({ length: Math.min(SPOKEN_ENTRIES, log.last) }, (_, back) => log.last - back);

@@ -379,7 +379,13 @@ const belowStyles = css`
   }
 `;
 
-const presentingStyles = css`
+/** `presenting`: for a projector. `simple`: for people who do not know the indexes of Raft yet. */
+const hostStyles = css`
+  :host([simple]) :is(.legend, .numbers),
+  :host([simple]) .place::before,
+  :host([simple]) .place::after {
+    display: none;
+  }
   :host([presenting]) .scene {
     inline-size: 38rem;
   }
@@ -392,12 +398,4 @@ const presentingStyles = css`
 `;
 
 /** The ring adds these to its own styles. They take no room that it has not reserved. */
-export const styles = [
-  handleStyles,
-  clientStyles,
-  rowStyles,
-  boxStyles,
-  markStyles,
-  belowStyles,
-  presentingStyles,
-];
+export const styles = [handleStyles, clientStyles, rowStyles, boxStyles, markStyles, belowStyles, hostStyles];

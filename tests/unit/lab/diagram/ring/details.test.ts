@@ -33,6 +33,15 @@ describe('the columns of the logs', () => {
     expect(shown(lasts, wanted, room)).toEqual(expected);
   });
 
+  test('two logs with the same index and term show their own writes', () => {
+    const entriesOf = (val: string) => [
+      { index: 1, term: 1, kind: 'transaction', data: [{ op: 'SET', key: 'x', val }] },
+    ];
+    const logs = ['1', '2'].map((val) => ({ ...logTo(1), entries: entriesOf(val) }));
+    const [column] = columnsOf(logs, labelsOf(entriesOf('1')), [], 60);
+    expect(column?.boxes.map(({ label }) => label.text)).toEqual(['x=1', 'x=2']);
+  });
+
   test('a column is as wide as its longest write', () => {
     const entries = [
       { index: 1, term: 1, kind: 'transaction', data: [{ op: 'SET', key: 'colour', val: 'blue' }] },

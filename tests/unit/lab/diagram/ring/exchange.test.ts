@@ -194,6 +194,11 @@ describe('a simulated node reports', () => {
     });
   });
 
+  test('after a crash, the commit index that it knew', async () => {
+    const detail = await detailOf('A', [['campaign', 'A'], 1000, write('A'), 250, ['crash', 'A']]);
+    expect(detail?.log).toMatchObject({ last: 3, commitIndex: 3 });
+  });
+
   test('the phases of its newest ABD operation, and its registers', async () => {
     const script: (Act | number)[] = [6000, cut('C'), ['write-register', 'B', 'x', '1', 5000]];
     const registersAfter = async (...more: (Act | number)[]) =>
