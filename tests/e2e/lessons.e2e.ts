@@ -102,7 +102,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const { page, leader } = reader;
     expect(await press(page, 'Write “blue”')).toContain('on the disks of A, B and C');
     await expect(page.getByRole('group', { name: 'Client' })).toContainText(
-      `write colour=blue at ${reader.own} → ok`,
+      `write colour=blue at ${leader} → ok`,
     );
     expect(await answerWrongly(page, 'All three')).toContain('is cut off and does not have it');
     expect(await answer(page, 'Two')).toMatch(/^Right\. [ABC] and [ABC] have it/);

@@ -124,7 +124,8 @@ function lengthOf({ isUp, raft, disk }: SimNode): number {
 /** Whether a write was acknowledged before the read began, and the read has returned an older value. */
 function isStale(read: Call, acknowledged: readonly Call[], calls: readonly Call[]): boolean {
   const sources = calls.filter(
-    ({ kind, key, value }) => kind === 'write' && key === read.key && value === read.value,
+    (call) =>
+      call.kind === 'write' && call.key === read.key && call.value === read.value && !precedes(read, call),
   );
   return acknowledged.some(
     (write) =>

@@ -66,8 +66,9 @@ export class Challenges extends LitElement {
       .conditions li {
         padding-block: 0.125rem;
       }
-      .calls {
-        overflow-wrap: anywhere;
+      /* The diagram shows the calls. A screen reader hears them from here. */
+      .part:has(> .calls) {
+        position: relative;
       }
     `,
   ];
@@ -117,7 +118,7 @@ function challengeIn(
       ${steerButton(time.nextOf('commit'), { do: 'next', until: 'commit' }, undefined, isOver)}
       ${steerButton(text.again, { do: 'start', setup })}
     </div>
-    <div class="calls small" role="log">
+    <div class="calls hidden-text" role="log">
       ${calls.length === 0 ? html`<p class="soft">${text.noCalls}</p>` : calls.map((call) => html`<p>${describeCall(call)}</p>`)}
     </div>
     <ul class="conditions small">

@@ -42,9 +42,9 @@ export class Cluster extends LitElement {
         section:not([data-open]) tabraft-playback-bar {
           display: none;
         }
-        /* A lesson needs the room. */
-        section[data-lesson]:not([data-open]) :is(slot, details),
-        section[data-lesson] header:not(:has(wa-button)) {
+        /* A lesson or a challenge needs the room. */
+        section[data-task]:not([data-open]) :is(slot, details),
+        section[data-task] header:not(:has(wa-button)) {
           display: none;
         }
         section {
@@ -66,7 +66,11 @@ export class Cluster extends LitElement {
     const { view } = this;
     if (view === null) return null;
     return html`
-      <section aria-labelledby="heading" ?data-open=${this.isOpen} ?data-lesson=${this.said !== null}>
+      <section
+        aria-labelledby="heading"
+        ?data-open=${this.isOpen}
+        ?data-task=${this.said !== null || (view.simulated?.grade ?? null) !== null}
+      >
         <header>
           <h2 id="heading" class="hidden-text">${text.cluster}</h2>
           <slot name="own"></slot>

@@ -239,12 +239,12 @@ export class Player {
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.#queued += 1;
     const result = this.#queue.then(async () => {
-      const before = this.run.violation;
+      const before = this.run.violatedAt;
       try {
         return await work();
       } finally {
         this.#queued -= 1;
-        this.isPaused ||= this.run.isOver || (before === null && this.run.violation !== null);
+        this.isPaused ||= this.run.isOver || (before === null && this.run.violatedAt !== null);
         this.hooks.onChange();
       }
     });

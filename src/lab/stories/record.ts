@@ -91,10 +91,6 @@ class Stage {
   #frame(): Frame {
     const view = this.#view;
     view.catchUp();
-    const picture = view.picture();
-    // The marks of a violation would compete with those of the sentence.
-    const live = { ...picture.live };
-    delete live.marks;
-    return { at: this.#run.now(), picture: { ...picture, live }, transits: view.transits() };
+    return { at: this.#run.now(), picture: view.picture(), transits: view.transits() };
   }
 }

@@ -13,7 +13,8 @@ export const NODES = { least: 3, most: 9 };
 const count = (least: number, most: number) =>
   v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 const Count = count(0, Number.MAX_SAFE_INTEGER);
-const Text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES));
+/** Half of a surrogate pair would be stored as another character. */
+const Text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES), v.regex(/^\P{Surrogate}*$/u));
 const Value = v.nullable(Text);
 const TimeoutMs = count(0, 2 ** 31);
 

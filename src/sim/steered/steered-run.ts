@@ -160,8 +160,9 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.world.invariants.violation ?? this.#violation;
   }
 
-  /** Where the run has first violated an invariant. */
+  /** Where the run has first violated an invariant. A story or a challenge expects that, so its run has no such moment. */
   get violatedAt(): Position | null {
+    if (this.setup.kind === 'plain') return null;
     return this.#violatedAt ?? (this.violation === null ? null : this.position);
   }
 
@@ -217,7 +218,7 @@ export class SteeredRun implements Steering, TraceWatcher {
   hold(nextMs: number, isEvent: boolean): Promise<void> | null {
     const { scheduler, invariants } = this.world;
     this.#afterStep();
-    if (this.#goal.stopsAtViolation === true && this.violation !== null) this.#reach();
+    if (this.#goal.stopsAtViolation === true && this.violatedAt !== null) this.#reach();
     if (this.#goal.until === 'commit' && invariants.commitIndex > this.#committedAtStart) this.#reach();
     const { ms, events = Infinity } = this.#goal;
     if (nextMs <= ms && !(isEvent && scheduler.steps >= events)) return null;

@@ -35,12 +35,12 @@ export const challenges = {
   'lost-write': {
     title: 'A lost write',
     goal: 'One rule is off: a follower acknowledges an entry before it has stored it. Disks take 300 ms. Lose a write that was answered with ok, and show that with a read.',
-    hint: 'Write at a leader that has nothing else to commit. Next commit then stops at the ok, before the disks have the entry. A crash loses what a disk is still writing.',
+    hint: 'Elect a leader, and wait until its no-op is committed and on all disks. Then write. Next commit then stops at the ok, before the disks have the entry. A crash loses what a disk is still writing.',
   },
 };
 
 export const conditions = {
-  twoLeaders: 'Two running nodes lead at the same moment.',
+  twoLeaders: 'Two nodes lead at the same moment, and neither has crashed.',
   shorterLogWins: 'A node wins an election while another node has a longer log.',
   unknownWrite: 'A write ends as unknown.',
   unknownIsRead: 'A read returns the value that only this write has written.',
@@ -49,7 +49,8 @@ export const conditions = {
   staleRead: 'A read that begins after the ok returns an older value, or none.',
   noViolation: 'No invariant is violated.',
   linearizable: 'The checker finds the history linearizable.',
-  notLinearizable: 'The checker finds the history not linearizable.',
+  notLinearizable:
+    'The checker finds the history not linearizable. It assumes that an unknown write may happen at any later time.',
   singleCalls: 'Each call reads or writes one key, without a condition.',
 };
 

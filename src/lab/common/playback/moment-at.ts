@@ -6,9 +6,14 @@ import { stateAfter } from './state-after.ts';
 /** A moment has no older report of a node that runs. */
 const MAX_AGE_MS = 3000;
 
-/** The state at `at`. It follows from the reports of the nodes, and from their events since. */
-export function momentAt(moments: Moments, at: number, events: readonly TraceEvent[]): Moment | null {
-  const moment = moments.before(at);
+/** The state at `at`. It follows from the reports of the nodes up to `reportedBy`, and from their events since. */
+export function momentAt(
+  moments: Moments,
+  at: number,
+  events: readonly TraceEvent[],
+  reportedBy = at,
+): Moment | null {
+  const moment = moments.before(reportedBy);
   if (moment === null) return null;
   const nodes = new Map(moment.nodes.map((node) => [node.memberId, node]));
   const nameOf = (memberId: string): string | null =>

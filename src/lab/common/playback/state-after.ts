@@ -17,7 +17,7 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
   const named = (memberId: string): string => nameOf(memberId) ?? memberId;
   switch (event.kind) {
     case 'start':
-      return { ...afterStart(inTerm(stopped(node), event.term), event), role: roleOf(node, 'follower') };
+      return { ...afterStart(stopped(node), event), role: roleOf(node, 'follower') };
     case 'role': {
       const asks = event.role === 'candidate' || event.role === 'preCandidate';
       const campaign = { isPreVote: event.role === 'preCandidate', granted: [named(event.node)] };
@@ -47,13 +47,14 @@ function roleOf({ role }: LiveNode, next: string): LiveRole {
   return role === 'learner' && next === 'follower' ? role : (ROLES[next] ?? role);
 }
 
-/** A node begins with what its disk has kept. */
+/** A node begins with what its disk has kept. That may be an earlier term than it had. */
 function afterStart(node: LiveNode, event: TraceEvent & { kind: 'start' }): LiveNode {
-  const { lastIndex: last, commitIndex, snapshotIndex } = event;
+  const { term, lastIndex: last, commitIndex, snapshotIndex } = event;
   const { log } = node.detail;
   const terms = cut(log.terms, last + 1);
   const kept = { last, commitIndex, snapshotIndex, appliedIndex: snapshotIndex, durableIndex: last, terms };
-  return { ...node, detail: { ...node.detail, log: { ...log, ...kept } } };
+  const votedFor = term === node.term ? node.detail.votedFor : null;
+  return { ...node, term, detail: { ...node.detail, votedFor, log: { ...log, ...kept } } };
 }
 
 function campaigning(node: LiveNode, campaign: Campaign | undefined): LiveNode {

@@ -1,6 +1,6 @@
 import type { LinkCounters, Status } from '../../api.ts';
 import { unsettled } from '../../consistency/cluster.ts';
-import { isAway, stateOf, type LiveNode, type NodeState, type PageView } from '../../view.ts';
+import { isAway, isInPreVote, stateOf, type LiveNode, type NodeState, type PageView } from '../../view.ts';
 import type { LogSummary, ProgressView } from '../../node/contract.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import * as text from '../texts/lessons/scene.ts';
@@ -10,6 +10,7 @@ export interface Actor {
   readonly name: string;
   readonly state: NodeState;
   readonly role: LiveNode['role'];
+  readonly isInPreVote: boolean;
   readonly term: number;
   readonly votedFor: string | null;
   readonly leader: string | null;
@@ -39,7 +40,7 @@ export function sceneOf({ status, nodes, live, links }: PageView, now: number): 
     const { role, term, leader, at, detail } = node;
     const state = stateOf(nodes, name);
     const { votedFor, log, progress } = detail;
-    return [{ name, state, role, term, votedFor, leader, log, progress, at }];
+    return [{ name, state, role, isInPreVote: isInPreVote(node), term, votedFor, leader, log, progress, at }];
   });
   return { now, status, learners: status.members.length - voters.length, actors, links };
 }
@@ -108,7 +109,8 @@ function isHeard(actors: readonly Actor[], name: string, now: number): boolean {
 /** Describes the state of the voters. */
 export function describeScene({ actors }: Scene): string {
   if (actors.length === 0) return text.allSilent;
-  const told = actors.map(({ name, state, role, term, log }) => {
+  const told = actors.map(({ name, state, term, log, ...actor }) => {
+    const role = actor.isInPreVote ? text.inPreVote : actor.role;
     const progress = { term, last: log.last, committed: log.commitIndex };
     return text.member(name, isAway(state) ? state : role, state === 'paused', progress);
   });

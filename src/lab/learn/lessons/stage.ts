@@ -6,7 +6,7 @@ import { timeOf, type FollowCall, type PageView, type Picture } from '../../view
 import { LESSON_KEY } from '../../common/entry-label.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from './rule-prefix.ts';
-import { describeScene, disorderIn, holders, sceneOf, type Scene } from './scene.ts';
+import { describeScene, disorderIn, holders, leaderIn, sceneOf, type Scene } from './scene.ts';
 import * as text from '../texts/lessons/stage.ts';
 
 /** The expected event did not happen, or was not seen. */
@@ -259,13 +259,19 @@ export class Stage {
     const reason = text.tooLong(limitMs, isReplaced);
     const end = (): void => this.hooks.onEnd(new NotSeen(reason));
     if (this.deps.isPatient === undefined) this.#patience = this.clock.after(limitMs, end);
-    this.#unwatch = this.#watchRules();
+    this.#unwatch = this.#watchFaults();
   }
 
-  /** Ends the lesson if somebody else clears one of its rules, because it shows nothing without them. */
-  #watchRules(): () => void {
+  /** Ends the lesson if somebody else ends one of its faults, because it shows nothing without them. */
+  #watchFaults(): () => void {
+    const down = new Set<string>();
     return this.deps.subscribe(() => {
-      const inForce = new Set(this.deps.view().rules.map(({ id }) => id));
+      const { rules, nodes } = this.deps.view();
+      for (const { name, state } of nodes)
+        if (!this.#undo.has(name)) down.delete(name);
+        else if (state !== 'running') down.add(name);
+        else if (down.has(name)) this.hooks.onEnd(new NotSeen(text.broughtBack(name)));
+      const inForce = new Set(rules.map(({ id }) => id));
       if (this.#rules.some((id) => this.#rulesSeen.has(id) && !inForce.has(id)))
         this.hooks.onEnd(new NotSeen(text.rulesCleared));
       for (const id of this.#rules) if (inForce.has(id)) this.#rulesSeen.add(id);
@@ -334,7 +340,9 @@ export class Stage {
     const what = disks === LESSON_VOTERS ? text.allToHave : text.majorityToHave;
     return this.until(what, (scene) => {
       const held = holders(scene, index, term);
-      return held.length >= disks ? { index, term, held } : null;
+      // A follower can learn of a commit before the leader does.
+      const isCommitted = (leaderIn(scene)?.log.commitIndex ?? 0) >= index;
+      return isCommitted && held.length >= disks ? { index, term, held } : null;
     });
   }
 

@@ -67,10 +67,8 @@ describe.for(CHALLENGES)('the challenge $name', ({ name, setup }) => {
     const { player } = controller;
     await controller.perform({ do: 'seek', ms: 0 });
     player.speed = speed;
-    for (let pauses = setup.mutant === 'ack-before-durable' ? 2 : 1; pauses > 0; pauses -= 1) {
-      await controller.perform({ do: 'play' });
-      await runUntil(controller, () => player.isPaused);
-    }
+    await controller.perform({ do: 'play' });
+    await runUntil(controller, () => player.isPaused);
     expect(gradeOf(controller)?.isSolved).toBe(true);
   });
 });
@@ -201,4 +199,41 @@ test('a link with another cluster is not graded, and one with other steps does n
   const script = scriptIn(await linkOfNow(await played(setup, SOLUTIONS['two-at-once']))) as Script;
   const forged = await opened(linkOf({ ...script, steps: script.steps.slice(0, -1) }));
   expect(forged.view.simulated).toMatchObject({ grade: null, notice: { level: 'error' } });
+});
+
+test('a stale read stays one when its value is written again', async () => {
+  const controller = await played(
+    challengeNamed('stale-read').setup,
+    `${SOLUTIONS['stale-read']}, writeOne B, wait`,
+  );
+  expect(controller.view.simulated?.grade?.isSolved).toBe(true);
+});
+
+test('a challenge runs on through the violation that its rule causes, without a notice', async () => {
+  const controller = await played(challengeNamed('lost-write').setup, 'elect A');
+  await controller.perform({ do: 'play' });
+  await runUntil(controller, () => controller.player.run.violation !== null);
+  expect([
+    controller.view.simulated?.isPaused,
+    controller.view.simulated?.notice,
+    controller.view.live.marks,
+  ]).toEqual([false, null, undefined]);
+});
+
+test('a link cannot write a text that would read back as another one', () => {
+  const scriptWith = (val: string): Script => ({
+    setup: challengeNamed('stale-read').setup,
+    steps: [
+      [
+        [0, 0],
+        ['write', 'A', [{ op: 'SET', key: 'x', val }], 2000],
+      ],
+    ],
+    at: [0, 0],
+    hash: '',
+  });
+  expect(['\ud800', '😀'].map((val) => typeof scriptIn(linkOf(scriptWith(val))))).toEqual([
+    'string',
+    'object',
+  ]);
 });

@@ -315,3 +315,55 @@ describe('free play', () => {
       });
   });
 });
+
+describe('a lesson claims nothing that did not happen', () => {
+  /** Presses on until the lesson is over. `disturb` is called once, when the step with this number waits. */
+  async function endOf(
+    name: string,
+    step: number,
+    disturb: (controller: SimulatedController) => Promise<unknown>,
+  ) {
+    const controller = new SimulatedController('');
+    const now = () => controller.view.lesson?.now;
+    controller.lesson({ do: 'begin', name });
+    for (let isDisturbed = false; now()?.kind !== 'over';) {
+      await runUntil(controller, () => ['ready', 'asking', 'over'].includes(now()?.kind ?? ''));
+      if (!isDisturbed && controller.view.lesson?.steps.length === step) {
+        isDisturbed = true;
+        await disturb(controller);
+        // Longer than a lesson on real tabs waits for its reader.
+        await controller.perform({ do: 'seek', ms: controller.player.ms + (step === 3 ? 700_000 : 100) });
+      }
+      const moment = now();
+      controller.lesson(
+        moment?.kind === 'asking'
+          ? { do: 'answer', option: (moment.wrong?.option ?? -1) + 1 }
+          : { do: 'go-on' },
+      );
+      await runUntil(controller, () => moment?.kind === 'over' || now() !== moment);
+    }
+    return now();
+  }
+
+  test('if the reader restarts the node that it has crashed', async () => {
+    const end = await endOf('leader-dies', 2, ({ api, view }) =>
+      api.node.restart(view.nodes.find(({ state }) => state === 'stopped')?.name),
+    );
+    expect(end).toMatchObject({
+      end: 'missed',
+      text: expect.stringMatching(/^Somebody brought . back/) as unknown,
+    });
+  });
+
+  test('if a read fails', async () => {
+    const end = await endOf('stale-read', 2, ({ api }) => api.faults.preset('isolate', 'A'));
+    expect(end).toMatchObject({
+      end: 'missed',
+      text: expect.stringMatching(/^The read ended as unknown/) as unknown,
+    });
+  });
+
+  test('and waits for a slow reader', async () => {
+    expect(await endOf('stale-read', 3, () => Promise.resolve())).toMatchObject({ end: 'done' });
+  });
+});

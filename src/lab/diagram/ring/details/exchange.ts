@@ -1,5 +1,7 @@
 import type { MessageType } from '../../../../core/message.ts';
 import type { MessageFacts, TraceEvent } from '../../../../trace/event.ts';
+import { momentAt } from '../../../common/playback/moment-at.ts';
+import type { Moments } from '../../../common/playback/moments.ts';
 import { cellAt } from '../../../inspect/logs/grid.ts';
 import type { LiveNode } from '../../../view.ts';
 import type { Flight } from '../flights.ts';
@@ -14,8 +16,8 @@ const RESPONSES: Readonly<Partial<Record<MessageType, readonly MessageType[]>>> 
   appendRequest: ['appendResponse', 'heartbeatResponse'],
   heartbeat: ['heartbeatResponse'],
 };
-/** A response is looked for within this time, in milliseconds. */
-const ANSWER_MS = 5000;
+/** The request of a response is looked for among so many. */
+const MAX_OPEN_REQUESTS = 20;
 
 /** What the receiver of a request has decided, and why. The decision is the one that it has really sent. */
 export type Decision =
@@ -43,71 +45,124 @@ export interface Fate {
   readonly exchange: Exchange | null;
 }
 
-/** `stateBefore` gives the receiver's state before an event, and `nameOf` a member's name. */
+/** `moments`: null if the states of the past are not known. A decision then has no reason. */
 export function fateOf(
   { from, to, type, sent }: Flight,
   events: readonly TraceEvent[],
-  stateBefore: (event: Received) => LiveNode | null,
+  moments: Moments | null,
   nameOf: (id: string) => string,
 ): Fate {
-  const between = events.filter(({ node }) => node === from || node === to);
-  const sending = between.find((event) => event.node === from && event.seq === sent);
-  const arrivals = between.filter((event): event is Received => event.kind === 'receive');
-  const arrival = arrivals.find(
-    (event) => event.node === to && event.from === from && sent !== null && event.sent === sent,
+  const ofSender = events.filter(({ node }) => node === from);
+  const ofReceiver = events.filter(({ node }) => node === to);
+  const sending = ofSender.find(({ seq }) => seq === sent);
+  const arrival = requestsFrom(from, ofReceiver).find((event) => sent !== null && event.sent === sent);
+  const exchangeOf = (
+    request: Received,
+    own: readonly TraceEvent[],
+  ): Exchange & { answer: Answer | undefined } => {
+    const before = stateBefore(request, own, moments);
+    const answer = answerTo(request, own, before);
+    return {
+      request,
+      answer,
+      decision: answer ? decisionOf(request, answer, before, nameOf(request.from)) : null,
+    };
+  };
+  const earlier = requestsFrom(to, ofSender).filter(
+    ({ message, seq }) => RESPONSES[message]?.includes(type) === true && seq < (sent ?? 0),
   );
-  const isAnsweredBy = (event: Received): boolean =>
-    event.node === from &&
-    event.from === to &&
-    RESPONSES[event.message]?.includes(type) === true &&
-    isSameAnswer(answerTo(event, between), sending);
-  const earlier = arrivals.filter(
-    ({ time }) => time <= (sending?.time ?? 0) && time > (sending?.time ?? 0) - ANSWER_MS,
-  );
-  const request = type in RESPONSES ? arrival : earlier.findLast(isAnsweredBy);
-  const answer = request && answerTo(request, between);
-  const decision =
-    request && answer ? decisionOf(request, answer, stateBefore(request), nameOf(request.from)) : null;
+  const exchange =
+    type in RESPONSES
+      ? arrival && exchangeOf(arrival, ofReceiver)
+      : earlier
+          .slice(-MAX_OPEN_REQUESTS)
+          .map((request) => exchangeOf(request, ofSender))
+          .findLast(({ answer }) => isSameAnswer(answer, sending));
   return {
     facts: sending?.kind === 'send' ? sending.facts : (arrival?.facts ?? null),
     hasArrived: arrival !== undefined,
-    exchange: request === undefined ? null : { request, decision },
+    exchange: exchange ?? null,
   };
 }
 
-/** A leader may repeat a request before its answer comes. The acceptances of all copies are equal. */
-function isSameAnswer(one: TraceEvent | undefined, other: TraceEvent | undefined): boolean {
-  if (one?.kind !== 'send' || other?.kind !== 'send') return false;
-  return (
-    one === other || (one.facts['accepted'] === true && one.facts['matchIndex'] === other.facts['matchIndex'])
-  );
+function requestsFrom(peer: string, own: readonly TraceEvent[]): Received[] {
+  return own.filter((event): event is Received => event.kind === 'receive' && event.from === peer);
 }
 
-/**
- * A node answers before it takes the next request of the same kind. Only the acceptance of entries waits for the disk,
- * and it names their last index.
- */
-function answerTo(request: Received, events: readonly TraceEvent[]): Answer | undefined {
-  const { node, from, message, facts, time } = request;
-  const lastIndex = Number(facts['prevIndex']) + Number(facts['entries']);
-  let isNewest = true;
-  for (const event of events.slice(events.indexOf(request) + 1)) {
-    if (event.node !== node) continue;
-    if (event.kind === 'start' || event.time > time + ANSWER_MS) break;
-    if (event.kind === 'receive' && event.from === from) isNewest &&= event.message !== message;
-    if (event.kind === 'refused' && isNewest && event.from === from && event.what === message) return event;
-    if (event.kind !== 'send' || event.to !== from || !RESPONSES[message]?.includes(event.message)) continue;
-    if (event.facts['accepted'] === true) {
-      if (event.facts['matchIndex'] === lastIndex) return event;
-    } else if (isNewest) {
-      const isOfHeartbeat =
-        message === 'appendRequest' &&
-        event.message === 'heartbeatResponse' &&
-        event.facts['term'] === facts['term'];
-      if (!isOfHeartbeat) return event;
-    }
-  }
-  return undefined;
+/** Several events share one instant, so only their numbers tell which came before the request. */
+function stateBefore(
+  { node, seq, time }: Received,
+  own: readonly TraceEvent[],
+  moments: Moments | null,
+): LiveNode | null {
+  const earlier = own.filter((event) => event.seq < seq);
+  const state =
+    moments && momentAt(moments, time, earlier, time - 1e-3)?.nodes.find(({ memberId }) => memberId === node);
+  return state && state.seq < seq ? state : null;
+}
+
+/** A node may repeat a request before its answer comes. The answers to all copies are equal. */
+function isSameAnswer(one: TraceEvent | undefined, other: TraceEvent | undefined): boolean {
+  if (one?.kind !== 'send' || other?.kind !== 'send') return false;
+  return one.message === other.message && JSON.stringify(one.facts) === JSON.stringify(other.facts);
+}
+
+/** Answers wait for the disk, so those to earlier requests may still leave. Each must fit the request and the state. */
+function answerTo(
+  request: Received,
+  own: readonly TraceEvent[],
+  before: LiveNode | null,
+): Answer | undefined {
+  const later = until(own.slice(own.indexOf(request) + 1), ({ kind }) => kind === 'start');
+  const { from, message } = request;
+  // A node decides at once. It records a vote or a refusal before the next request of this kind comes.
+  const atOnce = until(
+    later,
+    (event) => event.kind === 'receive' && event.from === from && event.message === message,
+  );
+  const refusal = atOnce.find(
+    (event) => event.kind === 'refused' && event.from === from && event.what === message,
+  );
+  const hasVoted = atOnce.some(
+    (event) =>
+      event.kind === 'vote' &&
+      event.candidate === from &&
+      event.term === request.facts['term'] &&
+      event.preVote === (message === 'preVoteRequest'),
+  );
+  const response = later.find(
+    (event) =>
+      event.kind === 'send' &&
+      event.to === from &&
+      RESPONSES[message]?.includes(event.message) === true &&
+      fits(event, request, before, hasVoted),
+  );
+  return (refusal ?? response) as Answer | undefined;
+}
+
+function until(events: readonly TraceEvent[], ends: (event: TraceEvent) => boolean): readonly TraceEvent[] {
+  const end = events.findIndex(ends);
+  return end < 0 ? events : events.slice(0, end);
+}
+
+function fits(
+  { message, facts }: TraceEvent & { kind: 'send' },
+  request: Received,
+  before: LiveNode | null,
+  hasVoted: boolean,
+): boolean {
+  const asked = Number(request.facts['term']);
+  const term = Number(facts['term']);
+  if (hasVoted) return facts['granted'] === true && term === asked;
+  if (facts['granted'] === true) return false;
+  // A denied pre-vote has the voter's own term.
+  if (message === 'preVoteResponse') return before === null || term === before.term;
+  if (before === null ? term < asked : term !== Math.max(asked, before.term)) return false;
+  if (request.message !== 'appendRequest') return true;
+  if (term > asked || message !== 'appendResponse') return term > asked && message === 'heartbeatResponse';
+  const prevIndex = Number(request.facts['prevIndex']);
+  if (facts['accepted'] === true) return facts['matchIndex'] === prevIndex + Number(request.facts['entries']);
+  return before === null || cellAt(before.detail.log, prevIndex).term !== request.facts['prevTerm'];
 }
 
 function decisionOf(

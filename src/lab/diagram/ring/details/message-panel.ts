@@ -4,7 +4,6 @@ import type { FaultRule } from '../../../api.ts';
 import { ActionEvent, type Action } from '../../../common/action.ts';
 import { controls } from '../../../common/controls.ts';
 import { label } from '../../../common/label.ts';
-import { momentAt } from '../../../common/playback/moment-at.ts';
 import type { Moments } from '../../../common/playback/moments.ts';
 import * as actions from '../../../common/texts/actions.ts';
 import type { Steer } from '../../../simulated/contract.ts';
@@ -73,17 +72,7 @@ export class MessagePanel extends LitElement {
 
   #about(view: Picture, message: Flight): unknown {
     const nameOf = nameIn(view);
-    const { events } = view.live;
-    const fate = fateOf(
-      message,
-      events,
-      // Events of one instant follow the arrival, so they must not count.
-      ({ node, time }) =>
-        (this.moments &&
-          momentAt(this.moments, time - 1e-3, events)?.nodes.find(({ memberId }) => memberId === node)) ??
-        null,
-      nameOf,
-    );
+    const fate = fateOf(message, view.live.events, this.moments, nameOf);
     return html`<p>
         <strong>${text.title(message.type, nameOf(message.from), nameOf(message.to))}</strong>
         ${text.about[message.type]}

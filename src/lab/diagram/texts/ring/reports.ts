@@ -5,6 +5,15 @@ import type { Box } from '../../ring/details/columns.ts';
 export const involved = 'Involved in the violation.';
 export const voteIsMarked = 'This vote is marked.';
 
+/** What the cluster's own entries are for, by their labels. */
+const OWN_ENTRIES: Readonly<Partial<Record<string, string>>> = {
+  'no-op': ' Each leader begins its term with this empty entry.',
+  members: ' It says who is a member, and who votes.',
+  version: ' It raises the format that all members use.',
+  session: ' It lets a node repeat a write without doing it twice.',
+  epoch: ' It says which members hold the registers of ABD.',
+};
+
 export const index = 'index';
 export const register = 'key';
 export const commit = 'commit';
@@ -14,7 +23,7 @@ export const next = 'next';
 export const disk = '(disk)';
 
 export function votesOf(voters: readonly string[]): string {
-  return voters.join(',');
+  return `✓${voters.join(',')}`;
 }
 
 export function spokenVotes({ isPreVote, granted }: Campaign): string {
@@ -45,11 +54,12 @@ export function entry(index: number, { kind, term, label }: Box, isMarked: boole
   if (kind === 'none') return `${name} is not in this log.`;
   if (kind === 'compacted') return `${name} is in the snapshot.`;
   const content = label.kind === 'unknown' ? 'content not known here' : label.text;
+  const about = label.kind === 'internal' ? (OWN_ENTRIES[label.text] ?? '') : '';
   const state =
     kind === 'applied' || kind === 'committed'
       ? 'committed'
       : kind === 'volatile'
         ? 'not on disk yet'
         : 'not committed';
-  return `${name}${term === null ? '' : ` of term ${term}`}: ${content}, ${state}.`;
+  return `${name}${term === null ? '' : ` of term ${term}`}: ${content}, ${state}.${about}`;
 }

@@ -17,7 +17,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
   await run.step({
     tell: text.threeCopies(leader, [leader, ...followers]),
     button: text.writeBlue,
-    play: () => stage.store(self, KEY, 'blue', LESSON_VOTERS),
+    play: () => stage.store(leader, KEY, 'blue', LESSON_VOTERS),
     seen: ({ index, held }) => text.blueStored(index, leader, held),
   });
   await ask(run, away);
@@ -53,7 +53,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
 
 async function ask(run: LessonRun, away: string): Promise<void> {
   const { stage } = run;
-  const { self, leader } = stage.cast;
+  const { leader } = stage.cast;
   await run.ask<Stored>({
     ask: text.howMany(away),
     options: [
@@ -66,7 +66,7 @@ async function ask(run: LessonRun, away: string): Promise<void> {
     ],
     play: async () => {
       await stage.isolate(away);
-      const written = await stage.store(self, KEY, 'green');
+      const written = await stage.store(leader, KEY, 'green');
       const log = actorIn(stage.scene, away)?.log;
       if (log === undefined || termAt(log, written.index) !== null) throw new NotSeen(text.notCutOff(away));
       return written;

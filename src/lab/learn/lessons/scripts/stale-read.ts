@@ -77,7 +77,9 @@ async function ask(run: LessonRun, behind: string, index: number): Promise<void>
       const local = await stage.get(behind, KEY, 'local');
       await stage.rest(WAIT_MS);
       await stage.clear();
-      return { local, linearizable: await linearizable };
+      const reads = { local, linearizable: await linearizable };
+      for (const read of [reads.local, reads.linearizable]) expectOk(read, text.theRead);
+      return reads;
     },
     judge: ({ local, linearizable }) => ({
       right: values.findIndex((value) => value === (local.outcome === 'ok' ? local.value : null)),

@@ -1,5 +1,6 @@
 export const notOneLeader = 'not all follow the same leader yet';
 export const logsDiffer = 'the logs are not the same everywhere yet';
+export const inPreVote = 'in a pre-vote';
 export const allSilent = 'No member tells how it stands.';
 
 export function silent(names: readonly string[]): string {

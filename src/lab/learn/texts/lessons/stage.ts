@@ -46,3 +46,7 @@ export function notThere(name: string, reason: string): string {
 export function endedAs(what: string, outcome: string, reason: string): string {
   return `${what} ended as ${outcome}: ${reason}`;
 }
+
+export function broughtBack(name: string): string {
+  return `Somebody brought ${name} back before the lesson did. Begin it again.`;
+}

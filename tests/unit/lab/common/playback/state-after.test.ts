@@ -94,6 +94,16 @@ describe('the state of a node after its events', () => {
     expect(stateAfter(liveNode('B'), event, nameOf)?.term).toBe(term);
   });
 
+  it('loses a term and a vote that a crash has kept from the disk', () => {
+    const before = liveNode('B', { term: 8 });
+    const kept = { kind: 'start', commitIndex: 0, snapshotIndex: 0, lastIndex: 0 };
+    const states = [7, 8].map((term) => stateAfter(before, { ...kept, term } as TraceEvent, nameOf));
+    expect(states.map((state) => [state?.term, state?.detail.votedFor])).toEqual([
+      [7, null],
+      [8, 'A'],
+    ]);
+  });
+
   it('follows a restart: the disk has kept the log, and a learner stays one', () => {
     const header = { seq: 9, node: liveNode('B').memberId, name: 'B', time: 0, clock: {} } as const;
     const kept = { term: 7, commitIndex: 2, snapshotIndex: 1, lastIndex: 3, lastTerm: 7 };

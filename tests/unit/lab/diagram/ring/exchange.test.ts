@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { momentAt } from '../../../../../src/lab/common/playback/moment-at.ts';
 import { fateOf } from '../../../../../src/lab/diagram/ring/details/exchange.ts';
 import { decision } from '../../../../../src/lab/diagram/texts/ring/message-panel.ts';
 import { WorldView } from '../../../../../src/lab/simulated/world-view.ts';
@@ -48,9 +47,7 @@ async function played(script: (Act | number)[], setup: Setup = PLAIN) {
       const { exchange, hasArrived } = fateOf(
         { from: event.node, to: event.to, type: event.message, sent: event.seq, end: 'arrives', progress: 0 },
         live.events,
-        ({ node, time }) =>
-          momentAt(view.moments, time - 1e-3, live.events)?.nodes.find(({ memberId }) => memberId === node) ??
-          null,
+        view.moments,
         (id) => nameOf(id as typeof event.node),
       );
       if (!exchange?.decision) return hasArrived ? 'no answer' : 'not arrived';
@@ -69,6 +66,15 @@ describe('the panel of a message', () => {
     const denied = ['Denied: B has voted for A in term 2, and has only one vote.'];
     expect([said('voteRequest', 'A', 'B'), said('voteResponse', 'B', 'A')]).toEqual([granted, granted]);
     expect([said('voteRequest', 'C', 'B'), said('voteResponse', 'B', 'C')]).toEqual([denied, denied]);
+  });
+
+  test('tells apart requests that arrive in one instant, while their answers wait for the disk', async () => {
+    const { said } = await played([['campaign', 'A'], ['campaign', 'C'], ['campaign', 'C'], 500]);
+    const answers = [
+      'Denied: B has voted for A in term 2, and has only one vote.',
+      'Granted: B has given no other vote in term 3, and the log of C is at least as up to date as its own.',
+    ];
+    expect([said('voteRequest', 'C', 'B'), said('voteResponse', 'B', 'C')]).toEqual([answers, answers]);
   });
 
   test('gives no false reason for a vote that breaks the rules', async () => {

@@ -2,7 +2,7 @@ import { listed } from '../words.ts';
 
 /** The leader comes first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
-  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: a row in the picture, with a box for each entry. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the rows.`;
+  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: a row in the picture, with a box for each entry. The pale boxes are entries that the cluster wrote for itself when it formed. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the rows.`;
 }
 
 export const writeBlue = 'Write “blue”';

@@ -3,6 +3,7 @@ import { duration, listed } from '../words.ts';
 export const ownCopies = 'Each tab has its own copy of the data. Set the colour to blue in all of them.';
 export const setBlue = 'Set it to blue';
 export const theWrite = 'The write';
+export const theRead = 'The read';
 export const allToApply = 'every member to have applied it';
 
 export function applied(names: readonly string[], index: number): string {
