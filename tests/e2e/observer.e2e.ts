@@ -11,9 +11,12 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
   const { page } = tab;
   expect(await tab.ready()).toMatchObject({ role: 'observer', name: null });
   await expect(page.getByText('This tab observes', { exact: true })).toBeVisible();
+  const diagram = page.locator('tabraft-ring');
+  await expect(diagram.getByText('1 observer: it gets committed entries, and no vote')).toBeVisible();
 
   expect(await tab.put('key', 'log')).toMatchObject({ outcome: 'ok' });
   expect(await tab.get('key')).toEqual({ outcome: 'ok', value: 'log' });
+  await expect(diagram.locator('.member', { hasText: 'observer' })).toContainText('key=log');
   expect(await page.evaluate(() => window.tabraft.abd.put('key', 'register'))).toMatchObject({
     outcome: 'ok',
   });

@@ -943,7 +943,8 @@ describe('the ring', () => {
     controller.change({ live });
     await app.updateComplete;
     controller.changeStatus({ members });
-    await expect.element(node('B')).toBeVisible();
+    // This button comes with the diagram's details, which load later than its members.
+    await expect.element(button('Messages')).toBeVisible();
     // On a phone, a panel takes its own room below the diagram, so that it covers nothing.
     const top = (): number => {
       const below = (width === 390 ? button('Messages') : page.getByText('Members, and this node')).element();
