@@ -1,3 +1,4 @@
+import type { LogEntryView } from '../../../api.ts';
 import type { EntryLabel, LabelOf } from '../../../common/entry-label.ts';
 import { cellAt, type Cell } from '../../../inspect/logs/grid.ts';
 import type { LogSummary } from '../../../node/contract.ts';
@@ -9,6 +10,10 @@ const PADDING = 9;
 const LEAST_WIDTH = 28;
 /** The sign that stands for the columns that are left out between two others. */
 export const GAP_WIDTH = 12;
+/** Logs with more entries than this scroll through the diagram. */
+const SHORT_LOG = 20;
+/** The widths for all columns of logs that scroll: for labels such as `x=blue`, and for the longest. */
+const EVEN_WIDTHS = { narrow: 50, wide: 90 };
 
 /** An entry of one log, or the place where the log has none. */
 export interface Box extends Cell {
@@ -26,6 +31,18 @@ export interface Column {
 }
 
 /**
+ * The one width of all columns, so that boxes stay in place while entries scroll through them. Null: the logs are short,
+ * and each column takes what it needs. `last`: the highest index. `entries`: the known ones.
+ */
+export function evenWidthOf(last: number, entries: readonly LogEntryView[], labelOf: LabelOf): number | null {
+  if (last <= SHORT_LOG) return null;
+  const { narrow, wide } = EVEN_WIDTHS;
+  const fits = ({ index, term }: LogEntryView): boolean =>
+    widthOf({ term, label: labelOf(index, term) }) <= narrow;
+  return entries.slice(-SHORT_LOG).every(fits) ? narrow : wide;
+}
+
+/**
  * The columns that fit into `room`, oldest first. The `wanted` indexes come first, then the newest entries with the
  * place of the next one. Short logs continue with empty places.
  */
@@ -34,6 +51,7 @@ export function columnsOf(
   labelOf: LabelOf,
   wanted: readonly number[],
   room: number,
+  evenWidth: number | null = null,
 ): Column[] {
   const taken = new Map<number, Omit<Column, 'followsGap'>>();
   let left = room;
@@ -43,9 +61,8 @@ export function columnsOf(
       const cell = cellAt(log, index);
       return { ...cell, label: labelOf(index, cell.term, log?.entries) };
     });
-    const width = Math.ceil(
-      Math.max(LEAST_WIDTH, PADDING + WRITE_CHARACTER * String(index).length, ...boxes.map(widthOf)),
-    );
+    const least = Math.max(LEAST_WIDTH, PADDING + WRITE_CHARACTER * String(index).length);
+    const width = evenWidth ?? Math.ceil(Math.max(least, ...boxes.map(widthOf)));
     // A wanted column may be far from all others.
     const needed = width + (isWanted ? GAP_WIDTH : 0);
     if (needed > left && !isWanted) return false;
@@ -63,7 +80,7 @@ export function columnsOf(
   return columns.map((column, at) => ({ ...column, followsGap: at > 0 && !taken.has(column.index - 1) }));
 }
 
-function widthOf({ term, label }: Box): number {
+function widthOf({ term, label }: Pick<Box, 'term' | 'label'>): number {
   const character = label.kind === 'write' ? WRITE_CHARACTER : SMALL_CHARACTER;
   return PADDING + Math.max(character * label.text.length, WRITE_CHARACTER * String(term ?? '').length);
 }

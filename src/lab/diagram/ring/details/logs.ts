@@ -1,8 +1,9 @@
 import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { cellAt } from '../../../inspect/logs/grid.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import type { Figure } from '../figures.ts';
-import { columnsOf, type Box, type Column } from './columns.ts';
+import { columnsOf, evenWidthOf, type Box, type Column } from './columns.ts';
 import type { Cells, Sight } from './sight.ts';
 import * as text from '../../texts/ring/reports.ts';
 
@@ -16,14 +17,17 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number,
   const { picture, named, labelOf } = sight;
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
   const marked = picture.live.marks?.index ?? null;
-  const digits = Math.max(1, ...logs.map((log) => String((log?.last ?? 0) + 1).length));
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  const digits = String(last + 1).length;
   const numberWidth = hasNumbers ? Math.max(NUMBER.least, (digits + 1) * NUMBER.digit) : 0;
   const wanted = [...(marked === null ? [] : [marked]), ...named.indexes];
-  const columns = columnsOf(logs, labelOf, wanted, room - 3 * numberWidth);
+  // A lesson or a story adds one entry at a time, and needs the room for those that it names.
+  const evenWidth = sight.sentence === '' ? evenWidthOf(last, picture.live.entries ?? [], labelOf) : null;
+  const columns = columnsOf(logs, labelOf, wanted, room - 3 * numberWidth, evenWidth);
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
     hasNumbers
       ? html`<span class="numbers" style="--width: ${numberWidth}px"
-          >${all.map((one) => html`<span>${one}</span>`)}</span
+          >${all.map((one) => html`<span>${replaced(one)}</span>`)}</span
         >`
       : nothing;
   const place = ({ width, followsGap }: Column, look: string, content: unknown): unknown =>
@@ -31,7 +35,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number,
       >${content}</span
     >`;
   return {
-    heading: html`${columns.map((column) => place(column, named.indexes.includes(column.index) ? 'named' : '', column.index))}
+    heading: html`${columns.map((column) => place(column, named.indexes.includes(column.index) ? 'named' : '', replaced(column.index)))}
     ${numbers(text.commit, text.match, text.next)}`,
     of(figure) {
       const at = figures.indexOf(figure);
@@ -56,6 +60,11 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number,
   };
 }
 
+/** A changed text gets a new node. Otherwise the browser takes a centred text of another length for one that has moved. */
+function replaced(content: string | number | undefined): unknown {
+  return keyed(content, content);
+}
+
 function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefined {
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
@@ -71,7 +80,7 @@ function boxOf({ picture, named }: Sight, { name }: Figure, index: number, box: 
     class="box ${state} ${label.kind} ${isMarked ? 'marked' : ''} ${isNamed ? 'named' : ''}"
     style="--term: ${term ?? 0}"
     title=${text.entry(index, box, isMarked)}
-    >${term === null ? nothing : html`<b>${term}</b><bdi>${label.text}</bdi>`}</i
+    >${term === null ? nothing : html`<b>${term}</b><bdi>${replaced(label.text)}</bdi>`}</i
   >`;
 }
 

@@ -209,6 +209,8 @@ const boxStyles = css`
     font-weight: 400;
   }
   .box bdi {
+    /* The term stays in its place while the label is not known. */
+    block-size: 12px;
     overflow: hidden;
     text-overflow: ellipsis;
   }

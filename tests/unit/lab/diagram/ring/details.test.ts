@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labelsOf } from '../../../../../src/lab/common/entry-label.ts';
-import { columnsOf } from '../../../../../src/lab/diagram/ring/details/columns.ts';
+import { columnsOf, evenWidthOf } from '../../../../../src/lab/diagram/ring/details/columns.ts';
 import { flightNear } from '../../../../../src/lab/diagram/ring/details/draw.ts';
 import { flightsOf } from '../../../../../src/lab/diagram/ring/flights.ts';
 import { namedIn } from '../../../../../src/lab/diagram/texts/ring/named.ts';
@@ -40,6 +40,21 @@ describe('the columns of the logs', () => {
     const logs = ['1', '2'].map((val) => ({ ...logTo(1), entries: entriesOf(val) }));
     const [column] = columnsOf(logs, labelsOf(entriesOf('1')), [], 60);
     expect(column?.boxes.map(({ label }) => label.text)).toEqual(['x=1', 'x=2']);
+  });
+
+  test.each([
+    ['short logs have no even width', 20, 20, null],
+    ['long logs of short writes have narrow columns', 21, 1, 50],
+    ['one long write among the newest twenty widens all columns', 21, 2, 90],
+  ])('%s', (_, length, longAt, expected) => {
+    const entries = Array.from({ length }, (_entry, at) => {
+      const data = [{ op: 'SET', key: 'x', val: at + 1 === longAt ? 'green' : 'blue' }];
+      return { index: at + 1, term: 1, kind: 'transaction', data };
+    });
+    const width = evenWidthOf(length, entries, labelsOf(entries));
+    expect(width).toBe(expected);
+    const columns = columnsOf([logTo(length)], labelsOf(entries), [], 300, width);
+    expect(new Set(columns.map((column) => column.width))).toEqual(new Set(width ? [width] : [28, 50, 56]));
   });
 
   test('a column is as wide as its longest write', () => {
