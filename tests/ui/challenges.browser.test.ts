@@ -95,6 +95,12 @@ test(
         else await pressButton(move === 'write' ? `Write x=1: ${at}` : `${moves[move as 'read']}: ${at}`);
       }
       await expect.element(panel().getByText(/^Solved/)).toBeVisible();
+      await drawn();
+      expectInSight(
+        panel()
+          .getByText(/^Solved/)
+          .element(),
+      );
       await expect
         .element(panel().getByLabelText('Link to this moment'))
         .toHaveValue(controller.view.simulated?.link ?? 'a link');
@@ -109,6 +115,14 @@ test(
     }
   },
 );
+
+test('on a phone, Play begins with all its places in sight', async () => {
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await expect.element(page.getByRole('button', { name: 'New run' })).toBeVisible();
+  await drawn();
+  for (const name of ['Free play', 'Challenges', 'Why each rule exists'])
+    expectInSight(page.getByRole('button', { name, exact: true }).element());
+});
 
 test('a rule has a story, and goes off and on again without leaving its place', async () => {
   app.here = 'rules';

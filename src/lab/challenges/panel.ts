@@ -1,4 +1,4 @@
-import { LitElement, css, html, nothing } from 'lit';
+import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { keyed } from 'lit/directives/keyed.js';
 import { controls } from '../common/controls.ts';
@@ -73,6 +73,15 @@ export class Challenges extends LitElement {
     `,
   ];
 
+  /** On a phone, the verdict and the link are below the window. */
+  override updated(changed: PropertyValues<this>): void {
+    if (!isSolved(this.view) || !changed.has('view') || isSolved(changed.get('view'))) return;
+    // The diagram above may still change its height.
+    requestAnimationFrame(() =>
+      this.renderRoot.querySelector('[role="status"]')?.scrollIntoView({ block: 'nearest' }),
+    );
+  }
+
   override render(): unknown {
     const { view } = this;
     if (view?.simulated === undefined) return nothing;
@@ -97,6 +106,10 @@ export class Challenges extends LitElement {
       ${grade === null && challengeNamedBy(setup) !== undefined ? html`<p class="bad">${text.notGraded}</p>` : nothing}
     </section>`;
   }
+}
+
+function isSolved(view: PageView | null | undefined): boolean {
+  return view?.simulated?.grade?.isSolved === true;
 }
 
 function challengeIn(

@@ -313,9 +313,12 @@ export class App extends LitElement {
   readonly #goTo = ({ detail }: GoToEvent): void => this.showPlace(detail);
 
   showPlace(id: string): void {
+    const former = this.#shownView;
     this.here = id;
     void this.updateComplete.then(() => {
-      const place = this.renderRoot.querySelector(`#${id}`);
+      // A view begins with the bar of its places. Otherwise the reader would not learn of the others.
+      const bar = this.#shownView === former ? null : this.renderRoot.querySelector('tabraft-section-nav');
+      const place = bar ?? this.renderRoot.querySelector(`#${id}`);
       const top = place?.getBoundingClientRect().top ?? 0;
       // On a narrow screen, the place may begin beneath the picture or below the window.
       const covered = Number.parseFloat(document.documentElement.style.scrollPaddingBlockStart) || 0;

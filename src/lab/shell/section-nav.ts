@@ -30,6 +30,11 @@ export class SectionNav extends LitElement {
       li.here {
         border-color: var(--accent);
       }
+      @media (max-width: 40rem) {
+        wa-button::part(base) {
+          padding-inline: var(--gap-1);
+        }
+      }
     `,
   ];
 
