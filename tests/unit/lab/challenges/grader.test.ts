@@ -201,6 +201,14 @@ test('a link with another cluster is not graded, and one with other steps does n
   expect(forged.view.simulated).toMatchObject({ grade: null, notice: { level: 'error' } });
 });
 
+test('a read that begins in the instant of the ok is stale', async () => {
+  const steps = 'elect A, wait, cutOff A, elect B, wait, write B, commit, read A, wait';
+  const controller = await played(challengeNamed('stale-read').setup, steps);
+  const [write, read] = controller.player.run.calls.all;
+  expect(read?.askedMs).toBe(write?.answer?.ms);
+  expect(missingIn(gradeOf(controller))).toEqual([]);
+});
+
 test('a stale read stays one when its value is written again', async () => {
   const controller = await played(
     challengeNamed('stale-read').setup,

@@ -23,6 +23,13 @@ test('the opening story plays to its end by itself, in about a minute', () => {
   expect(seconds).toBeLessThan(75);
 });
 
+test('a step begins to move once the reader has had time for the start of its sentence', () => {
+  const show = new Show(opening, [takes], false);
+  const start = takes[0]?.frames[0]?.at ?? NaN;
+  const movedAfter = (ms: number): number => (show.pass(ms), (show.scenes()[0]?.at ?? NaN) - start);
+  expect([movedAfter(1200), movedAfter(50)]).toEqual([0, 10]);
+});
+
 test('a paused story stands still, and then moves one step at a time', () => {
   const show = new Show(opening, [takes], false);
   show.toggle();
@@ -43,6 +50,13 @@ test('going back stops at the end of the previous step', () => {
   show.back();
   expect(show.isRunning).toBe(false);
   expect(show.scenes()[0]?.frame).toBe(takes[0]?.frames.at(-1));
+});
+
+test('going back from the first step stops at its beginning', () => {
+  const show = new Show(opening, [takes], false);
+  show.next();
+  show.back();
+  expect([show.step, show.hasSettled, show.scenes()[0]?.at]).toEqual([0, false, takes[0]?.frames[0]?.at]);
 });
 
 test('a story that is over plays again from its beginning', () => {

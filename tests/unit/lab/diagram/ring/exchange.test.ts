@@ -40,14 +40,14 @@ async function played(script: (Act | number)[], setup: Setup = PLAIN) {
   }
   const { live } = view.picture();
   /** What the panel says about each message of this type on this link. */
-  const said = (type: string, from: string, to: string): string[] =>
+  const said = (type: string, from: string, to: string, knowsStates = true): string[] =>
     live.events.flatMap((event) => {
       if (event.kind !== 'send' || event.message !== type || event.name !== from || nameOf(event.to) !== to)
         return [];
       const { exchange, hasArrived } = fateOf(
         { from: event.node, to: event.to, type: event.message, sent: event.seq, end: 'arrives', progress: 0 },
         live.events,
-        view.moments,
+        knowsStates ? view.moments : null,
         (id) => nameOf(id as typeof event.node),
       );
       if (!exchange?.decision) return hasArrived ? 'no answer' : 'not arrived';
@@ -66,6 +66,7 @@ describe('the panel of a message', () => {
     const denied = ['Denied: B has voted for A in term 2, and has only one vote.'];
     expect([said('voteRequest', 'A', 'B'), said('voteResponse', 'B', 'A')]).toEqual([granted, granted]);
     expect([said('voteRequest', 'C', 'B'), said('voteResponse', 'B', 'C')]).toEqual([denied, denied]);
+    expect(said('voteRequest', 'A', 'B', false)).toEqual(['Granted by B.']);
   });
 
   test('tells apart requests that arrive in one instant, while their answers wait for the disk', async () => {

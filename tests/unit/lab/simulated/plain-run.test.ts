@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
+import type { Act, Setup } from '../../../../src/sim/steered/script.ts';
+import { Timeline } from '../../../../src/sim/steered/timeline.ts';
+
+const PLAIN = {
+  kind: 'plain',
+  name: '',
+  seed: 1,
+  nodes: 3,
+  learners: 0,
+  diskMs: 10,
+  appendBytes: 4096,
+  mutant: null,
+} as const;
+
+/** Each act has a second to settle. */
+async function played(acts: Act[], setup: Setup = PLAIN): Promise<Timeline> {
+  const timeline = new Timeline(setup, []);
+  await timeline.advance({ ms: 50 });
+  for (const act of acts) {
+    await timeline.perform(act);
+    await timeline.advance({ ms: timeline.run.position[1] + 1000 });
+  }
+  return timeline;
+}
+
+test('a plain cluster keeps a crashed voter, and so writes no entry of its own', async () => {
+  const acts: Act[] = [
+    ['campaign', 'A'],
+    ['crash', 'C'],
+  ];
+  const timeline = await played(acts, { ...PLAIN, learners: 1 });
+  await timeline.advance({ ms: 120_000 });
+  expect(timeline.run.world.members().map(({ raft }) => raft.log.lastIndex)).toEqual([2, 2, 2, 2]);
+});
+
+test('in the history, a read has its value only once it is answered', async () => {
+  const { run } = await played([
+    ['campaign', 'A'],
+    ['write', 'A', [{ op: 'SET', key: 'x', val: '1' }], 1000],
+    ['read', 'A', ['x'], 1000],
+  ]);
+  expect(run.calls.history(() => true).map(({ type, f, value }) => [type, f, value])).toEqual([
+    ['invoke', 'put', '1'],
+    ['ok', 'put', '1'],
+    ['invoke', 'get', null],
+    ['ok', 'get', '1'],
+  ]);
+});
+
+test('a link cannot ask for appends of more than 64 KiB', () => {
+  const opened = (appendBytes: number) =>
+    typeof scriptIn(linkOf({ setup: { ...PLAIN, appendBytes }, steps: [], at: [0, 0], hash: '' }));
+  expect([opened(65_536), opened(65_537)]).toEqual(['object', 'string']);
+});
