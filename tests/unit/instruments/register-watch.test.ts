@@ -34,7 +34,7 @@ test('each phase counts only its own answers to the newest operation', () => {
     watch.onStep([], [{ type: 'reply', request, result: { outcome } } as RegisterEffect]);
 
   answer('registerQueryResponse', 'C');
-  watch.onStep([{ type: 'request', request: 7, operation: { kind: 'read', key: 'x' } } as RegisterInput], []);
+  watch.onStep([{ type: 'request', request: 7, operation: { kind: 'read', key: 'x' } }], []);
   watch.onStep([{ type: 'tick' }], []);
   send('registerQuery', 7, 1);
   send('registerStore', 6, 1);

@@ -8,7 +8,7 @@ export const styles = css`
   }
   .past {
     outline: 2px dashed var(--line-strong);
-    outline-offset: -1px;
+    outline-offset: 3px;
   }
   .layout {
     --row: 2.25rem;
