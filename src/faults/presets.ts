@@ -51,13 +51,18 @@ function around(
   return names.flatMap((name) => [rule({ from: name }, `${name}:out`), rule({ to: name }, `${name}:in`)]);
 }
 
+/** The rules that cut one member off from all others. */
+export function isolation(name: string): FaultRule[] {
+  return around([name], (side, id) => ({ id: `isolate:${id}`, kind: 'drop', ...side }));
+}
+
 const isolate: Preset = {
   name: 'isolate',
   about: 'cuts off each named member from all others, in both directions',
   usage: 'isolate NAME…',
   rules({ names }) {
     if (names.length === 0) return 'expected the members to cut off';
-    return around(names, (side, id) => ({ id: `isolate:${id}`, kind: 'drop', ...side }));
+    return names.flatMap(isolation);
   },
 };
 

@@ -1,3 +1,4 @@
+import { isolation } from '../../faults/presets.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import { isolationRules } from '../common/action.ts';
 import { stateOf, type PageView } from '../view.ts';
@@ -16,18 +17,11 @@ export function nextValue({ simulated }: PageView): string {
 /** What a person can do at this node now, in the order of the buttons. */
 export function movesAt(view: PageView, name: string): (readonly [Move, Act])[] {
   const cuts = isolationRules(view.rules, name);
-  const cutOff: Act = [
-    'set-rules',
-    [
-      { id: `isolate:${name}:out`, kind: 'drop', from: name },
-      { id: `isolate:${name}:in`, kind: 'drop', to: name },
-    ],
-  ];
   return [
     ['write', ['write', name, [{ op: 'SET', key: KEY, val: nextValue(view) }], TIMEOUT_MS]],
     ['read', ['read', name, [KEY], TIMEOUT_MS]],
     ['elect', ['campaign', name]],
     stateOf(view.nodes, name) === 'stopped' ? ['restart', ['restart', name]] : ['crash', ['crash', name]],
-    cuts.length > 0 ? ['heal', ['clear-rules', cuts]] : ['cutOff', cutOff],
+    cuts.length > 0 ? ['heal', ['clear-rules', cuts]] : ['cutOff', ['set-rules', isolation(name)]],
   ];
 }

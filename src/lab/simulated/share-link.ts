@@ -26,14 +26,13 @@ export class ShareLink extends LitElement {
     const { link } = this;
     if (link === null) return html`<div class="row">${steerButton(text.pauseToShare, { do: 'pause' })}</div>`;
     const copy = async (): Promise<void> => {
-      // Pages that are not secure have no clipboard.
-      const isCopied = await Promise.resolve()
-        .then(() => navigator.clipboard.writeText(link))
-        .then(
-          () => true,
-          () => false,
-        );
-      this.copied = { link, text: isCopied ? text.copied : text.notCopied };
+      try {
+        await navigator.clipboard.writeText(link);
+        this.copied = { link, text: text.copied };
+      } catch {
+        // The browser refused, or the page is not secure and has no clipboard.
+        this.copied = { link, text: text.notCopied };
+      }
     };
     return html`<div class="row link">
       <wa-input class="unlabelled" size="s" readonly label=${text.link} .value=${link}></wa-input>

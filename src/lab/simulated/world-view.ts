@@ -2,7 +2,7 @@ import { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
-import { configurationInForce, createRaft, snapshotIndex } from '../../core/raft/state.ts';
+import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/role.ts';
 import type { SimNode } from '../../sim/node.ts';
@@ -13,6 +13,7 @@ import type { TraceEvent } from '../../trace/event.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
 import { flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
+import type { RegisterDetail } from '../node/contract.ts';
 import { detailOf, registersOf } from '../node/detail.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { describeEvent } from '../node/notices.ts';
@@ -238,23 +239,11 @@ export class WorldView {
   }
 
   #liveNode(node: SimNode): LiveNode {
-    const { id, driver, isUp, disk } = node;
-    // A crash leaves only what the disk holds.
-    const { hardState, snapshot, entries, registers } = disk.image;
-    const raft = isUp
-      ? node.raft
-      : createRaft(node.raft.options, { hardState, snapshot, entries: [...entries] });
-    const { held, hasMore } = new RegisterWatch().add([...registers.values()]);
-    // What was committed stays so, although the disk may not say it yet.
-    if (!isUp)
-      raft.commitIndex = Math.max(
-        raft.commitIndex,
-        Math.min(node.raft.commitIndex, node.raft.disk.durableIndex),
-      );
-    const operation = isUp ? node.registerWatch.operation : null;
+    const { id, driver, isUp } = node;
+    const raft = isUp ? node.raft : raftAfterCrash(node);
     const detail = {
       ...detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf),
-      ...(this.run.world.hasRegisters && { registers: registersOf({ held, hasMore, operation }, nameOf) }),
+      ...(this.run.world.hasRegisters && { registers: registersAt(node) }),
     };
     const leader = raft.leader === null ? null : nameOf(raft.leader);
     return {
@@ -300,6 +289,19 @@ export class WorldView {
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
     return { members, index: null, term: null, ...violation.about };
   }
+}
+
+/** A crash leaves only what the disk holds. What was committed stays so, although the disk may not say it yet. */
+function raftAfterCrash({ raft: former, disk }: SimNode): Raft {
+  const { hardState, snapshot, entries } = disk.image;
+  const raft = createRaft(former.options, { hardState, snapshot, entries: [...entries] });
+  raft.commitIndex = Math.max(raft.commitIndex, Math.min(former.commitIndex, former.disk.durableIndex));
+  return raft;
+}
+
+function registersAt(node: SimNode): RegisterDetail {
+  const { held, hasMore } = new RegisterWatch().add([...node.disk.image.registers.values()]);
+  return registersOf({ held, hasMore, operation: node.isUp ? node.registerWatch.operation : null }, nameOf);
 }
 
 function newestOf(log: RaftLog): Entry[] {
