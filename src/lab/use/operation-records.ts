@@ -71,7 +71,7 @@ function afterReload(record: OperationRecord): OperationRecord {
   return { ...record, result: { outcome: { outcome: 'unknown', code: 'reloaded', reason }, durationMs } };
 }
 
-/** Of a transaction, the diagram shows the last change. */
+/** The call as the diagram shows it. A transaction appears as its last write. */
 function askedBy(operation: Operation): Pick<ClientCall, 'algorithm' | 'kind' | 'key' | 'value'> {
   if (operation.kind === 'transaction') {
     const { key = '', val = null } = operation.instructions.findLast(({ op }) => op === 'SET') ?? {};

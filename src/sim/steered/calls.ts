@@ -6,7 +6,7 @@ import type { Act } from './script.ts';
 
 type Outcome = 'ok' | 'failed' | 'unknown';
 
-/** A read or a write of the person's client. Of a transaction, it describes the last change. */
+/** A read or a write of the person's client. A transaction is recorded as its last write. */
 export interface Call {
   readonly at: string;
   readonly algorithm: 'raft' | 'abd';

@@ -4,7 +4,7 @@ export const choose = 'Challenge';
 export const none = 'Choose one';
 export const hint = 'Hint';
 export const again = 'Start again';
-export const solved = 'Solved. This link is your solution: whoever opens it sees your run, graded again.';
+export const solved = 'Solved. Share this link as your solution. It replays your run and grades it again.';
 export const notGraded =
   'This run has the name of a challenge, but another cluster. It is not graded. Choose a challenge to start it.';
 export const met = 'Met:';
