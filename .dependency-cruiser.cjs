@@ -49,6 +49,7 @@ module.exports = {
       [CORE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
       'The library: it knows neither the lab nor the tools.',
     ),
+    only('actions', ['^src/cluster/(index|extend)\\.ts$'], 'An add-on uses the public entry and the seam.'),
     only(
       'instruments',
       [CORE, '^src/(faults|node|runtime|storage|trace)/'],
@@ -56,7 +57,7 @@ module.exports = {
     ),
     only(
       'sim',
-      [CORE, '^src/(check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/'],
+      [CORE, '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/'],
       'The simulator knows none of its users.',
     ),
     only(

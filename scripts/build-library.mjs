@@ -1,5 +1,6 @@
 // Builds the part of the package that runs in browsers: lib/index.js, lib/worker.js and lib/worker-opfs.js. Each file
-// is complete, so that a page can load it from any server without a bundler. lib/react.js imports the first one.
+// is complete, so that a page can load it from any server without a bundler. lib/actions.js and lib/react.js
+// import the first one.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -44,6 +45,20 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
     await bundle.close();
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));
   }
+  const actions = await rolldown({
+    input: join(ROOT, 'src/actions/index.ts'),
+    checks: { pluginTimings: false },
+    plugins: [builtLibrary()],
+    // The add-on takes a few helpers from the seam, and must not get the library's other modules with them.
+    treeshake: { moduleSideEffects: false },
+  });
+  await actions.write({
+    file: join(outDir, 'actions.js'),
+    format: 'esm',
+    sourcemap: true,
+    minify: minifyAll,
+  });
+  await actions.close();
   const react = await rolldown({
     input: join(ROOT, 'src/bindings/react.ts'),
     external: 'react',

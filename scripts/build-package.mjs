@@ -29,6 +29,7 @@ const COMPACT = {
 /** The modules that programs import get types. Those of the library stand alone, and those of React and the kits import them. */
 const TYPED = {
   index: 'src/cluster/index.ts',
+  actions: 'src/actions/index.ts',
   react: 'src/bindings/react.ts',
   signaling: MODULES.signaling,
   vite: MODULES.vite,

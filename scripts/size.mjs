@@ -22,6 +22,7 @@ const USUAL_KB = {
   library: 59.7,
   'library worker': 75.6,
   'OPFS on demand': 11.1,
+  actions: 5,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
@@ -31,7 +32,7 @@ const HELP = `Usage: npm run size [-- --json]
 Measures the size of the lab's page and of the library, minified and compressed with gzip. The page counts
 with everything that it loads at first: its scripts, their static imports and its node's worker. The library
 counts with the module that an app imports and the worker of its node. That worker loads one more file for
-a member in OPFS, which is listed apart. Fails if a part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit
+a member in OPFS, which is listed apart, and so is the add-on for actions. Fails if a part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit
 was set.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
@@ -83,7 +84,7 @@ function measure(outDir) {
 }
 
 function measureLibrary(outDir) {
-  return ['index.js', 'worker.js', 'worker-opfs.js'].map((file) =>
+  return ['index.js', 'worker.js', 'worker-opfs.js', 'actions.js'].map((file) =>
     sizeOf(`lib/${file}`, readFileSync(join(outDir, file))),
   );
 }
@@ -115,7 +116,7 @@ function report(pageFiles, libraryFiles) {
   const sum = (list) => list.reduce((total, { gzip }) => total + gzip, 0);
   const worker = sum(pageFiles.filter(({ file }) => isWorker(file)));
   const both = sum(pageFiles);
-  const [library, libraryWorker, opfs] = libraryFiles.map(({ gzip }) => gzip);
+  const [library, libraryWorker, opfs, actions] = libraryFiles.map(({ gzip }) => gzip);
   const sizes = {
     page: both - worker,
     worker,
@@ -123,6 +124,7 @@ function report(pageFiles, libraryFiles) {
     library,
     'library worker': libraryWorker,
     'OPFS on demand': opfs,
+    actions,
   };
   const parts = Object.entries(USUAL_KB).map(([part, usual]) => ({
     part,

@@ -149,11 +149,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       const { phase, message } = this.#status;
       if (this.#tab.supervisor.isClosed) throw closed();
       if (phase === 'stopped') throw notRunning(message ?? '');
-      if (phase === 'ready') return;
+      const { clock, hasTime } = this.identity;
+      if (phase === 'ready' && clock.isSet) return;
       const waiting = new AbortController();
       await new Promise((resolve) => {
         this.addEventListener('change', resolve, { signal: waiting.signal });
         signal?.addEventListener('abort', resolve, { signal: waiting.signal });
+        if (!clock.isSet) void hasTime.then(resolve);
       });
       waiting.abort();
     }

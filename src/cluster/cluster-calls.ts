@@ -1,36 +1,43 @@
+import type { NodeConfig } from '../config/node-config.ts';
 import { checkNames } from '../config/option-names.ts';
 import { checkKey } from '../runtime/text-checks.ts';
+import { Channels } from './channels.ts';
+import type { ClusterTab } from './cluster-tab.ts';
 import { invalid } from './cluster-error.ts';
 import type { QuorumState } from './data/absent-entries.ts';
 import { consistencyOf, timeoutOf } from './data/call-options.ts';
 import { createLiveView } from './data/live.ts';
 import { Presences } from './data/presence.ts';
 import type { Writable } from './data/schemas.ts';
-import type { SharedData } from './data/shared-data.ts';
 import { Transactions } from './data/transactions.ts';
-import type { Platform } from './platform.ts';
+import { Identity } from './identity.ts';
+import { createSeam, SEAM, type Seam } from './seam.ts';
 import type { ClusterStatus } from './status.ts';
+import type { AppHandle } from './supervisor/app-handle.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
 import { ENDED, nullIfGone } from './supervisor/operation-calls.ts';
 import type * as T from './types.ts';
 
-interface CallsDeps<V> {
-  readonly data: SharedData<V>;
-  readonly listeners: Set<() => void>;
-  readonly supervisor: { readonly run: NodeHandle | null };
-  readonly setup: { readonly platform: Platform; readonly app: string | null };
-}
+type CallsDeps<V> = ClusterTab<AppHandle, NodeConfig, V>;
 
 /** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
 export abstract class ClusterCalls<V> extends EventTarget {
+  readonly self: { readonly id: string };
+  readonly [SEAM]: Seam<V>;
+  protected readonly identity: Identity;
   readonly #deps: CallsDeps<V>;
+  readonly #channels: Channels;
   readonly #transactions: Transactions<V>;
   readonly #presences: Presences<V>;
 
   constructor(deps: CallsDeps<V>) {
     super();
     this.#deps = deps;
-    this.#transactions = new Transactions(deps.data, () => deps.setup.platform.random());
+    this.#transactions = new Transactions(deps.data);
+    this.identity = new Identity(deps);
+    this.self = Object.freeze({ id: this.identity.id });
+    this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
+    this[SEAM] = createSeam(deps, this.identity.clock);
     this.#presences = new Presences({
       data: deps.data,
       memberOf: () => deps.supervisor.run?.memberId ?? null,
@@ -101,13 +108,25 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#presences.hold(name);
   }
 
+  channel<M>(name: string): T.Channel<M> {
+    return this.#channels.open(name);
+  }
+
+  now(): number {
+    return this.identity.clock.now();
+  }
+
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
   async export(options: T.ReadOptions = {}): Promise<Blob> {
     const { data, supervisor, setup } = this.#deps;
     const problem = checkNames(options, ['consistency', 'timeoutMs']);
     if (problem !== null) throw invalid(problem);
     const call = { method: 'capture', consistency: consistencyOf(options) } as const;
-    const captured = await data.calls.call(call, timeoutOf(options, data.deps.config));
+    const captured = await data.calls.call(
+      call,
+      timeoutOf(options, data.deps.config),
+      call.consistency === 'local' ? 'first' : 'last',
+    );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
     const { run } = supervisor;
     const file =

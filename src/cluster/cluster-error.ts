@@ -12,6 +12,7 @@ export type ErrorCode =
   | 'overloaded'
   | 'too-large'
   | 'older-tabs'
+  | 'outdated'
   | 'not-a-member'
   | 'not-handed-over'
   | 'newer-copy'

@@ -10,6 +10,7 @@ import { ClusterError, type ErrorCode } from './cluster-error.ts';
 import type { Codec } from './data/codec.ts';
 import type { Schemas } from './data/schemas.ts';
 import { SharedData } from './data/shared-data.ts';
+import { Topics } from './topics.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
 export interface TabSetup<C extends NodeConfig, V> {
@@ -56,6 +57,10 @@ const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This clust
 export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
+  readonly topics: Topics = new Topics(
+    () => this.supervisor.run?.mesh ?? null,
+    (reason) => this.supervisor.run?.onRejected('control', reason),
+  );
   /** Called after each change of the member or its node, once the owner has handled it. */
   readonly listeners = new Set<() => void>();
   /** This opening's key of `tabStorage` for each cluster that it has been in. */
@@ -84,11 +89,15 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     readonly setup: TabSetup<C, V>,
     readonly catalog: Catalog,
     keys: ClusterKeys,
-    bootstrap: boolean,
+    readonly bootstrap: boolean,
   ) {
     const { platform, config, app } = setup;
     const memoryKey = (): string => this.#memoryKey();
-    this.data = new SharedData({ ...setup, errorOf: (failure) => this.#errorOf(failure) });
+    this.data = new SharedData({
+      ...setup,
+      topics: this.topics,
+      errorOf: (failure) => this.#errorOf(failure),
+    });
     const onChange = (): void => this.#onChange();
     const onNotice = (notice: NodeNotice): void => this.#owner?.onNotice(notice);
     this.supervisor = new Supervisor<H>(
@@ -101,7 +110,14 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
         },
         createRun: (run) => {
           if (this.#owner === null) throw new Error('The tab was not started.');
-          return this.#owner.createHandle({ ...run, platform, config, onChange, onNotice });
+          return this.#owner.createHandle({
+            ...run,
+            platform,
+            config,
+            onChange,
+            onNotice,
+            onTopic: (page, message) => this.topics.receive(page, message),
+          });
         },
         onNamed: (secret) => this.#owner?.onNamed?.(secret),
         onChange,
@@ -127,6 +143,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   async close(end?: (run: H) => Promise<unknown>): Promise<void> {
     for (const key of this.#memoryKeys.values())
       if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
+    this.data.calls.claims.close();
     const closing = this.supervisor.close(end);
     this.data.end(null);
     this.#onChange();

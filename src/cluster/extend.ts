@@ -1,6 +1,6 @@
 /**
  * The seam for code that builds on the library: another platform, configuration or worker, and messages between pages.
- * The lab, the simulator and the test kits import only this module and `index.ts`. The package does not export it.
+ * The add-ons, the lab, the simulator and the test kits import only this module and `index.ts`. The package does not export it.
  */
 
 import type { Pairing } from './mesh/pairing.ts';
@@ -47,6 +47,19 @@ export { originalName } from './data/lock-arguments.ts';
 export { SharedData } from './data/shared-data.ts';
 export { checkKey, checkValue, checkWrite } from '../runtime/text-checks.ts';
 
+// Add-ons
+export type { Instruction } from '../core/kv/instruction.ts';
+export { boundsOfPrefix, isWithin, type KeyRange } from '../core/kv/range.ts';
+export { RESERVED, TRANSIENT } from '../core/kv/reserved.ts';
+export { checkNames } from '../config/option-names.ts';
+export type { ItemView } from '../node/item-view.ts';
+export { covers, scopeId, type KeyScope } from '../node/key-scope.ts';
+export type { Claim } from './data/claims.ts';
+export { inRangeOrder, type Layer, type Source, type Write } from './data/layer.ts';
+export type { Mirror } from './data/mirror.ts';
+export { SEAM, type Seam } from './seam.ts';
+export type { Topics } from './topics.ts';
+
 // Invitations and connections between pages
 export {
   DAMAGED_LINK,
@@ -58,7 +71,7 @@ export {
 } from './mesh/fragment.ts';
 export { IceServers } from './mesh/ice-servers.ts';
 export { Mesh, type MeshHandlers, type MeshOptions, type PeerView } from './mesh/mesh.ts';
-export { Id, OWN_CAPABILITIES } from './mesh/messages.ts';
+export { Id, isTopicMessage, OWN_CAPABILITIES, type TopicMessage } from './mesh/messages.ts';
 export { isLocalHost, missingPermission } from './mesh/network-permission.ts';
 export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
 export type { LinkChannel, PathKind } from './mesh/path.ts';

@@ -11,8 +11,6 @@ export interface Platform {
   startWorker(): NodeWorker;
   openMesh(...parts: ConstructorParameters<typeof Mesh>): PageMesh;
   createSecret(): string;
-  /** A fraction from 0 to 1. */
-  random(): number;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */

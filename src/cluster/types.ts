@@ -1,6 +1,7 @@
 import type { Consistency } from '../runtime/results.ts';
 import type { LockMode } from '../core/kv/lock-mode.ts';
 import type { ClusterError } from './cluster-error.ts';
+import type { Json } from './data/codec.ts';
 import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './data/schemas.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { ClusterStatus } from './status.ts';
@@ -176,6 +177,8 @@ export interface Updated<V> extends Written {
 /** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
 export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
   get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
+  /** The transaction also conflicts with a key that appears in the range meanwhile. */
+  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>>[]>;
   put<K extends string>(
     key: K,
     value: Writable<ValueAt<V, S, K>>,
@@ -215,6 +218,24 @@ export interface Presence<V> extends LiveView<V> {
    */
   readonly set: (value: Writable<V> | null) => Promise<void>;
   /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
+  readonly close: () => void;
+}
+
+export interface ChannelMessage<T> {
+  /** The `self.id` of the sender's browser. */
+  readonly from: string;
+  /** Differs between the tabs of one browser. A reload changes it. */
+  readonly tab: string;
+  readonly value: T;
+}
+
+/** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
+export interface Channel<T> {
+  /** False: the value was dropped, because this tab exceeds its rate. True does not mean that it arrives. */
+  readonly send: (value: Writable<T>) => boolean;
+  /** Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;
+  /** Ends the subscriptions of this object. */
   readonly close: () => void;
 }
 
@@ -288,6 +309,15 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * object, which stays open until each caller has closed it.
    */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
+  /** Each call returns a new object. */
+  channel<T = Json>(name: string): Channel<T>;
+  /**
+   * Milliseconds since 1970, nearly the same in all tabs. It never runs backwards within a page. It is 0 until this browser
+   * has first reached the cluster, which `ready` waits for.
+   */
+  now(): number;
+  /** `id` names this browser in this cluster. It survives reloads, and differs between clusters. */
+  readonly self: { readonly id: string };
   /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
   export(options?: ReadOptions): Promise<Blob>;
   /**

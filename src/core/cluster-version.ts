@@ -12,7 +12,7 @@ export const FIRST_CLUSTER_VERSION = 1;
  * The highest cluster version that this release reads. A new command, kind of entry or section of a snapshot needs the
  * next one, and is used only once the cluster has that version.
  */
-export const CLUSTER_VERSION = 5;
+export const CLUSTER_VERSION = 6;
 
 /** From this cluster version on there are revisions, ephemeral keys, and locks. */
 export const COORDINATION_VERSION = 2;
@@ -42,6 +42,9 @@ export const PREFIX_VERSION = 5;
 
 /** From this cluster version on, a leader sends commit offers. */
 export const OFFER_VERSION = 5;
+
+/** From this cluster version on, a condition can cover a range of keys, and deleting a prefix spares reserved keys. */
+export const RANGE_VERSION = 6;
 
 /** The cluster version of an entry of unknown kind. Only a later release can know it. */
 export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;

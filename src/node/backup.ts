@@ -1,5 +1,6 @@
 import { encodeTransaction } from '../core/kv/instruction.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
+import { TRANSIENT } from '../core/kv/reserved.ts';
 import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../core/raft/log-entry.ts';
 import { SessionMachine } from '../core/session/machine.ts';
@@ -34,7 +35,7 @@ export async function writeBackup(
   let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
     const { value, owner } = read();
-    if (owner !== 0) return;
+    if (owner !== 0 || key.startsWith(TRANSIENT)) return;
     keys += 1;
     text += lineOf({ key, value });
     if (text.length < CHUNK_SIZE) return;

@@ -1,6 +1,7 @@
 import type { Register } from '../core/abd/register.ts';
 import type { MemberId } from '../core/ids.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
+import { TRANSIENT } from '../core/kv/reserved.ts';
 import { crc32 } from '../core/raft/checksum.ts';
 import { firstConfiguration } from '../core/raft/configuration.ts';
 import { SessionMachine } from '../core/session/machine.ts';
@@ -49,7 +50,7 @@ export function takeBootstrapState({
   };
 }
 
-/** Two states with the same checksum have the same keys and values. Ephemeral keys do not count. */
+/** Two states with the same checksum have the same keys and values. Ephemeral and transient keys do not count. */
 export function checksumOf({ data }: BootstrapState): number {
   const values = new KeyValueMachine();
   new SessionMachine(values).restore(data);
@@ -57,7 +58,8 @@ export function checksumOf({ data }: BootstrapState): number {
   let checksum = 0;
   for (const [key, read] of values.view().items()) {
     const { value, owner } = read();
-    if (owner === 0) checksum = (checksum + crc32(encoder.encode(JSON.stringify([key, value])))) % 2 ** 48;
+    if (owner === 0 && !key.startsWith(TRANSIENT))
+      checksum = (checksum + crc32(encoder.encode(JSON.stringify([key, value])))) % 2 ** 48;
   }
   return checksum;
 }

@@ -7,7 +7,9 @@ import type { VotingPolicy } from '../core/session/voting.ts';
 import type { LeaveResult } from '../runtime/departures/hand-over.ts';
 import type { Presence } from '../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../runtime/results.ts';
+import type { MemberId } from '../core/ids.ts';
 import type { ItemView } from './item-view.ts';
+import type { KeyScope } from './key-scope.ts';
 import type { BootstrapState } from './bootstrap-state.ts';
 import type { StopCode } from '../runtime/stop-code.ts';
 import type { QuotaState } from './space.ts';
@@ -297,19 +299,28 @@ export type OperationHandlers = {
  * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that
  * it reports. Absent: it reports the state first.
  */
-export type WatchScope = ({ readonly key: string } | { readonly prefix: string }) & {
+export type WatchScope = KeyScope & {
   readonly from?: number;
+  /** Further scopes. The first message has their state. */
+  readonly also?: readonly KeyScope[];
 };
 
 /** A message from a watch to its page. The worker waits for a response before it sends the next one. */
 export type WatchMessage =
   /** The complete state of the watched keys. Changes before it may have been missed. */
-  | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
-  /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
-  | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] };
+  (
+    | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
+    /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
+    | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] }
+  ) & {
+    /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
+    readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
+  };
 
 /** The other messages of the page on the operation port. */
 export type PageRequest =
+  /** The tab of this member waits for what this node has committed. */
+  | { readonly type: 'supply'; readonly member: MemberId }
   /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */
   | {
       readonly type: 'watch';
@@ -334,9 +345,9 @@ export type NodeEvent =
 
 /**
  * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
- * watched key has changed.
+ * watched key has changed. A number asks for that after so many milliseconds, and a list replaces the further scopes.
  */
-export type WatchResponse = 'more' | 'end' | 'now';
+export type WatchResponse = 'more' | 'end' | 'now' | number | readonly KeyScope[];
 
 /**
  * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of

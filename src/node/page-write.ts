@@ -80,6 +80,7 @@ function reasonOf(rejection: Rejection): string {
   if (measure === 'session')
     return `This tab was out of touch with the cluster for too long to own ${key}: nothing was changed.`;
   if (measure === 'room') return 'Too many tabs wait for locks.';
+  if (measure === 'range') return 'A range of keys has changed: nothing was changed.';
   if (measure === 'lock') return `The lock ${key} is no longer held with this token.`;
   return `${key} has ${measure} ${actual}, which is not the expected one: nothing was changed.`;
 }

@@ -21,13 +21,16 @@ export class Subscriptions {
     /** Whether the node is still joining, or its tab has shown a newer state than this copy has. */
     private readonly isBehind: () => boolean,
   ) {
-    this.watches = new Watches(replica.values, (callback) => clock.soon(callback));
+    this.watches = new Watches(replica.values, clock);
     replica.values.listener = this.watches;
     replica.lease.onTerm = (term, session) => this.post({ type: 'lease', session, term });
   }
 
   handle(request: PageRequest): void {
     switch (request.type) {
+      case 'supply':
+        this.replica.driver.supply(request.member);
+        return;
       case 'watch':
         this.#watch(request);
         return;

@@ -1,8 +1,10 @@
 import type { StoredChange } from '../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../core/kv/machine.ts';
 import { boundsOfPrefix } from '../core/kv/range.ts';
+import type { Clock } from '../runtime/clock.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from './contract.ts';
-import { itemView } from './item-view.ts';
+import { itemView, type ItemView } from './item-view.ts';
+import { covers, scopeId, type KeyScope } from './key-scope.ts';
 
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
@@ -25,11 +27,11 @@ export class Watches implements KeyValueListener {
 
   constructor(
     private readonly values: KeyValueMachine,
-    private readonly soon: (callback: () => void) => void,
+    private readonly clock: Pick<Clock, 'soon' | 'after'>,
   ) {}
 
   add(scope: WatchScope, port: WatchPort): void {
-    const watch = new Watch(scope, port, this.values, () => this.#watches.delete(watch));
+    const watch = new Watch(scope, port, this.values, this.clock, () => this.#watches.delete(watch));
     this.#watches.add(watch);
     watch.tell();
   }
@@ -40,13 +42,13 @@ export class Watches implements KeyValueListener {
 
   onSet(key: string, value: string | null, previous: string | null): void {
     const change = { revision: this.values.revision, key, value, previous };
-    for (const watch of this.#watches) if (watch.notice(change)) this.soon(() => watch.tell());
+    for (const watch of this.#watches) if (watch.notice(change)) this.clock.soon(() => watch.tell());
   }
 
   onRestored(before: number): void {
     for (const watch of this.#watches) {
       watch.onRestored(before);
-      this.soon(() => watch.tell());
+      this.clock.soon(() => watch.tell());
     }
   }
 
@@ -66,23 +68,47 @@ class Watch {
   #isAsked = false;
   /** The reader is ready for the next message. */
   #isReady = true;
+  #also: readonly KeyScope[];
+  /** The further scopes whose keys the reader lacks. Null: it knows the current list. */
+  #added: readonly KeyScope[] | null;
+  #cancelAlarm: (() => void) | null = null;
 
   constructor(
     private readonly scope: WatchScope,
     private readonly port: WatchPort,
     private readonly values: KeyValueMachine,
+    private readonly clock: Pick<Clock, 'after'>,
     private readonly onEnd: () => void,
   ) {
+    this.#also = scope.also ?? [];
+    this.#added = scope.also ?? null;
     this.#catchUp(0);
-    port.onmessage = ({ data }: MessageEvent<WatchResponse>) => {
-      if (data === 'end') {
-        this.close();
-        return;
-      }
-      if (data === 'more') this.#isReady = true;
-      else this.#isAsked = true;
-      this.tell();
-    };
+    port.onmessage = ({ data }: MessageEvent<WatchResponse>) => this.#onResponse(data);
+  }
+
+  #onResponse(response: WatchResponse): void {
+    if (response === 'end') {
+      this.close();
+      return;
+    }
+    if (response === 'more') this.#isReady = true;
+    else if (response === 'now') this.#isAsked = true;
+    else if (typeof response === 'number') this.#setAlarm(response);
+    else this.#setAlso(response);
+    this.tell();
+  }
+
+  /** A browser delays the timers of a hidden page, but not those of its worker. */
+  #setAlarm(delayMs: number): void {
+    this.#cancelAlarm?.();
+    this.#cancelAlarm = this.clock.after(delayMs, () => this.#onResponse('now'));
+  }
+
+  #setAlso(scopes: readonly KeyScope[]): void {
+    const told = new Set(this.#also.map(scopeId));
+    for (const scope of this.#added ?? []) told.delete(scopeId(scope));
+    this.#added = scopes.filter((scope) => !told.has(scopeId(scope)));
+    this.#also = scopes;
   }
 
   /** Returns whether the caller should schedule a message. */
@@ -109,13 +135,19 @@ class Watch {
     this.port.postMessage(this.#message(this.#backlog));
     this.#isReady = false;
     this.#isAsked = false;
+    this.#added = null;
     this.#backlog = [];
     this.#backlogSize = 0;
     this.#skippedSize = 0;
   }
 
   get #isDue(): boolean {
-    return this.#backlog?.length !== 0 || this.#skippedSize > PROGRESS_SIZE || this.#isAsked;
+    return (
+      this.#backlog?.length !== 0 ||
+      this.#skippedSize > PROGRESS_SIZE ||
+      this.#isAsked ||
+      this.#added !== null
+    );
   }
 
   /**
@@ -130,25 +162,37 @@ class Watch {
   }
 
   close(): void {
+    this.#cancelAlarm?.();
     this.port.close();
     this.onEnd();
   }
 
   #message(changes: StoredChange[] | null): WatchMessage {
-    if (changes !== null) return { type: 'changes', revision: this.values.revision, changes };
-    return { type: 'state', revision: this.values.revision, items: this.#state() };
+    const { revision } = this.values;
+    const message: WatchMessage =
+      changes === null
+        ? { type: 'state', revision, items: this.#itemsOf([this.scope, ...this.#also]) }
+        : { type: 'changes', revision, changes };
+    if (this.#added === null) return message;
+    return {
+      ...message,
+      also: { scopes: this.#also, items: changes === null ? [] : this.#itemsOf(this.#added) },
+    };
   }
 
   #covers(key: string): boolean {
-    return 'key' in this.scope ? key === this.scope.key : key.startsWith(this.scope.prefix);
+    return covers(this.scope, key) || this.#also.some((scope) => covers(scope, key));
   }
 
-  #state(): Extract<WatchMessage, { type: 'state' }>['items'] {
-    if ('key' in this.scope) {
-      const item = this.values.item(this.scope.key);
-      return item === null ? [] : [itemView(this.scope.key, item, this.values.hasRevisions)];
-    }
-    const all = { ...boundsOfPrefix(this.scope.prefix), limit: Number.POSITIVE_INFINITY, isReversed: false };
-    return this.values.range(all).map(([key, item]) => itemView(key, item, this.values.hasRevisions));
+  #itemsOf(scopes: readonly KeyScope[]): ItemView[] {
+    const { values } = this;
+    return scopes.flatMap((scope) => {
+      if ('key' in scope) {
+        const item = values.item(scope.key);
+        return item === null ? [] : [itemView(scope.key, item, values.hasRevisions)];
+      }
+      const all = { ...boundsOfPrefix(scope.prefix), limit: Number.POSITIVE_INFINITY, isReversed: false };
+      return values.range(all).map(([key, item]) => itemView(key, item, values.hasRevisions));
+    });
   }
 }

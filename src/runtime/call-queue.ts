@@ -31,6 +31,10 @@ export class CallQueue {
     private readonly timedOut: Failure,
   ) {}
 
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0;
+  }
+
   add(call: QueuedCall): void {
     const { clock } = this;
     const { timeoutMs } = call;

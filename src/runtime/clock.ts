@@ -47,9 +47,15 @@ export const systemClock: Clock = {
 export interface DeviceClock extends Clock {
   /** Milliseconds since 1970. It includes sleep, and is the same in page and worker. The user can change it. */
   deviceNow(): number;
+  /** Like `now`, but it also advances within a task. Absent: `now` does. */
+  exactNow?(): number;
 }
 
-export const deviceClock: DeviceClock = { ...systemClock, deviceNow: () => Date.now() };
+export const deviceClock: DeviceClock = {
+  ...systemClock,
+  deviceNow: () => Date.now(),
+  exactNow: () => performance.now(),
+};
 
 /** Read once, because reading it from the browser costs as much as reading the time. */
 const { timeOrigin } = performance;

@@ -135,6 +135,10 @@ export class Driver {
     this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
   }
 
+  supply(member: MemberId): void {
+    this.#feed({ type: 'supply', member });
+  }
+
   /** The longest typical round trip to a voter. */
   setRoundTrip(ms: number): void {
     this.#feed({ type: 'roundTrip', ms });

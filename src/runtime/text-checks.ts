@@ -17,10 +17,10 @@ export function checkWrite(instructions: readonly Instruction[], limits: WriteLi
   if (counted.length > limits.transactionInstructions)
     return `transaction: expected at most ${limits.transactionInstructions} conditions and changes, received ${counted.length}`;
   for (const [position, instruction] of counted.entries()) {
-    if (instruction.op === 'ASSERT_LOCK' || (instruction.op === 'DELETE_PREFIX' && instruction.key === ''))
-      continue;
+    const { op, key } = instruction;
+    if (op === 'ASSERT_LOCK' || op === 'ASSERT_RANGE' || (op === 'DELETE_PREFIX' && key === '')) continue;
     const problem =
-      checkKey(instruction.key, limits.keyBytes) ??
+      checkKey(key, limits.keyBytes) ??
       ('val' in instruction ? checkValue(instruction.val, limits.valueBytes) : null);
     if (problem !== null) return counted.length === 1 ? problem : `instruction ${position + 1}: ${problem}`;
   }

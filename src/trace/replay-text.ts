@@ -59,6 +59,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'compact':
     case 'campaign':
     case 'hurry':
+    case 'supply':
     case 'roundTrip':
       return input.type;
   }

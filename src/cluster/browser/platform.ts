@@ -22,7 +22,6 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
     tabStorage: hintStorage(() => sessionStorage),
     browserStorage: hintStorage(() => localStorage),
     usedKeys,
-    random: () => Math.random(),
     announceDeletion,
     onDeletion,
     erase,

@@ -6,6 +6,8 @@ import { CallQueue } from '../../runtime/call-queue.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Failure, WriteResult } from '../../runtime/results.ts';
 import type { OperationCalls } from '../supervisor/operation-calls.ts';
+import type { Topics } from '../topics.ts';
+import { Claims } from './claims.ts';
 
 const STARTING: Failure = {
   outcome: 'failed',
@@ -13,15 +15,34 @@ const STARTING: Failure = {
   reason: 'This tab’s node did not start in time, so nothing was done.',
 };
 
-/** The one path from a page to its node. While the node restarts, calls wait here in their order. */
+const HELD: Failure = {
+  outcome: 'failed',
+  code: 'timed-out',
+  reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
+};
+
+/** `first`: the call need not wait for earlier calls that a claim holds back. */
+export type Place = 'last' | 'first';
+
+/**
+ * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
+ * waits for a claim.
+ */
 export class DataCalls {
   /** Why calls fail without waiting. Null: a node runs, or will run. */
   stop: Failure | null = null;
+  readonly claims: Claims;
   #node: OperationCalls | null = null;
   readonly #queue: CallQueue;
 
-  constructor(clock: Clock, { limits }: NodeConfig) {
+  constructor(
+    private readonly clock: Clock,
+    { limits }: NodeConfig,
+    topics?: Topics,
+  ) {
     this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
+    this.claims = new Claims(clock, topics);
+    this.claims.listeners.add(() => this.#queue.resume());
   }
 
   get node(): OperationCalls | null {
@@ -39,22 +60,50 @@ export class DataCalls {
     instructions: readonly Instruction[],
     timeoutMs: number,
     session: SessionPlace | null = null,
+    place: Place = 'last',
   ): Promise<WriteResult> {
     const needsOwner = instructions.some(({ op }) => op === 'OWN');
-    return this.call(
-      { method: 'transact', command: encodeTransaction(instructions), session, needsOwner },
-      timeoutMs,
-    );
+    const call = {
+      method: 'transact',
+      command: encodeTransaction(instructions),
+      session,
+      needsOwner,
+    } as const;
+    const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
+    if (isHeld === null) return this.call(call, timeoutMs, place);
+    // The write keeps half of its time for itself.
+    let isOverdue = false;
+    const cancel = this.clock.after(timeoutMs / 2, () => {
+      isOverdue = true;
+      this.#queue.resume();
+    });
+    return this.#enqueue(call, timeoutMs, () => isOverdue || !isHeld()).finally(cancel);
   }
 
-  call<M extends OperationName>(call: CallOf<M>, timeoutMs: number): Promise<ResultOf<M> | Failure> {
-    if (this.#node !== null) return this.#node.call(call, timeoutMs);
+  call<M extends OperationName>(
+    call: CallOf<M>,
+    timeoutMs: number,
+    place: Place = 'last',
+  ): Promise<ResultOf<M> | Failure> {
+    if (this.#node !== null && (place === 'first' || this.#queue.isEmpty))
+      return this.#node.call(call, timeoutMs);
+    return this.#enqueue(call, timeoutMs, () => true);
+  }
+
+  #enqueue<M extends OperationName>(
+    call: CallOf<M>,
+    timeoutMs: number,
+    mayStart: () => boolean,
+  ): Promise<ResultOf<M> | Failure> {
     return new Promise((resolve) => {
       const start = (leftMs: number): boolean => {
-        if (this.#node !== null) resolve(this.#node.call(call, leftMs));
-        return this.#node !== null;
+        if (this.#node === null || !mayStart()) return false;
+        resolve(this.#node.call(call, leftMs));
+        return true;
       };
-      if (this.stop === null) this.#queue.add({ timeoutMs, start, fail: resolve });
+      const fail = (failure: Failure): void =>
+        resolve(failure === STARTING && this.#node !== null ? HELD : failure);
+      if (this.stop === null) this.#queue.add({ timeoutMs, start, fail });
       else resolve(this.stop);
     });
   }

@@ -136,7 +136,7 @@ export class ClusterLocks implements LockManager {
     this.#attempts.delete(request);
     this.#byId.delete(attempt.id);
     if (attempt.withdraw() || node === null) return null;
-    node.post({ type: 'release', id: attempt.id });
+    this.deps.calls.post({ type: 'release', id: attempt.id });
     return attempt.id;
   }
 

@@ -35,7 +35,8 @@ import type { StoredChange } from '../../core/kv/history.ts';
 import type { Log } from '../logger.ts';
 import type { Platform } from '../platform.ts';
 import { consistencyOf, timeoutOf } from './call-options.ts';
-import { DataCalls } from './data-calls.ts';
+import type { Topics } from '../topics.ts';
+import { DataCalls, type Place } from './data-calls.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 
 export interface DataDeps<V> {
@@ -43,6 +44,8 @@ export interface DataDeps<V> {
   readonly schemas?: Schemas;
   readonly log?: Log;
   readonly config: NodeConfig;
+  /** Absent: the page has no connections of its own. */
+  readonly topics?: Topics;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;
 }
@@ -61,7 +64,7 @@ export class SharedData<V> implements Shared<V> {
       config,
       errorOf,
     } = deps;
-    this.calls = new DataCalls(clock, config);
+    this.calls = new DataCalls(clock, config, deps.topics);
     this.locks = new ClusterLocks({
       clock,
       calls: this.calls,
@@ -87,9 +90,10 @@ export class SharedData<V> implements Shared<V> {
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
+    place: Place = options?.consistency === 'local' ? 'first' : 'last',
   ): Promise<readonly ItemView[]> {
     const call = { method: 'items', of, consistency: consistencyOf(options) } as const;
-    const result = await this.calls.call(call, timeoutOf(options, this.deps.config));
+    const result = await this.calls.call(call, timeoutOf(options, this.deps.config), place);
     // A read changes nothing, so there is nothing that may have happened.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
     return result.items;
@@ -125,7 +129,16 @@ export class SharedData<V> implements Shared<V> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
     const { codec, config, schemas } = this.deps;
     const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
-    const result = await this.calls.write(instructions, timeoutOf(options, config));
+    return this.commit(instructions, timeoutOf(options, config));
+  }
+
+  /** Like `transact`, for instructions that are known to be valid. */
+  async commit(
+    instructions: readonly Instruction[],
+    timeoutMs: number,
+    place?: Place,
+  ): Promise<TransactionResult> {
+    const result = await this.calls.write(instructions, timeoutMs, null, place);
     if (this.views.size > 0) await this.#untilShown(instructions, result);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
@@ -134,9 +147,16 @@ export class SharedData<V> implements Shared<V> {
   }
 
   async #untilShown(instructions: readonly Instruction[], { index }: WriteResult): Promise<void> {
-    if (index === undefined) return;
-    const keys = instructions.map(({ key }) => key);
-    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, index) ?? []));
+    if (index !== undefined)
+      await this.untilShown(
+        instructions.map(({ key }) => key),
+        index,
+      );
+  }
+
+  /** Resolves once the views of these keys or prefixes have reached the revision. */
+  async untilShown(keys: readonly string[], revision: number): Promise<void> {
+    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision) ?? []));
   }
 
   watch(

@@ -1,15 +1,16 @@
 import { checkNames } from '../../config/option-names.ts';
-import type { ItemView } from '../../node/item-view.ts';
-import { sleep } from '../../runtime/clock.ts';
-import { checkKey } from '../../runtime/text-checks.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
+import { checkWrite } from '../../runtime/text-checks.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
-import type { Change, Entry, RetryOptions, TransactionScope, Updated } from '../types.ts';
+import type { RetryOptions, TransactionScope, Updated } from '../types.ts';
 import { timeoutOf } from './call-options.ts';
-import { instructionsOf } from './instructions.ts';
+import type { Claim } from './claims.ts';
+import type { Place } from './data-calls.ts';
+import { ReadSet, type ReadCopy } from './read-set.ts';
 import type { SharedData } from './shared-data.ts';
+import { openScope } from './transaction-scope.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-const MAX_BACKOFF_MS = 1000;
 
 /** One call with its deadline and its signal. */
 interface Limit {
@@ -19,16 +20,12 @@ interface Limit {
   options(): { timeoutMs: number };
 }
 
-/** Runs callbacks as optimistic transactions: the commit has the revision of each key that they read as a condition. */
+/** Runs callbacks as optimistic transactions: the commit has a condition for each key and range that they read. */
 export class Transactions<V> {
   /** The end of the last call in each lane. Calls of this tab that would conflict with each other take turns. */
   readonly #lanes = new Map<string, Promise<unknown>>();
 
-  /** `random` returns a fraction from 0 to 1. */
-  constructor(
-    private readonly data: SharedData<V>,
-    private readonly random: () => number,
-  ) {}
+  constructor(private readonly data: SharedData<V>) {}
 
   async update(
     key: string,
@@ -56,8 +53,9 @@ export class Transactions<V> {
     options: RetryOptions | undefined,
     callback: (scope: TransactionScope<V>) => T,
   ): Promise<[Awaited<T>, number]> {
-    const { clock } = this.data.deps.platform;
     let conflicts = 0;
+    let claim: Claim | null = null;
+    let lost: readonly Instruction[] = [];
     let leaveLane: (() => void) | null = null;
     const [limit, end] = this.#limit(options, () => conflicts);
     try {
@@ -67,8 +65,8 @@ export class Transactions<V> {
           leaveLane = leave;
           await limit.race(turn);
         }
-        const attempt = new Attempt(this.data, limit);
-        const startedAt = clock.now();
+        if (conflicts > 0) await limit.race((claim ??= this.data.calls.claims.take()).turn(lost));
+        const attempt = new Attempt(this.data, limit, conflicts > 0);
         const result = await attempt.run(callback);
         if (result !== null) return result;
         this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
@@ -76,11 +74,11 @@ export class Transactions<V> {
           of: 'transaction',
           count: conflicts + 1,
         });
-        lane ??= attempt.firstKey;
-        const backoffMs = Math.min(MAX_BACKOFF_MS, (clock.now() - startedAt + 1) * 2 ** (conflicts + 1));
-        await limit.race(sleep(clock, backoffMs * this.random()));
+        lost = attempt.instructions;
+        lane ??= lost[0]?.key ?? '';
       }
     } finally {
+      claim?.release();
       leaveLane?.();
       end();
     }
@@ -127,84 +125,91 @@ export class Transactions<V> {
   }
 }
 
-/** One run of the callback. Its writes stay in the page until it has returned. */
-class Attempt<V> implements TransactionScope<V> {
-  readonly #reads = new Map<string, Promise<ItemView | undefined>>();
-  /** The revision of each key that was read. 0: it did not exist. */
-  readonly #revisions = new Map<string, number>();
-  /** `text` is the encoded value. Null: the key is deleted. */
-  readonly #writes = new Map<string, { readonly change: Change<V>; readonly text: string | null }>();
-  #isOver = false;
+/**
+ * One run of the callback, on the tab's own copy. That copy may be stale, which the conditions reveal. A retry first brings
+ * it up to date.
+ */
+class Attempt<V> {
+  /** The conditions and changes, once the callback has ended. */
+  instructions: readonly Instruction[] = [];
+  /** A retry has a claim, for which earlier calls of this tab may be waiting. */
+  readonly #place: Place;
+  /** The linearizable read with which a retry begins. */
+  #firstRead: Promise<unknown> | null = null;
+  /** The node whose copy has everything that was committed before this attempt. */
+  #freshNode: unknown;
 
   constructor(
     private readonly data: SharedData<V>,
     private readonly limit: Limit,
-  ) {}
-
-  get firstKey(): string {
-    return [...this.#reads.keys()][0] ?? '';
+    private readonly isRetry: boolean,
+  ) {
+    this.#place = isRetry ? 'first' : 'last';
   }
 
-  /** Null: the commit conflicted with another write. */
+  /** Null: the attempt conflicted with another write. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
     const { data, limit } = this;
     limit.options();
-    const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(this) });
-    const ended = await limit
-      .race(call().catch((error: unknown) => ({ error })))
-      .finally(() => (this.#isOver = true));
-    const conditions = [...this.#revisions].map(([key, revision]) => ({ key, revision }));
-    if ('value' in ended && this.#writes.size > 0) {
-      const then = [...this.#writes.values()].map(({ change }) => change);
-      const { applied, revision } = await data.transact({ if: conditions, then }, limit.options());
+    const reads = new ReadSet(this.#read);
+    const { tx, writes, end } = openScope(data, reads);
+    const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
+    const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
+    const conditions = [...reads.conditions];
+    if ('value' in ended && writes.size > 0) {
+      this.instructions = [...conditions, ...writes.values()];
+      const problem = checkWrite(this.instructions, data.deps.config.limits);
+      if (problem !== null) throw invalid(problem);
+      const { applied, revision } = await data.commit(
+        this.instructions,
+        limit.options().timeoutMs,
+        this.#place,
+      );
       return applied ? [ended.value, revision] : null;
     }
-    // The keys were read one after the other. A result or an error counts only if they had these values together.
-    if (conditions.length > 1) {
-      const items = await limit.race(data.items([...this.#revisions.keys()], limit.options()));
-      const revisionOf = (wanted: string): number => items.find(({ key }) => key === wanted)?.revision ?? 0;
-      if (conditions.some(({ key, revision }) => revisionOf(key) !== revision)) return null;
-    }
+    this.instructions = conditions;
+    // A result or an error counts only if the reads were all true at one moment of this call.
+    if (!(await limit.race(this.#holdTogether(conditions)))) return null;
     if ('error' in ended) throw ended.error;
     return [ended.value, 0];
   }
 
-  async get(key: string): Promise<Entry<V> | null> {
+  readonly #read: ReadCopy = async (of) => {
     const { data, limit } = this;
-    this.#check(checkKey(key, data.deps.config.limits.keyBytes));
-    const text = this.#writes.get(key)?.text;
-    if (text !== undefined)
-      return text === null
-        ? null
-        : { key, value: data.decode(key, text), revision: 0, createdRevision: 0, version: 0 };
-    const reading = this.#reads.get(key) ?? data.items([key], limit.options()).then(([item]) => item);
-    this.#reads.set(key, reading);
-    const item = await reading;
-    this.#revisions.set(key, item?.revision ?? 0);
-    return item === undefined ? null : { ...item, value: data.decode(key, item.value) };
-  }
+    if (this.isRetry && this.#firstRead === null) {
+      const { node } = data.calls;
+      const reading = data.items(of, limit.options(), 'first');
+      this.#firstRead = reading.then(
+        () => (this.#freshNode = node),
+        () => undefined, // The callback gets the error.
+      );
+      return reading;
+    }
+    if (this.isRetry) await this.#firstRead;
+    return data.items(of, { ...limit.options(), consistency: 'local' });
+  };
 
-  put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
-    this.#check(checkNames(options, ['ephemeral']));
-    this.#write(key, { put: key, value: value as V, ...options });
-  }
-
-  delete(key: string): void {
-    this.#write(key, { delete: key });
-  }
-
-  #write(key: string, change: Change<V>): void {
-    this.#check(null);
-    const { codec, config, schemas } = this.data.deps;
-    const [instruction] = instructionsOf({ then: [change] }, codec, config.limits, schemas);
-    const text = instruction !== undefined && 'val' in instruction ? instruction.val : null;
-    // The callback may change its object after this call.
-    const copy = text === null ? change : { ...change, put: key, value: codec.decode(text) };
-    this.#writes.set(key, { change: copy as Change<V>, text });
-  }
-
-  #check(problem: string | null): void {
-    if (this.#isOver) throw invalid('This transaction has ended. Await its reads within the callback.');
-    if (problem !== null) throw invalid(problem);
+  async #holdTogether(conditions: readonly Instruction[]): Promise<boolean> {
+    const { data, limit } = this;
+    const isFresh = data.calls.node !== null && data.calls.node === this.#freshNode;
+    if (conditions.length <= Number(isFresh)) return true;
+    const keys = conditions.filter((condition) => condition.op === 'ASSERT_REVISION');
+    if (keys.length < conditions.length) {
+      // Only the state machine compares ranges. Conditions change nothing, so their outcome is never unknown.
+      const checked = data
+        .commit(conditions, limit.options().timeoutMs, this.#place)
+        .catch((error: unknown) => {
+          throw error instanceof ClusterError ? new ClusterError(error.code, 'failed', error.message) : error;
+        });
+      return (await checked).applied;
+    }
+    const options = { ...limit.options(), consistency: isFresh ? 'local' : 'linearizable' } as const;
+    const items = await data.items(
+      keys.map(({ key }) => key),
+      options,
+      this.#place,
+    );
+    const revisions = new Map(items.map(({ key, revision }) => [key, revision]));
+    return keys.every(({ key, revision }) => (revisions.get(key) ?? 0) === revision);
   }
 }

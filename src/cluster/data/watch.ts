@@ -1,4 +1,5 @@
 import type { WatchResponse, WatchMessage, WatchScope } from '../../node/contract.ts';
+import type { KeyScope } from '../../node/key-scope.ts';
 
 /** Asks a node to feed `port`. */
 export type Follow = (scope: WatchScope, port: MessagePort, isResumed: boolean) => void;
@@ -39,12 +40,19 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   /** The next node starts with the state. Messages of the current node are ignored from now on. */
   forgetRevision(): void {
     this.#disconnect();
-    this.scope = 'key' in this.scope ? { key: this.scope.key } : { prefix: this.scope.prefix };
+    const { from: _, ...scope } = this.scope;
+    this.scope = scope;
   }
 
-  /** Asks for a message with the node's revision. */
-  ask(): void {
-    this.#port?.postMessage('now' satisfies WatchResponse);
+  /** Asks for a message with the node's revision, now or after a delay. A delay replaces the previous one. */
+  ask(afterMs?: number): void {
+    this.#port?.postMessage((afterMs ?? 'now') satisfies WatchResponse);
+  }
+
+  /** Replaces the further scopes. */
+  watchAlso(also: readonly KeyScope[]): void {
+    this.scope = { ...this.scope, also };
+    this.#port?.postMessage(also satisfies WatchResponse);
   }
 
   next(): Promise<Result<T>> {

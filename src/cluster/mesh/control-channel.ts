@@ -1,6 +1,7 @@
 import { ControlSender } from './control-sender.ts';
 import {
   FIRST_CAPABILITIES,
+  isLossy,
   OWN_CAPABILITIES,
   parseControl,
   CAPABILITIES,
@@ -38,6 +39,7 @@ export class ControlChannel {
   }
 
   send(path: Path, message: object): boolean {
+    if (path.isCongested && isLossy(message)) return false;
     return this.#sender.send(path, JSON.stringify(message));
   }
 

@@ -22,6 +22,11 @@ export class CreditWindow {
     return this.#inFlight < this.#limit;
   }
 
+  /** Half of the window is waiting for acks that were requested. */
+  get isHalfFull(): boolean {
+    return this.#inFlight - this.#unmarked > this.#limit / 2;
+  }
+
   /** Counts bytes that are sent now. Returns whether it is time to ask for an ack. */
   add(bytes: number): boolean {
     this.#inFlight += bytes;

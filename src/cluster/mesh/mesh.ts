@@ -5,12 +5,14 @@ import type { IceServers } from './ice-servers.ts';
 import { Connection } from './connection.ts';
 import { LocalNetwork } from './local-network.ts';
 import {
+  isTopicMessage,
   MAX_KNOWN_PAGES,
   MAX_PAGES,
   parseSignal,
   type ControlMessage,
   type Readable,
   type SignalMessage,
+  type TopicMessage,
 } from './messages.ts';
 import { Neighbourhood } from './neighbourhood.ts';
 import { Remote } from './remote.ts';
@@ -49,6 +51,7 @@ export interface MeshHandlers {
    * forwarded it. False: this page does not know such messages.
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
+  onTopic?(page: string, message: TopicMessage): void;
   /** Input from outside was rejected. `what` is the name of a counter. */
   onRejected(what: string, reason: string): void;
 }
@@ -121,10 +124,7 @@ export class Mesh {
       connected: () => this.#connected(),
       needs: (page) => this.#needs(page),
       hears: (memberId) => this.#neighbourhood.hears(memberId),
-      onMessage: (page, message) => {
-        handlers.onMessage?.(page, message, null);
-        handlers.onChange();
-      },
+      onMessage: (page, message) => this.#onForwarded(page, message),
     });
     this.#neighbourhood = new Neighbourhood(
       this.self,
@@ -199,7 +199,8 @@ export class Mesh {
    */
   send(page: string, message: object): boolean {
     const remote = this.#remotes.get(page);
-    return remote?.isConnected === true ? remote.send(message) : this.#router.forward(page, message);
+    if (remote?.isConnected !== true) return this.#router.forward(page, message);
+    return (!isTopicMessage(message) || remote.reads('topic')) && remote.send(message);
   }
 
   /** Whether a connected page understands messages that old releases do not know. */
@@ -536,6 +537,9 @@ export class Mesh {
       case 'forward':
         this.#router.onForward(page, message);
         return;
+      case 'topic':
+        this.handlers.onTopic?.(page, message);
+        return;
       case 'spare':
         this.#neighbourhood.onSpare(page, message.isSpare);
         return;
@@ -552,6 +556,15 @@ export class Mesh {
         this.handlers.onGreeted?.(page, message.memberId);
         this.handlers.onChange();
     }
+  }
+
+  #onForwarded(page: string, message: object): void {
+    if (isTopicMessage(message)) {
+      this.#onControl(page, message);
+      return;
+    }
+    this.handlers.onMessage?.(page, message, null);
+    this.handlers.onChange();
   }
 
   /** Pages of releases that do not know the response get none. */

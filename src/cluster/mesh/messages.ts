@@ -21,6 +21,25 @@ export const MAX_KNOWN_PAGES = 500;
 /** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
 export const MAX_PAGES = 256;
 
+/** A message for another part of the page (`cluster/topics.ts`). `lossy`: a congested path drops it. */
+const TopicSchema = v.object({
+  type: v.literal('topic'),
+  topic: v.string(),
+  body: v.unknown(),
+  lossy: v.boolean(),
+});
+export type TopicMessage = v.InferOutput<typeof TopicSchema>;
+
+export function isTopicMessage(message: object): message is TopicMessage {
+  return 'type' in message && message.type === 'topic' && v.is(TopicSchema, message);
+}
+
+/** Whether a congested path may drop the message, or the one that it forwards. */
+export function isLossy(message: object): boolean {
+  const { lossy, message: forwarded } = message as { lossy?: unknown; message?: { lossy?: unknown } };
+  return (lossy ?? forwarded?.lossy) === true;
+}
+
 /**
  * The messages that the pages of a cluster exchange about connections. The lab's pages exchange more
  * (`lab/tabs/messages.ts`).
@@ -70,6 +89,7 @@ const ControlSchema = v.variant('type', [
   v.object({ type: v.literal('moved') }),
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
+  TopicSchema,
 ]);
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
@@ -86,6 +106,7 @@ export const CAPABILITIES: readonly Readable[] = [
   'departures',
   'fork',
   'moved',
+  'topic',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */

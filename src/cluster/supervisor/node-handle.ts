@@ -15,6 +15,7 @@ import type { StopCode } from '../../runtime/stop-code.ts';
 import { relay as relayChannel } from '../../transport/port.ts';
 import type { IceServers } from '../mesh/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
+import type { TopicMessage } from '../mesh/messages.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
 import type { ClusterKeys } from '../mesh/secret.ts';
 import type { KnownPeer } from '../mesh/control-router.ts';
@@ -63,6 +64,8 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly network: NetworkOptions;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
+  /** Absent: the run is not the tab's own. */
+  onTopic?(page: string, message: TopicMessage): void;
 }
 
 /** Why a node has stopped. */
@@ -424,6 +427,7 @@ export class NodeHandle<
         onGreeted: (page, member) => this.messages?.onGreeted(page, member),
         onMessage: (page, message, link) =>
           this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
+        onTopic: (page, message) => this.options.onTopic?.(page, message),
         onRejected: (what, reason) => this.onRejected(what, reason),
       },
     );

@@ -1,7 +1,10 @@
-import type { Instruction } from './instruction.ts';
+import { RANGE_VERSION } from '../cluster-version.ts';
+import type { Instruction, RangeInstruction } from './instruction.ts';
 import type { ItemTable } from './item-table.ts';
 import { isSameJson } from './json-equality.ts';
 import type { LockTable } from './locks.ts';
+import { isWithin } from './range.ts';
+import { isHidden } from './reserved.ts';
 import type { Rejection } from './transaction.ts';
 
 /** What a state machine knows about the entry that it applies. */
@@ -14,7 +17,7 @@ export interface EntryContext {
 }
 
 export interface State {
-  readonly items: Pick<ItemTable, 'get' | 'keysWith'>;
+  readonly items: Pick<ItemTable, 'get' | 'keysWith' | 'range'>;
   readonly locks: LockTable;
 }
 
@@ -58,12 +61,13 @@ export class Draft {
       case 'ASSERT_LOCK':
         if (this.state.locks.isHeld(key, instruction.token)) return null;
         return { applied: false, key, measure: 'lock', actual: this.state.locks.queueOf(key)[0]?.token ?? 0 };
+      case 'ASSERT_RANGE':
+        return this.#isUnchanged(instruction) ? null : { applied: false, key, measure: 'range', actual: 0 };
       case 'SET':
         this.writes.set(key, { value: instruction.val, owner: 0 });
         return null;
       case 'DELETE_PREFIX':
-        for (const found of [...this.writes.keys(), ...this.state.items.keysWith(key)])
-          if (found.startsWith(key)) this.writes.set(found, { value: null, owner: 0 });
+        this.#deletePrefix(key);
         return null;
       case 'OWN':
         this.writes.set(key, { value: instruction.val, owner: instruction.owner });
@@ -77,6 +81,20 @@ export class Draft {
         this.ownerChanges.push(instruction);
         return null;
     }
+  }
+
+  #deletePrefix(prefix: string): void {
+    const sparesReserved = this.at.clusterVersion >= RANGE_VERSION;
+    for (const key of [...this.writes.keys(), ...this.state.items.keysWith(prefix)])
+      if (key.startsWith(prefix) && !(sparesReserved && isHidden(key, prefix)))
+        this.writes.set(key, { value: null, owner: 0 });
+  }
+
+  #isUnchanged(range: RangeInstruction): boolean {
+    const { count, revision } = range;
+    for (const key of this.writes.keys()) if (isWithin(range, key)) return false;
+    const found = this.state.items.range({ ...range, limit: count + 1, isReversed: false });
+    return found.length === count && found.every(([, { modified }]) => modified <= revision);
   }
 
   #rejectOwner(key: string, owner: number): Rejection | null {

@@ -6,11 +6,13 @@ import {
   CLUSTER_VERSION,
   NotYetError,
   PREFIX_VERSION,
+  RANGE_VERSION,
   UnknownKindError,
 } from '../cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES } from './lock-mode.ts';
 import type { LockParameters } from './locks.ts';
+import type { Bounds } from './range.ts';
 
 /** The conditions and changes that a transaction consists of. */
 
@@ -21,8 +23,20 @@ export interface ValueInstruction {
   readonly val: string | null;
 }
 
+/**
+ * The range must have `count` keys, and none of them may have changed after `revision`. So no key has been added, changed
+ * or deleted since a reader found that.
+ */
+export interface RangeInstruction extends Bounds {
+  readonly op: 'ASSERT_RANGE';
+  readonly key: '';
+  readonly count: number;
+  readonly revision: number;
+}
+
 export type Instruction =
   | ValueInstruction
+  | RangeInstruction
   /** The key must hold the same JSON value as `val`. The order of an object's keys does not matter. */
   | { readonly op: 'ASSERT_JSON'; readonly key: string; readonly val: string }
   /** The key must have been changed last by the entry with this index. 0: it must not exist. */
@@ -60,12 +74,14 @@ const OPS = [
   'DISOWN',
   'ASSERT_JSON',
   'DELETE_PREFIX',
+  'ASSERT_RANGE',
 ] as readonly Op[];
 const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
 
 function versionOf(op: Op): number {
   if (op === 'ASSERT' || op === 'SET') return FIRST_CLUSTER_VERSION;
   if (op === 'DELETE_PREFIX') return PREFIX_VERSION;
+  if (op === 'ASSERT_RANGE') return RANGE_VERSION;
   return op === 'ASSERT_JSON' ? JSON_VERSION : COORDINATION_VERSION;
 }
 
@@ -101,6 +117,13 @@ function writeRest(writer: Writer, instruction: Instruction): void {
     case 'ASSERT_LOCK':
       writer.integer(instruction.token);
       return;
+    case 'ASSERT_RANGE':
+      writeBound(writer, instruction.from);
+      writer.bool(instruction.to !== null);
+      if (instruction.to !== null) writeBound(writer, instruction.to);
+      writer.integer(instruction.count);
+      writer.integer(instruction.revision);
+      return;
     case 'ELSE':
     case 'DELETE_PREFIX':
       return;
@@ -120,6 +143,19 @@ function writeRest(writer: Writer, instruction: Instruction): void {
     case 'DISOWN':
       writer.integer(instruction.owner);
   }
+}
+
+/** A bound may have half of a surrogate pair, which UTF-8 cannot hold. So it is written in UTF-16 units. */
+function writeBound(writer: Writer, bound: string): void {
+  writer.integer(bound.length);
+  for (let at = 0; at < bound.length; at += 1) writer.integer(bound.charCodeAt(at));
+}
+
+function readBound(reader: Reader): string {
+  let bound = '';
+  for (let left = reader.count(MAX_TEXT_BYTES); left > 0; left -= 1)
+    bound += String.fromCharCode(reader.integer());
+  return bound;
 }
 
 /**
@@ -196,6 +232,11 @@ function readRest(reader: Reader, op: Op, key: string): Instruction {
       return { op, key, version: reader.integer() };
     case 'ASSERT_LOCK':
       return { op, key, token: reader.integer() };
+    case 'ASSERT_RANGE': {
+      const from = readBound(reader);
+      const to = reader.bool() ? readBound(reader) : null;
+      return { op, key: '', from, to, count: reader.integer(), revision: reader.integer() };
+    }
     case 'ELSE':
       return { op, key: '' };
     case 'DELETE_PREFIX':

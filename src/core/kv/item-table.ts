@@ -3,6 +3,7 @@ import { lendEncoded, type Reader } from '../bytes.ts';
 import { countedBytes, readEncodedItem, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { compareKeys, OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';
+import { isHidden } from './reserved.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
 /**
@@ -93,7 +94,7 @@ export class ItemTable {
       const key = this.#keyOf(id);
       const isPast = isReversed ? key < from : to !== null && key >= to;
       if (isPast || found.length >= limit) break;
-      found.push([key, this.#itemOf(id)]);
+      if (!isHidden(key, from)) found.push([key, this.#itemOf(id)]);
     }
     return found;
   }

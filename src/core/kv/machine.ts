@@ -9,6 +9,7 @@ import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
+import { isHidden } from './reserved.ts';
 import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
 
 /** Is told of every change in the order of the log. It must not change the machine. */
@@ -108,7 +109,8 @@ export class KeyValueMachine {
     for (const instruction of instructions) {
       const { op, key } = instruction;
       if (op === 'SET' || op === 'OWN') changes.set(key, instruction.val);
-      if (op === 'DELETE_PREFIX') for (const found of this.#items.keysWith(key)) changes.set(found, null);
+      if (op === 'DELETE_PREFIX')
+        for (const found of this.#items.keysWith(key)) if (!isHidden(found, key)) changes.set(found, null);
       if (op === 'LOCK') growth += entryBytes(key, '');
     }
     for (const [key, value] of changes)

@@ -1,20 +1,34 @@
+import { isHidden } from './reserved.ts';
+
 /** Keys in the order in which `sort` puts them. */
-export interface KeyRange {
+export interface Bounds {
   /** The first key, inclusive. */
   readonly from: string;
   /** The end, exclusive. Null: there is none. */
   readonly to: string | null;
+}
+
+export interface KeyRange extends Bounds {
   readonly limit: number;
   /** Begins with the last key. */
   readonly isReversed: boolean;
 }
 
 /** The bounds of all keys that start with `prefix`. */
-export function boundsOfPrefix(prefix: string): Pick<KeyRange, 'from' | 'to'> {
+export function boundsOfPrefix(prefix: string): Bounds {
   for (let length = prefix.length; length > 0; length -= 1) {
     const last = prefix.charCodeAt(length - 1);
     if (last < 0xffff)
       return { from: prefix, to: prefix.slice(0, length - 1) + String.fromCharCode(last + 1) };
   }
   return { from: prefix, to: null };
+}
+
+export function isWithin({ from, to }: Bounds, key: string): boolean {
+  return key >= from && (to === null || key < to) && !isHidden(key, from);
+}
+
+/** The first possible key after this one. */
+export function keyAfter(key: string): string {
+  return `${key}\0`;
 }

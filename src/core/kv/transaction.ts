@@ -2,7 +2,7 @@ import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** What a condition compared, other than a value. */
-const MEASURES = ['revision', 'version', 'lock', 'session', 'room'] as const;
+const MEASURES = ['revision', 'version', 'lock', 'session', 'room', 'range'] as const;
 type Measure = (typeof MEASURES)[number];
 
 /** Why a transaction was not applied: the first condition that failed. */
@@ -13,7 +13,7 @@ export type Rejection =
       readonly expected: string | null;
       readonly actual: string | null;
     }
-  /** `session`: the intended owner has ended. `room`: the limit of lock requests is reached. */
+  /** `session`: the intended owner has ended. `room`: the limit of lock requests is reached. `range`: its keys have changed. */
   | { readonly applied: false; readonly key: string; readonly measure: Measure; readonly actual: number };
 
 /** The result of a transaction. Either all of it was applied, or a condition failed and only its `ELSE` branch was. */

@@ -112,6 +112,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'hurry':
       election.handleEarlyElection(raft, input.member);
       return;
+    case 'supply':
+      replication.supply(raft, input.member);
+      return;
     case 'roundTrip':
       handleRoundTrip(raft, input.ms);
       return;

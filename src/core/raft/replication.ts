@@ -279,6 +279,14 @@ export function noteUse({ ticks }: Raft, { progress }: Leadership, id: MemberId)
   if (known !== undefined) known.askedAtTick = ticks;
 }
 
+/** Sends a member what is committed, without waiting for the next tick or batch. */
+export function supply(raft: Raft, id: MemberId): void {
+  const { leadership } = raft;
+  if (leadership?.progress.has(id) !== true) return;
+  noteUse(raft, leadership, id);
+  tellCommitIndex(raft, leadership, id);
+}
+
 /** Whether the leader has recently heard from a quorum. Without one it can neither commit nor serve reads. */
 export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
   const oldest = raft.ticks - raft.election.timeoutRange[1];

@@ -1,4 +1,5 @@
-import type { KeyRange } from '../../core/kv/range.ts';
+import { isWithin, type KeyRange } from '../../core/kv/range.ts';
+import { isHidden } from '../../core/kv/reserved.ts';
 import type { InitialItem } from '../contract.ts';
 import type { RecordedCall } from './call-log.ts';
 
@@ -6,7 +7,7 @@ import type { RecordedCall } from './call-log.ts';
 export class KnownKeys {
   /** Every key that may have existed, sorted. */
   readonly all: readonly string[];
-  /** The keys that a call has set or deleted by name, without the ephemeral ones. */
+  /** The keys that a call has set or deleted by name, without the ephemeral and the reserved ones. */
   readonly written: readonly string[];
   readonly #comparedAsJson = new Set<string>();
   readonly #withVersions = new Set<string>();
@@ -22,10 +23,10 @@ export class KnownKeys {
       else if (call.f === 'read') for (const key of call.of as readonly string[]) this.#observed.add(key);
       for (const { op, key } of call.f === 'write' ? call.instructions : []) {
         if (op === 'SET' || op === 'OWN') all.add(key);
-        if (op === 'SET') written.add(key);
+        if (op === 'SET' && !isHidden(key, '')) written.add(key);
         if (op === 'ASSERT_JSON') this.#comparedAsJson.add(key);
         if (op === 'ASSERT_VERSION') this.#withVersions.add(key);
-        if (op.startsWith('ASSERT') && op !== 'ASSERT_LOCK') this.#observed.add(key);
+        if (op.startsWith('ASSERT') && op !== 'ASSERT_LOCK' && op !== 'ASSERT_RANGE') this.#observed.add(key);
       }
     }
     this.all = [...all].sort();
@@ -54,8 +55,4 @@ export class KnownKeys {
       return text; // A string that is not JSON equals only itself.
     }
   }
-}
-
-export function isWithin({ from, to }: KeyRange, key: string): boolean {
-  return key >= from && (to === null || key < to);
 }

@@ -3,11 +3,12 @@ import type { Answer, Asked } from '../../check/recorder.ts';
 import type { Condition, RequestedChange, Transaction } from '../../check/store/request.ts';
 import { originalName } from '../../cluster/extend.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
-import { boundsOfPrefix, type KeyRange } from '../../core/kv/range.ts';
+import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts';
+import { isHidden } from '../../core/kv/reserved.ts';
 import type { ItemView } from '../../node/item-view.ts';
 import type { Call, InitialItem } from '../contract.ts';
 import type { Moment, RecordedCall } from './call-log.ts';
-import { isWithin, type KnownKeys } from './keys.ts';
+import type { KnownKeys } from './keys.ts';
 
 /** An operation in the checker's terms. */
 export interface TimedOperation {
@@ -68,7 +69,11 @@ function ofWrite(
 ): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   const write = { client, asked: transact(transactionOf(instructions, keys)), calledAt };
-  if (ending?.answer.outcome === 'failed') return [{ ...write, ending: { at: ending.at, type: 'fail' } }];
+  // The model has no conditions on ranges. So it checks a transaction without them, and accepts any conflict.
+  const hasRange = instructions.some(({ op }) => op === 'ASSERT_RANGE');
+  const hasLost = hasRange && ending?.answer.outcome === 'written' && !ending.answer.applied;
+  if (ending?.answer.outcome === 'failed' || hasLost)
+    return [{ ...write, ending: { at: ending.at, type: 'fail' } }];
   const written = ending?.answer.outcome === 'written' ? ending.answer : null;
   const expiries = instructions.flatMap((instruction) => {
     const { op, key } = instruction;
@@ -105,7 +110,8 @@ function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): T
     else if (op === 'SET' || op === 'OWN')
       changes.push(value === null ? { delete: key } : { put: key, value });
     else if (op === 'DELETE_PREFIX')
-      for (const known of keys.all) if (known.startsWith(key)) changes.push({ delete: known });
+      for (const known of keys.all)
+        if (known.startsWith(key) && !isHidden(known, key)) changes.push({ delete: known });
   }
   return { if: conditions, then, else: otherwise };
 }
@@ -123,7 +129,10 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
       ending: { at: ending.at, type: 'ok', answer: value === undefined ? {} : { value } },
     },
   ];
-  if ('limit' in of && items.length < of.limit && boundsOfPrefix(of.from).to === of.to) {
+  // The model's prefixes do not hide reserved keys.
+  const hides = (prefix: string): boolean =>
+    keys.all.some((key) => key.startsWith(prefix) && isHidden(key, prefix));
+  if ('limit' in of && items.length < of.limit && boundsOfPrefix(of.from).to === of.to && !hides(of.from)) {
     const found = items.map(({ key, value, revision }) => ({
       key,
       value,

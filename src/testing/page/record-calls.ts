@@ -23,10 +23,10 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
     );
   };
 
-  data.items = (of, options) => {
-    if (options?.consistency === 'local') return items(of, options);
+  data.items = (of, options, place) => {
+    if (options?.consistency === 'local') return items(of, options, place);
     const call = begin({ f: 'read', of });
-    return followed(items(of, options), (read) =>
+    return followed(items(of, options, place), (read) =>
       call.answer(read === null ? { outcome: 'failed' } : { outcome: 'read', items: read }),
     );
   };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../src/runtime/clock.ts';
 import { KeyValueMachine } from '../../../src/core/kv/machine.ts';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../src/core/cluster-version.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../../../src/node/contract.ts';
@@ -10,7 +11,10 @@ import { entryAt } from '../../support/entry-context.ts';
 class Rig {
   readonly values = new KeyValueMachine();
   readonly planned: (() => void)[] = [];
-  readonly watches = new Watches(this.values, (callback) => this.planned.push(callback));
+  readonly watches = new Watches(this.values, {
+    ...systemClock,
+    soon: (callback) => this.planned.push(callback),
+  });
   #revision = 1;
 
   constructor(clusterVersion = CLUSTER_VERSION) {

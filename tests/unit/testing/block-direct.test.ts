@@ -55,7 +55,7 @@ test('a block applies to tabs that are reloaded or opened later', async () => {
     .openCluster({ ...APP, signaling: '/', invitation: a.cluster.invitation });
   await network.ready();
   await untilPaths(network, { cluster }, 'A direct, B direct, C server');
-  expect(await pathsOf(c)).toBe('A server, B server, D server');
+  await untilPaths(network, c, 'A server, B server, D server');
 });
 
 test('faults of messages act on relayed links', async () => {

@@ -1,4 +1,5 @@
 import {
+  isTopicMessage,
   OWN_CAPABILITIES,
   type KnownPeer,
   type LinkHost,
@@ -6,6 +7,7 @@ import {
   type MeshOptions,
   type PageMesh,
   type PeerView,
+  type TopicMessage,
 } from '../../../cluster/extend.ts';
 import type { LinkEvent } from '../../../node/contract.ts';
 import type { SimBrowser } from './browser.ts';
@@ -128,8 +130,12 @@ export class SimMesh implements PageMesh {
 
   send(page: string, message: object): boolean {
     const found = [...this.#connections.values()].find(({ other }) => other.self === page);
+    const topic = isTopicMessage(message) ? JSON.stringify(message) : null;
     found?.send(() => {
-      if (!found.other.isClosed) found.other.handlers.onMessage?.(this.self, message, found.link);
+      const { isClosed, handlers } = found.other;
+      if (isClosed) return;
+      if (topic === null) handlers.onMessage?.(this.self, message, found.link);
+      else handlers.onTopic?.(this.self, JSON.parse(topic) as TopicMessage);
     }, message);
     return found !== undefined;
   }

@@ -22,7 +22,7 @@ import {
   type Schemas,
 } from '../../../cluster/index.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
-import { mixSeed, nextFraction } from '../../../core/random.ts';
+import { mixSeed } from '../../../core/random.ts';
 import type { RunningParts } from '../../../node/networked-replica.ts';
 import type { WorkerPlatform } from '../../../node/platform.ts';
 import type { Replica } from '../../../node/replica.ts';
@@ -208,7 +208,6 @@ export class SimTab {
       tabStorage: hintStorage(this.#sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
       usedKeys: this.#usedKeys,
-      random: () => nextFraction(time.random),
       announceDeletion: (clusterId) => {
         for (const [listener, thread] of browser.deletionListeners)
           thread.after(1, () => listener(clusterId));

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 import { expect, it } from 'vitest';
 import { keyRangeOf } from '../../../../src/cluster/data/key-range.ts';
 import type { Range } from '../../../../src/cluster/types.ts';
@@ -65,7 +66,7 @@ it('a watch reports the keys that startsWith selects, in its initial state and a
       const postMessage = (message: WatchMessage): void => {
         for (const { key } of message.type === 'state' ? message.items : message.changes) keys.push(key);
       };
-      new Watches(values, (callback) => callback()).add(
+      new Watches(values, systemClock).add(
         { prefix, ...start },
         { onmessage: null, postMessage, close: () => undefined },
       );

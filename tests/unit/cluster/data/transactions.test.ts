@@ -176,3 +176,94 @@ it(
       await expect(cluster.delete(bad as never)).rejects.toMatchObject({ code: 'invalid' });
   }),
 );
+
+const FAR = { networkMs: [100, 100], portMs: [0, 0], diskMs: [1, 1] } as const;
+
+it(
+  'an update without contention takes one round trip on a follower',
+  inTabs(async (tabs) => {
+    const [, { cluster }] = await tabs.openThree();
+    await cluster.update('n', plusOne);
+    const start = tabs.time.now;
+    await cluster.update('n', plusOne);
+    expect(tabs.time.now - start).toBeLessThan(240);
+  }, FAR),
+);
+
+it.each(['returns', 'throws', 'reads a range'])(
+  'a callback that %s without a write does not end on a stale copy',
+  (how) =>
+    inTabs(async (tabs) => {
+      const [a, b] = await tabs.openThree();
+      await a.cluster.put('k', 'new');
+      const seen: unknown[] = [];
+      const read = b.cluster.runTransaction(async (tx) => {
+        const entry = how === 'reads a range' ? (await tx.entries())[0] : await tx.get('k');
+        seen.push(entry?.value);
+        if (how === 'throws' && !entry) throw new Error('It is missing.');
+      });
+      await read;
+      expect(seen).toEqual([undefined, 'new']);
+    }, FAR)(),
+);
+
+describe('a follower’s transaction does not starve while a key is written 20 times a second', () => {
+  it.each([
+    ['update', 0],
+    ['put', 0],
+    ['put', 1],
+    ['put', 2],
+    ['delete', 2],
+  ] as const)('by %s in tab %i', (how, at) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.openThree();
+      const { cluster } = all[at];
+      const write = {
+        update: () => cluster.update('hot/n', plusOne, { timeoutMs: 100_000 }),
+        put: () => cluster.put('hot/n', '0'),
+        delete: () => cluster.transact({ then: [{ deletePrefix: 'h' }, { put: 'hot/new', value: '' }] }),
+      }[how];
+      const writes = Array.from({ length: 120 }, (_, count) => tabs.sleep(count * 50).then<unknown>(write));
+      await tabs.sleep(500);
+      const start = tabs.time.now;
+      if (how !== 'delete') await all[1].cluster.update('hot/n', plusOne);
+      await all[1].cluster.runTransaction(async (tx) =>
+        tx.put('count', String((await tx.entries({ prefix: 'hot/' })).length)),
+      );
+      expect(tabs.time.now - start).toBeLessThan(3000);
+      await Promise.all(writes);
+    }, FAR)(),
+  );
+});
+
+it(
+  'a write waits for a claim at most half of its timeout, and later calls keep their order behind it',
+  inTabs(async (tabs) => {
+    const [a, b] = await tabs.openThree();
+    let attempts = 0;
+    const hanging = b.cluster.update('k', async () => {
+      if ((attempts += 1) === 1) await a.cluster.put('k', 'first');
+      else await tabs.sleep(attempts === 2 ? 20_000 : 0);
+      return 'late';
+    });
+    await tabs.until(() => attempts === 2);
+    await tabs.sleep(100);
+    await a.cluster.put('other', 'free');
+    const start = tabs.time.now;
+    const held = a.cluster.put('k', 'held', { timeoutMs: 2000 });
+    const read = a.cluster.get('k');
+    expect(await a.cluster.get('k', { consistency: 'local' })).toMatchObject({ value: 'first' });
+    await expect(a.cluster.get('other', { timeoutMs: 100 })).rejects.toMatchObject({
+      code: 'timed-out',
+      outcome: 'failed',
+    });
+    await held;
+    expect(tabs.time.now - start).toSatisfy((ms: number) => ms >= 1000 && ms < 1200);
+    expect(await read).toMatchObject({ value: 'held' });
+    await tabs.sleep(4000);
+    const lapsedAt = tabs.time.now;
+    await a.cluster.put('k', 'free');
+    expect(tabs.time.now - lapsedAt).toBeLessThan(200);
+    await hanging;
+  }),
+);

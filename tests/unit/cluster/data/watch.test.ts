@@ -19,7 +19,7 @@ const changeOf = ({ key, value }: Told): TextChange => [key, value];
 /** The part of a node that watches need. */
 class WatchedNode {
   readonly values = new KeyValueMachine();
-  readonly watches = new Watches(this.values, (callback) => systemClock.soon(callback));
+  readonly watches = new Watches(this.values, systemClock);
 
   /** `revision`: of the entry with which the cluster got its cluster version. */
   constructor(

@@ -1,0 +1,149 @@
+import type { Instruction, ItemView, Layer, Write } from '../cluster/extend.ts';
+import { setting, timeOf, valueOf, type Context } from './context.ts';
+import { invoke } from './invoke.ts';
+import {
+  FAILURES_KEY,
+  RECEIPTS,
+  TIMERS,
+  type Failure,
+  type Invocation,
+  type Outcome,
+  type Receipt,
+  type Request,
+  type StoredTimer,
+} from './protocol.ts';
+
+const DEADLINE_MS = 2000;
+/** A batch takes no further action beyond any of these. */
+const MAX_ACTIONS = 256;
+const MAX_MS = 20;
+const MAX_CHARS = 64 * 1024;
+const KEPT_FAILURES = 20;
+
+/** The calls of one opening, as the executor has them. */
+export interface Queue extends Omit<Request, 'calls'> {
+  readonly page: string;
+  readonly heardAt: number;
+  readonly calls: Map<number, Invocation>;
+  /** The calls before this number are in a batch, or were executed. */
+  next: number;
+}
+
+/** Tests replace a rule by a mutant. */
+export const BATCH_RULES = {
+  isDue: (timer: StoredTimer, now: number): boolean => timer.at <= now,
+  /** The number of the next call to execute. */
+  nextCall: (receipt: Receipt, queue: Queue): number => Math.max(receipt.last + 1, queue.first),
+};
+
+/** Some actions that run one after the other, and commit as one transaction. */
+export class Batch {
+  readonly conditions: Instruction[];
+  readonly writes: Map<string, Write>;
+  /** The number of each queue's last call in this batch. */
+  readonly served = new Map<Queue, number>();
+  /** A read has failed, so the outcomes do not count. */
+  isBroken = false;
+  readonly #layer: Layer;
+  readonly #endsAt: number;
+  #reading = 0;
+  #actions = 0;
+  #chars = 0;
+
+  constructor(
+    private readonly context: Context,
+    inFlight: Map<string, Write>,
+  ) {
+    const { seam } = context;
+    const reads = seam.readSet((of) => {
+      const reading = seam.data.items(of, { consistency: 'local' });
+      this.#reading += 1;
+      void reading.catch(() => (this.isBroken = true)).then(() => (this.#reading -= 1));
+      return reading;
+    }, inFlight);
+    this.conditions = reads.conditions;
+    this.#layer = seam.layer(reads);
+    this.writes = this.#layer.writes;
+    this.#endsAt = seam.clock.now() + MAX_MS;
+  }
+
+  get #isFull(): boolean {
+    const isLong = this.#actions > 0 && this.context.seam.clock.now() > this.#endsAt;
+    return isLong || this.isBroken || this.#actions >= MAX_ACTIONS || this.#chars >= MAX_CHARS;
+  }
+
+  /** A timer is deleted even if its action fails, so that it does not fire again. */
+  async fire(timers: readonly ItemView[]): Promise<void> {
+    for (const { key } of timers) {
+      if (this.#isFull) return;
+      const timer = valueOf(await this.#layer.item(key)) as StoredTimer | undefined;
+      const now = timeOf(this.context);
+      if (timer === undefined || !BATCH_RULES.isDue(timer, now)) continue;
+      this.#write(setting(key, null));
+      const id = key.slice(TIMERS.length);
+      const { error } = await this.#run(timer.run, timer.caller, now, id);
+      if (error === undefined) continue;
+      const failures = (valueOf(await this.#layer.item(FAILURES_KEY)) ?? []) as Failure[];
+      const failure: Failure = [(failures.at(-1)?.[0] ?? 0) + 1, id, timer.run[0], error];
+      this.#write(setting(FAILURES_KEY, [...failures, failure].slice(-KEPT_FAILURES)));
+    }
+  }
+
+  /** Runs one call of each queue in turn. `collected` is that of the `ExecutorRecord`. */
+  async serve(queues: readonly Queue[], collected: number): Promise<void> {
+    const stored = await Promise.all(queues.map(({ opening }) => this.#layer.item(RECEIPTS + opening)));
+    const receipts = new Map<Queue, { -readonly [K in keyof Receipt]: Receipt[K] }>();
+    for (const [at, queue] of queues.entries()) {
+      const receipt = (valueOf(stored[at]) ?? { last: 0, at: 0, outcomes: {} }) as Receipt;
+      const needed = Object.entries(receipt.outcomes).filter(([number]) => Number(number) >= queue.first);
+      queue.next = BATCH_RULES.nextCall(receipt, queue);
+      // A deleted receipt may have shown that the call was executed.
+      const isInDoubt = stored[at] === undefined && queue.since < collected;
+      // A caller must take its results before it gets more.
+      if (!isInDoubt && JSON.stringify(needed).length < MAX_CHARS)
+        receipts.set(queue, { ...receipt, outcomes: Object.fromEntries(needed) });
+    }
+    // The loop also visits the queues that it puts at the end.
+    const turns = [...receipts];
+    for (const [queue, receipt] of turns) {
+      const number = Math.max(queue.next, queue.first);
+      const call = queue.calls.get(number);
+      if (this.#isFull) break;
+      if (call === undefined) continue;
+      receipt.at = timeOf(this.context);
+      const outcome = await this.#run(call, queue.caller, receipt.at, null);
+      if (Object.keys(outcome).length > 0) {
+        receipt.outcomes[number] = outcome;
+        this.#chars += JSON.stringify(outcome).length;
+      }
+      receipt.last = number;
+      queue.next = number + 1;
+      this.served.set(queue, number);
+      turns.push([queue, receipt]);
+    }
+    for (const queue of this.served.keys())
+      this.#write(setting(RECEIPTS + queue.opening, receipts.get(queue)));
+  }
+
+  async #run(invocation: Invocation, caller: string, now: number, timer: string | null): Promise<Outcome> {
+    const { context } = this;
+    const { writes, value, error } = await invoke(
+      context,
+      invocation,
+      { caller, now, timer, isPrediction: false },
+      {
+        source: this.#layer,
+        limitMs: context.options.deadlineMs ?? DEADLINE_MS,
+        isWaiting: () => this.#reading > 0,
+      },
+    );
+    this.#actions += 1;
+    for (const write of writes) this.#write(write);
+    return error ? { error } : value === undefined ? {} : { value };
+  }
+
+  #write(write: Write): void {
+    this.#chars += write.key.length + (write.val?.length ?? 0);
+    this.writes.set(write.key, write);
+  }
+}

@@ -1,0 +1,34 @@
+import { ClusterError, type ErrorCode, type Outcome } from '../cluster/index.ts';
+import type { StoredError } from './protocol.ts';
+
+const MAX_MESSAGE_LENGTH = 2000;
+
+export function failed(code: ErrorCode, message: string): ClusterError {
+  return new ClusterError(code, 'failed', message);
+}
+
+/** An error reaches its caller as its name, its message and its `code`. */
+export function storedError(thrown: unknown): StoredError {
+  const { name = 'Error', message = thrown, code } = Object(thrown) as Partial<Record<string, unknown>>;
+  const shown = typeof code === 'string' ? textOf(code) : Number.isFinite(code) ? code : undefined;
+  return { name: textOf(name), message: textOf(message), code: shown };
+}
+
+/** `String` throws for some objects. */
+function textOf(field: unknown): string {
+  return (typeof field === 'object' ? 'An action has thrown an object.' : String(field as string)).slice(
+    0,
+    MAX_MESSAGE_LENGTH,
+  );
+}
+
+export function restoredError(stored: StoredError, outcome: Outcome = 'failed'): Error {
+  const { name, code, message } = stored;
+  if (name === 'ClusterError') return new ClusterError(code as ErrorCode, outcome, message);
+  return Object.assign(new Error(message), stored);
+}
+
+/** Whether the cluster would reject the same commit again. */
+export function isLasting(error: unknown): boolean {
+  return error instanceof ClusterError && ['too-large', 'older-tabs'].includes(error.code);
+}

@@ -1,0 +1,68 @@
+/** `tabraft/actions`: docs/actions.md. */
+
+import { checkNames, SEAM } from '../cluster/extend.ts';
+import type { Cluster, Schemas } from '../cluster/index.ts';
+import { Runtime } from './runtime.ts';
+import type { ActionMap, Actions, ActionsOptions } from './types.ts';
+
+const MAX_MS = 3_600_000;
+
+/** Hot reload may evaluate this module again, so the cluster keeps its actions. */
+const ACTIONS = Symbol.for('tabraft/actions');
+
+/**
+ * Gives a cluster its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
+ * returns the same object. Throws a `TypeError` for invalid options.
+ */
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
+  cluster: Cluster<V, S>,
+  options: ActionsOptions<A>,
+): Actions<A, V, S>;
+export function withActions(cluster: object, options: Runtime['options']): unknown {
+  const problem =
+    SEAM in Object(cluster) ? problemOf(options) : 'expected an open cluster of the same release';
+  if (problem !== null) throw new TypeError(`withActions: ${problem}`);
+  const holder = cluster as Runtime['cluster'] & { [ACTIONS]?: readonly [Runtime, unknown] };
+  const [runtime, actions] = (holder[ACTIONS] ??= start(new Runtime(holder, options)));
+  runtime.options = options;
+  return actions;
+}
+
+function start(runtime: Runtime): [Runtime, Actions<ActionMap, unknown>] {
+  return [
+    runtime,
+    { run: (name, ...args) => runtime.caller.run(name, args), live: (scope) => runtime.views.open(scope) },
+  ];
+}
+
+function problemOf(options: Runtime['options']): string | null {
+  const unknown = checkNames(options, [
+    'version',
+    'actions',
+    'args',
+    'timeoutMs',
+    'deadlineMs',
+    'onTimerError',
+  ]);
+  if (unknown !== null) return unknown;
+  const { version, actions, args = {}, timeoutMs = 1, deadlineMs = 1, onTimerError = isFunction } = options;
+  const areSchemas = (list: unknown): boolean =>
+    Array.isArray(list) && list.every((each) => '~standard' in Object(each));
+  if (!Number.isSafeInteger(version) || version < 0) return 'version: expected an integer from 0';
+  if (Object(actions) !== actions || ![...Object.values(actions), onTimerError].every(isFunction))
+    return 'expected functions in actions and in onTimerError';
+  if (![timeoutMs, deadlineMs].every((ms) => Number.isFinite(ms) && ms > 0 && ms <= MAX_MS))
+    return `timeoutMs, deadlineMs: expected a number above 0, at most ${MAX_MS}`;
+  return (
+    checkNames(args, Object.keys(actions), 'action') ??
+    (Object.values(args).every(areSchemas)
+      ? null
+      : 'args: expected a list of Standard Schemas for each action')
+  );
+}
+
+function isFunction(value: unknown): boolean {
+  return typeof value === 'function';
+}
+
+export type * from './types.ts';

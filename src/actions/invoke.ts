@@ -1,0 +1,122 @@
+import { checkNames, type Source, type Write } from '../cluster/extend.ts';
+import { setting, type Context } from './context.ts';
+import { failed, storedError } from './errors.ts';
+import { TIMERS, type Invocation, type Outcome, type StoredTimer } from './protocol.ts';
+import type { ActionScope } from './types.ts';
+
+type Facts = Pick<ActionScope, 'caller' | 'now' | 'timer' | 'isPrediction'>;
+
+export interface Run extends Outcome {
+  /** Empty if the action has failed. */
+  readonly writes: readonly Write[];
+  readonly isLate?: true;
+}
+
+/** Checks a call or a timer, and copies its arguments. */
+export function invocationOf(context: Context, name: string, args: readonly unknown[]): Invocation {
+  actionOf(context, name);
+  const given = [...args];
+  // JSON would turn an omitted argument into null.
+  while (given.length > 0 && given.at(-1) === undefined) given.pop();
+  return [name, jsonOf(context, `The arguments of "${name}"`, given)];
+}
+
+/**
+ * Runs an action once, and never rejects. The action fails after `limitMs`, unless `isWaiting` says then that a read has
+ * not returned yet.
+ */
+export function invoke(
+  context: Context,
+  [name, args]: Invocation,
+  facts: Facts,
+  { source, limitMs, isWaiting }: { source: Source; limitMs: number; isWaiting?: () => boolean },
+): Promise<Run> {
+  const { seam } = context;
+  const { tx, writes, write, end } = seam.openScope(source);
+  const setTimer = (id: unknown, timer: StoredTimer | null): void => {
+    const change = setting(TIMERS + String(id), timer);
+    check(
+      typeof id === 'string' ? seam.checkItem(change.key, change.val) : 'expected a text as its id',
+      'The timer',
+    );
+    write(change);
+  };
+  const scope: ActionScope<unknown> = {
+    ...tx,
+    ...facts,
+    put: (key, value, ...options: unknown[]) => {
+      check(options[0] === undefined ? null : 'an action has no ephemeral keys', 'put');
+      tx.put(key, value);
+    },
+    schedule: (id, timer) => {
+      check(checkNames(timer, ['action', 'args', 'at']), 'The timer');
+      const { action, args: given = [], at } = timer;
+      check(
+        Number.isFinite(at) && Array.isArray(given) ? null : 'expected a time in at, and a list in args',
+        'The timer',
+      );
+      setTimer(id, { run: invocationOf(context, action, given), at, caller: facts.caller });
+    },
+    cancel: (id) => setTimer(id, null),
+  };
+  const call = async (): Promise<Run> => {
+    const action = actionOf(context, name);
+    const value = await action(scope, ...(await validated(context, name, JSON.parse(args) as unknown[])));
+    const most = seam.limits.transactionInstructions;
+    check(writes.size > most ? `expected at most ${most} changes` : null, `The action "${name}"`);
+    if (value === undefined) return { writes: [...writes.values()] };
+    const [copy] = JSON.parse(jsonOf(context, `The result of "${name}"`, [value])) as unknown[];
+    return { value: copy, writes: [...writes.values()] };
+  };
+  return new Promise((resolve) => {
+    const finish = (run: Run): void => {
+      cancel();
+      end();
+      resolve(run);
+    };
+    const onLimit = (): void => {
+      const late = failed('timed-out', `The action "${name}" did not end within ${limitMs} ms.`);
+      if (isWaiting?.() === true) cancel = seam.clock.after(limitMs, onLimit);
+      else finish({ error: storedError(late), writes: [], isLate: true });
+    };
+    let cancel = seam.clock.after(limitMs, onLimit);
+    call().then(finish, (error: unknown) => finish({ error: storedError(error), writes: [] }));
+  });
+}
+
+function actionOf({ options: { actions } }: Context, name: string): (typeof actions)[string] {
+  const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
+  if (action === undefined) throw failed('invalid', `There is no action "${String(name as unknown)}".`);
+  return action.bind(actions);
+}
+
+async function validated({ options }: Context, name: string, args: unknown[]): Promise<unknown[]> {
+  const schemas = Object.hasOwn(options.args ?? {}, name) ? options.args?.[name] : undefined;
+  if (schemas === undefined) return args;
+  check(
+    args.length > schemas.length ? `expected at most ${schemas.length}` : null,
+    `The arguments of "${name}"`,
+  );
+  const values: unknown[] = [];
+  for (const [at, schema] of schemas.entries()) {
+    const result = await schema['~standard'].validate(args[at]);
+    if (result.issues) check(result.issues[0]?.message ?? 'invalid', `Argument ${at + 1} of "${name}"`);
+    else values.push(result.value);
+  }
+  return values;
+}
+
+function jsonOf({ seam }: Context, what: string, list: unknown[]): string {
+  try {
+    const json = seam.toJson(list);
+    const problem = seam.checkItem('json', json);
+    if (problem !== null) throw new TypeError(problem);
+    return json;
+  } catch (error) {
+    throw failed('invalid', `${what}: ${storedError(error).message}`);
+  }
+}
+
+function check(problem: string | null, what: string): void {
+  if (problem !== null) throw failed('invalid', `${what}: ${problem}`);
+}

@@ -1,0 +1,112 @@
+import { SEAM, type Seam } from '../cluster/extend.ts';
+import type { ClusterError } from '../cluster/index.ts';
+import { Caller } from './caller.ts';
+import { executorOf, isExecutor, valueOf, versionLead, type Context } from './context.ts';
+import { Election } from './election.ts';
+import { restoredError } from './errors.ts';
+import { dueTimers, Executor } from './executor.ts';
+import {
+  FAILURES_KEY,
+  KEPT,
+  PASSING,
+  REQUEST,
+  RESPONSE,
+  type Failure,
+  type Request,
+  type Response,
+} from './protocol.ts';
+import { Views } from './views.ts';
+
+const TICK_MS = 1000;
+
+/** The actions of one opening. It connects their parts with the mirror, the other pages and the time. */
+export class Runtime implements Context {
+  readonly seam: Seam<unknown>;
+  readonly mirror: Context['mirror'];
+  readonly caller: Caller;
+  readonly views = new Views(this, () => this.caller.pending.values());
+  readonly #executor = new Executor(this, (page, response) => this.#send(page, RESPONSE, response));
+  readonly #election = new Election(this, (error) =>
+    this.caller.fail((error as ClusterError).code, error.message),
+  );
+  #executorPage: string | undefined;
+  /** The number of the last failure of a timer that this tab has reported, or that came before it. */
+  #reported: number | undefined;
+  #cancelTick: () => void;
+
+  constructor(
+    readonly cluster: Context['cluster'] & { readonly [SEAM]: Seam<unknown> },
+    public options: Context['options'],
+  ) {
+    const seam = (this.seam = cluster[SEAM]);
+    const onStatus = (): void => this.#election.review();
+    this.caller = new Caller(this, {
+      send: (page, request) => this.#send(page, REQUEST, request),
+      onChange: (isAdded) => this.views.refresh(isAdded),
+    });
+    this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
+    seam.listeners.add(onStatus);
+    this.mirror = seam.mirror(
+      { prefix: PASSING, also: [{ prefix: KEPT }] },
+      {
+        onMessage: (hasChanged) => this.#onMessage(hasChanged),
+        onEnd: (error) => {
+          this.#cancelTick();
+          seam.listeners.delete(onStatus);
+          this.caller.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
+          this.views.end(error);
+        },
+      },
+    );
+    seam.topics.on(REQUEST, (request: Request, page) => this.#executor.onRequest(request, page));
+    seam.topics.on(RESPONSE, ({ last, error }: Response, page) => {
+      if (page === this.#executorPage) this.#election.silentSeconds = 0;
+      if (error) this.caller.fail(error.code as ClusterError['code'], error.message, last);
+    });
+  }
+
+  #send(page: string, topic: string, body: Request | Response): void {
+    const { topics } = this.seam;
+    if (page === topics.page) topics.receive(page, { type: 'topic', topic, body, lossy: false });
+    else topics.send(page, topic, body);
+  }
+
+  #onMessage(hasChanged: boolean): Promise<void> | undefined {
+    const shown = hasChanged ? this.views.refresh() : undefined;
+    if (hasChanged) {
+      const page = executorOf(this)?.page;
+      if (page !== this.#executorPage) this.#election.silentSeconds = 0;
+      this.#executorPage = page;
+      this.caller.review();
+      this.#election.review();
+      this.#reportFailures();
+    }
+    this.#executor.review();
+    return shown;
+  }
+
+  /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
+  #tick(): void {
+    const isWaiting = versionLead(this) >= 0 && (this.caller.pending.size > 0 || dueTimers(this).length > 0);
+    this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.#election.silentSeconds =
+      isWaiting && this.cluster.status.hasQuorum ? this.#election.silentSeconds + 1 : 0;
+    if (isWaiting) this.caller.ask();
+    if (isExecutor(this)) this.#election.collect(this.#executorPage ?? '');
+    this.#election.review();
+    this.#executor.review();
+  }
+
+  #reportFailures(): void {
+    const failures = (valueOf(this.mirror.items.get(FAILURES_KEY)) ?? []) as Failure[];
+    const { onTimerError = logFailure } = this.options;
+    for (const [number, timer, action, error] of failures)
+      if (number > (this.#reported ?? Infinity))
+        this.seam.clock.soon(() => onTimerError(restoredError(error), { timer, action }));
+    this.#reported = failures.at(-1)?.[0] ?? 0;
+  }
+}
+
+function logFailure(error: Error, { timer }: { readonly timer: string }): void {
+  console.error(`tabraft: the action of the timer "${timer}" has failed.`, error);
+}

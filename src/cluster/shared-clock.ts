@@ -1,0 +1,137 @@
+import type { DeviceClock } from '../runtime/clock.ts';
+import type { Topics } from './topics.ts';
+
+/** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
+const JUMP_MS = 250;
+/** A tab asks again after the first time while it is unsure, and otherwise after the second. */
+const UNSURE_MS = 1000;
+const SURE_MS = 20_000;
+
+/** The asking tab's monotonic time and date. A response adds the time of the other tab. */
+type Message = readonly [askedAt: number, askedOn: number, time?: number];
+
+interface SharedClockDeps {
+  readonly clock: DeviceClock;
+  readonly topics: Topics;
+  /** The page whose time counts. Null: this one, or none is known. */
+  reference(): string | null;
+  /** Stores how far the shared time is ahead of the device's date. */
+  store(aheadMs: number): void;
+}
+
+/**
+ * The time that the tabs of a cluster share (docs/decisions/0063). It starts as the founder's date. Each tab then follows the
+ * leader's page, by Cristian's algorithm.
+ */
+export class SharedClock {
+  /** The shared time minus the monotonic time. Null: it is not known yet. */
+  #offsetMs: number | null = null;
+  /** The device's date minus the monotonic time. */
+  #dateMs: number;
+  /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
+  #jump: { readonly byMs: number; readonly until: number } | null = null;
+  /** A response that takes longer than this has waited somewhere, so it gives only bounds. */
+  #usualMs = Infinity;
+  #shown = 0;
+  #shownAt = 0;
+  #cancel = (): void => undefined;
+
+  constructor(private readonly deps: SharedClockDeps) {
+    this.#dateMs = deps.clock.deviceNow() - this.#monotonic();
+    deps.topics.on('clock', (message: Message, page) => this.#onMessage(message, page));
+  }
+
+  get isSet(): boolean {
+    return this.#offsetMs !== null;
+  }
+
+  /** Starts from the device's date. */
+  set(aheadMs: number): void {
+    this.#setOffset(this.deps.clock.deviceNow() + aheadMs - this.#monotonic());
+  }
+
+  /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
+  now(): number {
+    const at = this.#monotonic();
+    if (!this.isSet) return 0;
+    this.#shown = Math.max(this.estimate(), this.#shown + (at - this.#shownAt) / 2);
+    this.#shownAt = at;
+    return Math.floor(this.#shown);
+  }
+
+  /** The best guess of the shared time. A correction may set it back. 0: it is not known yet. */
+  estimate(): number {
+    if (this.#offsetMs === null) return 0;
+    const at = this.#monotonic();
+    const byMs = this.deps.clock.deviceNow() - at - this.#dateMs;
+    if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs);
+    if (this.#jump !== null && at >= this.#jump.until) this.#setOffset(this.#offsetMs + this.#jump.byMs);
+    return at + this.#offsetMs;
+  }
+
+  /** Asks the leader's page for the time. A tab that does not know the time asks all. */
+  ask(): void {
+    const { topics, clock } = this.deps;
+    const message = [this.#monotonic(), clock.deviceNow()];
+    const reference = this.deps.reference();
+    const isUnsure = !this.isSet || this.#jump !== null;
+    if (isUnsure) topics.broadcast('clock', message);
+    else if (reference !== null) topics.send(reference, 'clock', message);
+    this.#askIn(isUnsure || reference !== null ? UNSURE_MS : SURE_MS);
+  }
+
+  close(): void {
+    this.#cancel();
+    this.#askIn = () => undefined;
+  }
+
+  #askIn = (delayMs: number): void => {
+    this.#cancel();
+    this.#cancel = this.deps.clock.after(delayMs, () => {
+      this.estimate();
+      this.ask();
+    });
+  };
+
+  #onJump(at: number, byMs: number): void {
+    const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
+    const totalMs = byMs + (this.#jump?.byMs ?? 0);
+    this.#dateMs += byMs;
+    if (totalMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
+    else this.#jump = { byMs: totalMs, until: at + waitMs };
+    this.ask();
+  }
+
+  #onMessage([askedAt, askedOn, time]: Message, page: string): void {
+    const { topics, clock } = this.deps;
+    const own = this.estimate();
+    const isSure = own !== 0 && this.#jump === null;
+    if (time === undefined) {
+      if (isSure) topics.send(page, 'clock', [askedAt, askedOn, own]);
+      return;
+    }
+    const at = this.#monotonic();
+    const tookMs = at - askedAt;
+    // The device may have slept since it asked.
+    const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
+    if (!isCurrent || !(time > 0) || (isSure && page !== this.deps.reference())) return;
+    const isUsual = !isSure || tookMs <= this.#usualMs;
+    const next = isUsual ? time + tookMs / 2 : Math.min(Math.max(own, time), time + tookMs);
+    this.#usualMs = Math.min(this.#usualMs, tookMs) * 1.2 + 1;
+    this.#setOffset(next - at);
+    if (isUsual && Math.abs(next - own) <= tookMs / 4 + 1) this.#askIn(SURE_MS);
+  }
+
+  #setOffset(offsetMs: number): void {
+    const at = this.#monotonic();
+    this.#offsetMs = offsetMs;
+    this.#dateMs = this.deps.clock.deviceNow() - at;
+    this.#jump = null;
+    this.deps.store(offsetMs - this.#dateMs);
+  }
+
+  #monotonic(): number {
+    const { clock } = this.deps;
+    return clock.exactNow?.() ?? clock.now();
+  }
+}

@@ -1,0 +1,53 @@
+import type { KnownPeer } from './mesh/control-router.ts';
+import type { TopicMessage } from './mesh/messages.ts';
+import type { PageMesh } from './platform.ts';
+
+/**
+ * Messages between the pages of a cluster, by topic. They pass neither the worker nor the log, and any of them may be lost.
+ * The listeners outlive the restarts of the node.
+ */
+export class Topics {
+  readonly #listeners = new Map<string, (body: never, page: string) => void>();
+
+  constructor(
+    private readonly meshOf: () => PageMesh | null,
+    private readonly onRejected: (reason: string) => void,
+  ) {}
+
+  /** This page's id. It changes when the node restarts. Null: the page has no connections now. */
+  get page(): string | null {
+    return this.meshOf()?.self ?? null;
+  }
+
+  /** The other pages that messages reach. */
+  get peers(): readonly KnownPeer[] {
+    return this.meshOf()?.knownPeers() ?? [];
+  }
+
+  /** A topic has one listener. It may throw for a body that it cannot read. */
+  on(topic: string, listener: (body: never, page: string) => void): void {
+    this.#listeners.set(topic, listener);
+  }
+
+  /** `body` is JSON. `lossy`: a congested path drops the message. */
+  send(page: string, topic: string, body: unknown, lossy = false): void {
+    this.transmit(page, { type: 'topic', topic, body, lossy });
+  }
+
+  broadcast(topic: string, body: unknown, lossy = false): void {
+    for (const { page } of this.peers) this.send(page, topic, body, lossy);
+  }
+
+  /** The test kits replace this method to apply their faults. */
+  transmit(page: string, message: TopicMessage): void {
+    this.meshOf()?.send(page, message);
+  }
+
+  receive(page: string, { topic, body }: TopicMessage): void {
+    try {
+      this.#listeners.get(topic)?.(body as never, page);
+    } catch {
+      this.onRejected(`a message of ${page} does not parse`);
+    }
+  }
+}

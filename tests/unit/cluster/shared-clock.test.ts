@@ -1,0 +1,144 @@
+import { describe, expect, it } from 'vitest';
+import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
+
+const HOUR = 3_600_000;
+const FAR = { networkMs: [80, 120] } as const;
+
+/** Three ready tabs whose dates are hours apart. A loop checks that no tab's time runs backwards. */
+async function openApart(tabs: SimTabs): Promise<[OpenTab, OpenTab, OpenTab]> {
+  const all: OpenTab[] = [];
+  for (const hours of [0, 7, -3]) {
+    const tab = tabs.openTab();
+    tab.browser.epochMs += hours * HOUR;
+    const opened = await tabs.open(tab);
+    let last = 0;
+    const check = () => {
+      expect(opened.cluster.now()).toBeGreaterThanOrEqual(last);
+      last = opened.cluster.now();
+      tab.page.after(37, check);
+    };
+    check();
+    await opened.cluster.ready();
+    all.push(opened);
+    expect(spreadOf(all)).toBeLessThan(100);
+  }
+  await tabs.sleep(5000);
+  return all as [OpenTab, OpenTab, OpenTab];
+}
+
+function spreadOf(all: readonly OpenTab[]): number {
+  const times = all.map(({ cluster }) => cluster.now());
+  return Math.max(...times) - Math.min(...times);
+}
+
+describe('now()', () => {
+  it(
+    'is the founder’s date in all tabs, also under the next leader, and writes no entry',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await openApart(tabs);
+      const lastIndex = async () => (await b.cluster.diagnose()).node?.lastIndex;
+      const before = await lastIndex();
+      await tabs.sleep(60_000);
+      const date = Math.floor(a.tab.browser.dateMs);
+      expect([a.cluster.now(), await lastIndex()]).toEqual([date, before]);
+      a.tab.close();
+      await tabs.sleep(30_000);
+      for (const { cluster } of [b, c])
+        expect(Math.abs(cluster.now() - a.tab.browser.dateMs)).toBeLessThan(50);
+    }, FAR),
+  );
+
+  it.each([0, 1])('counts the sleep of tab %i', (at) =>
+    inTabs(async (tabs) => {
+      const all = await openApart(tabs);
+      all[at]?.tab.browser.sleep();
+      await tabs.sleep(90_000);
+      all[at]?.tab.browser.wake();
+      await tabs.sleep(1100);
+      expect(spreadOf(all)).toBeLessThan(100);
+    }, FAR)(),
+  );
+
+  it.each([
+    [0, 2],
+    [0, -2],
+    [1, 2],
+    [1, -2],
+  ])('ignores that the date of tab %i is set by %i hours, also after a reload', (at, hours) =>
+    inTabs(async (tabs) => {
+      const all = await openApart(tabs);
+      const { tab } = all[at === 0 ? 0 : 1];
+      const offsetOf = ({ cluster }: OpenTab) => cluster.now() - tabs.time.now;
+      const before = offsetOf(all[2]);
+      tab.browser.epochMs += hours * HOUR;
+      await tabs.sleep(25_000);
+      for (const each of all) expect(Math.abs(offsetOf(each) - before)).toBeLessThan(100);
+      tab.reload();
+      tab.browser.isOffline = true;
+      expect(Math.abs(offsetOf(await tabs.open(tab)) - before)).toBeLessThan(100);
+    }, FAR)(),
+  );
+
+  it(
+    'counts the sleep of a lone tab at once',
+    inTabs(async (tabs) => {
+      const { tab, cluster } = await tabs.open();
+      tab.browser.sleep();
+      await tabs.sleep(90_000);
+      tab.browser.wake();
+      expect(cluster.now()).toBe(Math.floor(tab.browser.dateMs));
+    }),
+  );
+
+  it(
+    'runs at half speed in a tab that has shown too late a time',
+    inTabs(async (tabs) => {
+      const [a, { tab }] = await openApart(tabs);
+      tab.reload();
+      tab.browser.epochMs += 10_000;
+      const b = await tabs.open(tab);
+      expect(spreadOf([a, b])).toBeGreaterThan(9900);
+      await tabs.sleep(10_000);
+      expect(spreadOf([a, b])).toSatisfy((ms: number) => ms > 4900 && ms < 5100);
+      await tabs.sleep(11_000);
+      expect(spreadOf([a, b])).toBeLessThan(100);
+    }, FAR),
+  );
+
+  it(
+    'takes the leader’s date in a cluster that an earlier release has founded',
+    inTabs(async (tabs) => {
+      const { tab, cluster: first } = await tabs.open();
+      await first.ready();
+      tab.reload();
+      for (const key of tab.browser.localStorage.keys())
+        if (key.endsWith('/clock')) tab.browser.localStorage.delete(key);
+      const { cluster } = await tabs.open(tab);
+      await cluster.ready();
+      expect(cluster.now()).toBe(Math.floor(tab.browser.dateMs));
+    }),
+  );
+});
+
+it(
+  'self.id names a browser in one cluster, and outlasts a reload and `startAnew`, as the time does',
+  inTabs(async (tabs) => {
+    const [a, b, c] = await openApart(tabs);
+    const sibling = await tabs.open(tabs.openTab(b.tab.browser));
+    const other = await b.tab.createCluster({ app: 'test' });
+    const { id } = b.cluster.self;
+    expect([sibling, a, c, { cluster: other }].map(({ cluster }) => cluster.self.id === id)).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
+    for (const { tab } of [sibling, a, c]) tab.close();
+    await tabs.until(() => b.cluster.status.outage?.cause === 'others-left');
+    await b.cluster.startAnew();
+    b.tab.reload();
+    const { cluster } = await tabs.open(b.tab);
+    expect(cluster.self.id).toBe(id);
+    expect(Math.abs(cluster.now() - a.tab.browser.dateMs)).toBeLessThan(100);
+  }),
+);
