@@ -38,7 +38,7 @@ export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): 
   // In a fixed quorum, a browser keeps its vote while it is away, unless another one takes it.
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
-  if (count === 1) return inOneBrowser(voters, candidates, policy);
+  if (count === 1) return inOneBrowser(members, candidates, policy);
   const absent = [...kept.filter(responses), ...kept.filter((member) => !responses(member))];
   return onePerBrowser([...spread, ...absent]).slice(0, count);
 }
@@ -63,17 +63,18 @@ function candidatesOf(members: readonly Placed[]): Placed[] {
  * leave. Several tabs of that browser vote, so that one of them may hang.
  */
 function inOneBrowser(
-  voters: readonly Placed[],
+  members: readonly Placed[],
   candidates: readonly Placed[],
   policy: VotingPolicy,
 ): readonly Placed[] {
+  const voters = members.filter(({ isVoter }) => isVoter);
   const holder = voters.find(({ browser }) => 2 * inBrowser(voters, browser).length > voters.length)?.browser;
   const isHolderHere = candidates.some(({ browser }) => browser === holder);
   const isLeft = voters.some(({ wish }) => wish === 'leave');
   const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
   const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, keeper);
-  if (isLeft && !own.some(responses)) return lastVoter(voters);
+  if (isLeft && !own.some(responses)) return lastVoter(members, voters);
   if (own.length === 0) return voters;
   const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
   const count = voterCount(own.length + guest.length, policy);
@@ -82,12 +83,15 @@ function inOneBrowser(
 
 /**
  * Handles the case that no staying tab responds, and some leave for good. One voter keeps the cluster, so that the
- * others can go.
+ * others can go. A closing tab must not get it while a staying one may only be late.
  */
-function lastVoter(voters: readonly Placed[]): readonly Placed[] {
+function lastVoter(members: readonly Placed[], voters: readonly Placed[]): readonly Placed[] {
   const present = voters.filter(responses);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
-  return last === undefined ? voters : [last];
+  const isAwaited = members.some(
+    ({ wish, presence }) => wish === 'stay' && (presence === 'here' || presence === 'quiet'),
+  );
+  return last === undefined || (last.wish === 'yield' && isAwaited) ? voters : [last];
 }
 
 /** An even number of voters survives no more losses than the odd number below it (docs/decisions/0029). */

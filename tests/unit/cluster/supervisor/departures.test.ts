@@ -309,6 +309,20 @@ describe('close()', () => {
 });
 
 describe('leave()', () => {
+  it(
+    'does not leave the vote to a stand-in while a guest is there that cannot take it yet',
+    inTabs(async (tabs) => {
+      // These tabs leave three voters behind. The guest never announces its presence, so it never counts as caught up.
+      tabs.options.ignoresDepartures = true;
+      const [first, second, third] = await tabs.gather('AAAB');
+      tabs.options.ignoresDepartures = false;
+      for (const { tab } of [first, second, third]) tab.close();
+      const { cluster } = await tabs.open(tabs.openTab(first.tab.browser));
+      await cluster.put('k', 'v', { timeoutMs: 30_000 });
+      await expect(cluster.leave()).rejects.toMatchObject({ code: 'not-handed-over' });
+    }),
+  );
+
   it.each([
     ['ab', [0], 1],
     ['abc', [0, 1], 2],
