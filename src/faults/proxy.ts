@@ -18,7 +18,7 @@ export type FaultCount =
   'dropped' | 'delayed' | 'held' | 'duplicated' | 'reordered' | 'delay-overflow' | 'hold-overflow' | 'unsent';
 
 /** The parts of a message that rules check. */
-type Routed = Pick<Message, 'from' | 'to' | 'type'>;
+type Routed = Pick<Message, 'from' | 'to'> & { readonly type: string };
 
 export interface ProxyDeps<M extends Routed = Message> {
   readonly clock: Clock;

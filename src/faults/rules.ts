@@ -1,5 +1,4 @@
 import type { FaultRule } from './rule.ts';
-import type { MessageType } from '../core/message.ts';
 import { nextFraction, nextInteger, type Random } from '../core/random.ts';
 
 /** What happens to one message. `rule` is the id of the rule that decided. */
@@ -21,7 +20,7 @@ export interface Disturbance {
 export interface Route {
   readonly from: string | null;
   readonly to: string | null;
-  readonly type: MessageType;
+  readonly type: string;
 }
 
 /** Default ranges for the delay of a reordered message and of a copy. */

@@ -9,6 +9,9 @@ import type { FaultRule } from '../faults/rule.ts';
 import type { ItemView } from '../node/item-view.ts';
 import type { TraceChunk } from '../trace/store.ts';
 
+/** The types of the messages between pages, as a fault rule names them. */
+export const PAGE_MESSAGES: readonly string[] = ['action', 'channel', 'claim', 'clock'];
+
 /** No direct path joins a tab of `one` to a tab of `other`. Null stands for all tabs. */
 export interface DirectBlock {
   readonly id: string;

@@ -1,6 +1,7 @@
 import { parseFaultRule } from '../config/schema.ts';
-import type { FaultRule } from '../faults/rule.ts';
-import { NO_FAULTS, type DirectBlock, type FaultView } from './contract.ts';
+import { MESSAGE_TYPES } from '../core/message.ts';
+import type { FaultKind, FaultRule } from '../faults/rule.ts';
+import { NO_FAULTS, PAGE_MESSAGES, type DirectBlock, type FaultView } from './contract.ts';
 
 /** The rules or the block that one call has set. */
 export interface BookedFault {
@@ -17,12 +18,19 @@ export class FaultBook {
   /** Activates rules under new ids. Throws a `TypeError` for an invalid rule. */
   add(what: string, given: readonly Omit<FaultRule, 'id'>[]): BookedFault {
     const rules = given.map((rule): FaultRule => {
-      const { from, to, ...rest } = rule;
+      const { from, to, messages, ...rest } = rule;
       const id = `${rule.kind}:${(this.#lastId += 1)}`;
       // A tab's name is checked when the tab opens. It need not have the form of a member's name.
       const parsed = parseFaultRule({ ...rest, id });
       if (!parsed.ok) throw new TypeError(`${what}: ${parsed.problems.join('; ').replaceAll('rule.', '')}`);
-      return { ...parsed.rule, ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
+      const problem = messages === undefined ? null : problemOfMessages(rule.kind, messages);
+      if (problem !== null) throw new TypeError(`${what}: messages: ${problem}`);
+      return {
+        ...parsed.rule,
+        ...(from && { from }),
+        ...(to && { to }),
+        ...(messages && { messages: [...messages] }),
+      };
     });
     this.#change({ rules: [...this.view.rules, ...rules] });
     return { what, ids: rules.map(({ id }) => id) };
@@ -59,4 +67,17 @@ export class FaultBook {
   #change(change: Partial<FaultView>): void {
     this.view = { ...this.view, ...change, version: this.view.version + 1 };
   }
+}
+
+function problemOfMessages(kind: FaultKind, messages: readonly string[]): string | null {
+  const known = [...MESSAGE_TYPES, ...PAGE_MESSAGES];
+  if (
+    !Array.isArray(messages) ||
+    messages.length === 0 ||
+    messages.some((type: string) => !known.includes(type))
+  )
+    return `expected a list of some of ${known.join(', ')}, received ${JSON.stringify(messages)}`;
+  return kind === 'duplicate' && messages.includes('channel')
+    ? 'a value of a channel never arrives twice'
+    : null;
 }

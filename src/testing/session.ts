@@ -3,7 +3,7 @@ import { exportTrace } from '../trace/export.ts';
 import { MemoryTrace } from '../trace/store.ts';
 import type { AgentCalls, OpeningStatus, Uplink } from './contract.ts';
 import { FaultBook } from './fault-book.ts';
-import { CallLog } from './history/call-log.ts';
+import { CallLog, hasSucceeded, isOfExecutor } from './history/call-log.ts';
 import { KnownKeys } from './history/keys.ts';
 import { checkHistories, type CheckedHistory } from './history/verdict.ts';
 
@@ -18,6 +18,8 @@ export interface SessionTab {
   /** The same object for all tabs of one browser. */
   readonly browser: object;
   isOpen(): boolean;
+  /** Its page is frozen, or its device sleeps. */
+  isSuspended?(): boolean;
   /** The agents of its documents that can respond now. */
   agents(): readonly AgentCalls[];
   /** What only the kit can do to a tab. */
@@ -76,15 +78,19 @@ export class Session {
       },
       introduce: async (id) => {
         this.book.setPage(id, tab);
-        if (this.book.view.blocks.length > 0) await this.publish();
+        const { blocks, rules } = this.book.view;
+        if (blocks.length + rules.length > 0) await this.publish();
       },
       report: (report) => {
         if (report.type === 'hit') this.book.onHit(report.rule);
         else if (report.type === 'founded') this.log.onFounded(report.cluster, report.items);
         else if (report.type === 'trace') this.traces.get(report.member)?.append(report.chunk);
-        else this.log.add(tab, page, report);
-        if (report.type === 'answer' && !['failed', 'unknown'].includes(report.answer.outcome))
-          this.deps.onProgress?.();
+        else {
+          const recorded = this.log.add(tab, page, report);
+          // A repeating timer commits forever, although the test waits for nothing.
+          if (report.type === 'answer' && hasSucceeded(recorded) && !isOfExecutor(recorded))
+            this.deps.onProgress?.();
+        }
       },
     };
   }
@@ -127,7 +133,8 @@ export class Session {
   async readBack(): Promise<void> {
     for (const [cluster, calls] of this.log.byCluster()) {
       const keys = new KnownKeys(calls, []).written.slice(-MAX_READ_BACK);
-      await this.#tellAll((agent) => agent.readBack(cluster, keys));
+      const tabs = this.tabs.filter((tab) => tab.isSuspended?.() !== true);
+      await this.#tellAll((agent) => agent.readBack(cluster, keys), tabs);
     }
     await this.flush();
   }
@@ -152,8 +159,8 @@ export class Session {
     );
   }
 
-  async #tellAll(tell: (agent: AgentCalls) => Promise<void>): Promise<void> {
+  async #tellAll(tell: (agent: AgentCalls) => Promise<void>, tabs = this.tabs): Promise<void> {
     this.deps.onProgress?.();
-    await Promise.all(this.tabs.flatMap((tab) => tab.agents().map(tell)));
+    await Promise.all(tabs.flatMap((tab) => tab.agents().map(tell)));
   }
 }

@@ -1,12 +1,12 @@
 /** The calls that `tabraft/testing` and `tabraft/playwright` share: docs/testing/your-app.md. `T` is a tab. */
 
-/** Which messages between the nodes a fault applies to. */
+/** Which messages between the tabs a fault applies to. */
 export interface MessageFilter<T> {
   /** Absent: all tabs. */
   readonly from?: T | readonly T[];
   /** Absent: all tabs. */
   readonly to?: T | readonly T[];
-  /** Message types, such as `appendRequest`. Absent: all types. */
+  /** Message types, such as `appendRequest` of nodes, or `action`, `channel`, `claim` and `clock` of pages. Absent: all types. */
   readonly messages?: readonly string[];
   /** From 0 to 1. Absent: 1. */
   readonly probability?: number;

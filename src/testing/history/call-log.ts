@@ -1,3 +1,4 @@
+import { EXECUTOR_KEY } from '../../actions/protocol.ts';
 import type { Answer, Call, CallReport, InitialItem } from '../contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
@@ -29,25 +30,27 @@ export class CallLog {
     if (!this.founded.has(cluster)) this.founded.set(cluster, items);
   }
 
-  add(tab: string, page: number, report: CallReport): void {
+  add(tab: string, page: number, report: CallReport): RecordedCall {
     const { id, cluster, atMs } = report;
     const name = `${page} ${id}`;
     const at = { atMs, page, order: (this.#order += 1) };
     if (report.type === 'call') {
       const { call } = report;
-      this.#calls.set(name, { tab, call, calledAt: at, clusters: [cluster], ending: null, releasedAt: null });
-      return;
+      const started = { tab, call, calledAt: at, clusters: [cluster], ending: null, releasedAt: null };
+      this.#calls.set(name, started);
+      return started;
     }
     const recorded = this.#calls.get(name);
     if (recorded === undefined) throw new Error(`${tab} has reported the end of a call, but not its start.`);
     if (report.type === 'released') {
       recorded.releasedAt = at;
-      return;
+      return recorded;
     }
     const { answer } = report;
     recorded.ending = { answer, at };
     recorded.clusters =
       answer.outcome === 'unknown' ? [...new Set([...recorded.clusters, cluster])] : [cluster];
+    return recorded;
   }
 
   /** The calls of each cluster that has any, in the order in which they were reported. */
@@ -65,4 +68,9 @@ export class CallLog {
 
 export function hasSucceeded({ ending }: RecordedCall): boolean {
   return ending !== null && ending.answer.outcome !== 'failed' && ending.answer.outcome !== 'unknown';
+}
+
+/** Whether the call commits actions, or elects their executor. */
+export function isOfExecutor({ call }: RecordedCall): boolean {
+  return call.f === 'write' && call.instructions.some(({ key }) => key === EXECUTOR_KEY);
 }

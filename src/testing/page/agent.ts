@@ -1,7 +1,16 @@
 import type { AppSetup } from '../../cluster/extend.ts';
 import type { Cluster } from '../../cluster/index.ts';
-import type { AgentCalls, FaultView, NodeControl, OpeningStatus, TabAction, Uplink } from '../contract.ts';
+import {
+  NO_FAULTS,
+  type AgentCalls,
+  type FaultView,
+  type NodeControl,
+  type OpeningStatus,
+  type TabAction,
+  type Uplink,
+} from '../contract.ts';
 import { DirectBlocks } from './direct-blocks.ts';
+import { PageFaults } from './page-faults.ts';
 import { recordCalls } from './record-calls.ts';
 
 export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
@@ -10,6 +19,7 @@ interface Opening {
   readonly cluster: Pick<Cluster, 'status' | 'invitation'>;
   readonly tab: Pick<OpenedTab<unknown>, 'supervisor'>;
   readonly data: Pick<OpenedTab<unknown>['data'], 'items'>;
+  readonly faults: PageFaults;
 }
 
 /** Acts for the conductor in one page, until that page is unloaded. */
@@ -19,19 +29,24 @@ export class PageAgent implements AgentCalls {
   readonly blocks: DirectBlocks;
   #openings: Opening[] = [];
   #lastCall = 0;
+  #view = NO_FAULTS;
+  readonly #hits = new Set<string>();
 
   /** `now` is a clock in milliseconds that all pages share. */
   constructor(
     private readonly uplink: Uplink,
     private readonly now: () => number,
   ) {
-    this.blocks = new DirectBlocks(uplink);
+    this.blocks = new DirectBlocks(uplink, this.#onHit);
   }
 
-  /** Records the calls of a cluster that is about to start. */
+  /** Records the calls of a cluster that is about to start, and applies the faults to its page's messages. */
   attach<V>(cluster: Cluster<V>, tab: OpenedTab<V>): void {
     const { uplink } = this;
-    this.#openings = [...this.#open(), { cluster, tab, data: tab.data }];
+    const { clock } = tab.setup.platform;
+    const faults = new PageFaults(tab.topics, { clock, seed: this.now() >>> 0, onHit: this.#onHit });
+    faults.setView(this.#view);
+    this.#openings = [...this.#open(), { cluster, tab, data: tab.data, faults }];
     recordCalls(tab.data, (call) => {
       const id = (this.#lastCall += 1);
       const stamp = () => ({ id, cluster: tab.supervisor.keys.clusterId, atMs: this.now() });
@@ -44,7 +59,9 @@ export class PageAgent implements AgentCalls {
   }
 
   async setView(view: FaultView): Promise<void> {
-    this.blocks.setView(view);
+    if (view.version >= this.#view.version) this.#view = view;
+    this.blocks.setView(this.#view);
+    for (const { faults } of this.#open()) faults.setView(this.#view);
     await Promise.all([...this.workers].map((worker) => worker.setView(view)));
   }
 
@@ -83,6 +100,11 @@ export class PageAgent implements AgentCalls {
   async flush(): Promise<void> {
     await Promise.all([...this.workers].map((worker) => worker.flush()));
   }
+
+  readonly #onHit = (rule: string): void => {
+    if (!this.#hits.has(rule)) this.uplink.report({ type: 'hit', rule });
+    this.#hits.add(rule);
+  };
 
   #open(): Opening[] {
     return this.#openings.filter(({ tab }) => !tab.supervisor.isClosed);

@@ -5,9 +5,11 @@ import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../con
 export class DirectBlocks {
   #view = NO_FAULTS;
   readonly #meshes = new Set<PageMesh>();
-  readonly #hits = new Set<string>();
 
-  constructor(private readonly uplink: Uplink) {}
+  constructor(
+    private readonly uplink: Uplink,
+    private readonly onHit: (block: string) => void,
+  ) {}
 
   /** Returns a platform whose meshes obey the blocks. */
   wrap(platform: Platform): Platform {
@@ -16,7 +18,6 @@ export class DirectBlocks {
 
   setView(view: FaultView): void {
     const former = this.#view;
-    if (view.version < former.version) return;
     this.#view = view;
     // A mesh dials again when it is notified. So it is notified only when the blocks change.
     if (responsesOf(view) !== responsesOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
@@ -45,13 +46,8 @@ export class DirectBlocks {
     const theirs = pages[page];
     if (own !== undefined && own === theirs) return false;
     const found = blocks.filter((block) => joins(block, own, theirs) || joins(block, theirs, own));
-    if (own !== undefined && theirs !== undefined) for (const { id } of found) this.#onHit(id);
+    if (own !== undefined && theirs !== undefined) for (const { id } of found) this.onHit(id);
     return found.length > 0;
-  }
-
-  #onHit(id: string): void {
-    if (!this.#hits.has(id)) this.uplink.report({ type: 'hit', rule: id });
-    this.#hits.add(id);
   }
 }
 

@@ -1,4 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import { boundsOfPrefix } from '../../core/kv/range.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
 import { mixSeed } from '../../core/random.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { APP_NODE, type AppKind } from '../../node/app-node.ts';
@@ -15,8 +17,6 @@ import {
   type NodeControl,
   type Uplink,
 } from '../contract.ts';
-
-const ALL_KEYS = { from: '', to: null, limit: Number.MAX_SAFE_INTEGER, isReversed: false };
 
 /** An app's node with the lab's fault proxy and trace. One object serves one worker. */
 export class TestedNode implements NodeControl {
@@ -81,8 +81,11 @@ export class TestedNode implements NodeControl {
   }
 }
 
+/** A backup has reserved keys, such as the timers of actions. */
 function itemsOf({ values }: Replica): InitialItem[] {
-  return values
-    .range(ALL_KEYS)
+  return ['', RESERVED]
+    .flatMap((prefix) =>
+      values.range({ ...boundsOfPrefix(prefix), limit: Number.MAX_SAFE_INTEGER, isReversed: false }),
+    )
     .map(([key, item]) => ({ ...itemView(key, item, true), isEphemeral: item.owner !== 0 }));
 }

@@ -1,5 +1,5 @@
 import type { AppSetup } from '../../cluster/extend.ts';
-import type { Cluster, ClusterOptions } from '../../cluster/index.ts';
+import { ClusterError, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
 import type { AppKind } from '../../node/app-node.ts';
 import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
 import type { TabNetwork } from '../../sim/tabs/platform/network.ts';
@@ -9,9 +9,12 @@ import type { NodeControl, Uplink } from '../contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';
 import type { RunningTime } from './running-time.ts';
+import { wrapActions } from './wrap-actions.ts';
 
 /** The date of the trace at virtual time zero. */
 const EPOCH_MS = Date.UTC(2030, 0);
+/** A pending action counts as activity this often. */
+const PENDING_MS = 10_000;
 
 export interface TabDeps {
   readonly network: TabNetwork;
@@ -82,7 +85,7 @@ export class InstrumentedTab extends SimTab {
    * Keeps time running until a call's timeout. A call on a page that has ended would wait forever, and only a test can
    * make one.
    */
-  #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls } }: OpenedTab<V>): void {
+  #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls }, topics }: OpenedTab<V>): void {
     const { running, name } = this.deps;
     const call = calls.call.bind(calls);
     const reason = `The page of ${name} has ended. Use the cluster that its new page has opened.`;
@@ -90,6 +93,25 @@ export class InstrumentedTab extends SimTab {
       if (!page.isAlive) return Promise.resolve({ outcome: 'failed', code: 'closed', reason });
       running.onActivity(timeoutMs);
       return call(operation, timeoutMs);
+    };
+    wrapActions(cluster, (run) => (...given) => {
+      if (!page.isAlive) return Promise.reject(new ClusterError('closed', 'failed', reason));
+      let cancel: () => void;
+      const keepRunning = (): void => {
+        running.onActivity();
+        cancel = page.after(PENDING_MS, keepRunning);
+      };
+      keepRunning();
+      return run(...given)
+        .then((result) => (running.onProgress(), result))
+        .finally(() => cancel());
+    });
+    const transmit = topics.transmit.bind(topics);
+    topics.transmit = (to, message) => {
+      if (!page.isAlive) return;
+      // An idle page still asks for the time.
+      if (message.topic !== 'clock') running.onActivity();
+      transmit(to, message);
     };
     page.onEnd(() => (cluster.close = () => Promise.resolve()));
   }

@@ -6,6 +6,7 @@ import { TabNetwork } from '../../sim/tabs/platform/network.ts';
 import type { Span } from '../../sim/tabs/platform/virtual-time.ts';
 import { checkOptions, Conductor, countOf } from '../conductor.ts';
 import { Session } from '../session.ts';
+import { SimulatedBrowser } from './browser.ts';
 import { completeGlobals } from './globals.ts';
 import { InstrumentedTab } from './instrumented-tab.ts';
 import { nextTask, RunningTime } from './running-time.ts';
@@ -58,10 +59,12 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     return nextFraction(this.#random);
   }
 
-  openBrowser(): { openTab(options?: TabOptions): SimulatedTab } {
+  openBrowser(): SimulatedBrowser {
     const { time, options } = this.#network;
     const device = new SimBrowser(time, options.diskMs);
-    const browser = { openTab: (given?: TabOptions): SimulatedTab => this.#openTab(browser, device, given) };
+    const browser: SimulatedBrowser = new SimulatedBrowser(device, this.session, (given) =>
+      this.#openTab(browser, device, given),
+    );
     return browser;
   }
 

@@ -43,6 +43,7 @@ export class SimulatedTab implements TestTab {
       name: this.name,
       browser: this.browser,
       isOpen: () => this.#isOpen,
+      isSuspended: () => this.#sim.page.isFrozen || this.#sim.browser.isAsleep,
       agents: () => (this.#isOpen ? [this.#sim.agent] : []),
       actions: { freeze: () => this.freeze(), thaw: () => this.resume() },
     };

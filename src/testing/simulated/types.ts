@@ -43,6 +43,13 @@ export interface TabOptions {
 /** A browser on a device of its own. Its tabs share storage and Web Locks. */
 export interface TestBrowser {
   openTab(options?: TabOptions): TestTab;
+  /** The device's date, in milliseconds since 1970. */
+  readonly date: number;
+  /** Sets the device's date, as its user can. */
+  setDate(date: number | Date): void;
+  /** The device sleeps until `wake`. Its pages, workers and monotonic clocks stop without notice, and its date goes on. */
+  sleep(): Promise<void>;
+  wake(): Promise<void>;
 }
 
 /** The calls in flight of a page that is reloaded, closed or crashed never settle, as in a browser. */

@@ -1,0 +1,68 @@
+import { REQUEST, RESPONSE } from '../../actions/protocol.ts';
+import type { TopicMessage, Topics } from '../../cluster/extend.ts';
+import type { MemberId } from '../../core/ids.ts';
+import { MessageProxy } from '../../faults/proxy.ts';
+import type { FaultRule } from '../../faults/rule.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { NO_FAULTS, PAGE_MESSAGES, type FaultView } from '../contract.ts';
+
+const MAX_KEPT_MESSAGES = 10_000;
+
+/** The proxy addresses members. Here, these are the ids of pages. */
+interface Routed {
+  readonly from: MemberId;
+  readonly to: MemberId;
+  readonly type: string;
+  readonly message: TopicMessage;
+}
+
+interface PageFaultsDeps {
+  readonly clock: Clock;
+  readonly seed: number;
+  onHit(rule: string): void;
+}
+
+/** Applies the fault rules to the messages that one opening sends to other pages. */
+export class PageFaults {
+  #view = NO_FAULTS;
+  readonly #proxy: MessageProxy<Routed>;
+
+  constructor(topics: Topics, deps: PageFaultsDeps) {
+    const transmit = topics.transmit.bind(topics);
+    this.#proxy = new MessageProxy<Routed>(
+      { seed: deps.seed, maxDelayed: MAX_KEPT_MESSAGES, maxHeld: MAX_KEPT_MESSAGES },
+      {
+        clock: deps.clock,
+        nameOf: (page) => this.#view.pages[page] ?? null,
+        send: ({ from, to, message }) => {
+          // A restart of the node ends its connections, together with the messages that wait on them.
+          if (from === topics.page) transmit(to, message);
+          return true;
+        },
+        onFault: () => undefined,
+        onHit: ({ id }) => deps.onHit(id),
+      },
+    );
+    topics.transmit = (page, message) => {
+      const { topic } = message;
+      this.#proxy.send({
+        from: topics.page as MemberId,
+        to: page as MemberId,
+        type: topic === REQUEST || topic === RESPONSE ? 'action' : topic,
+        // The sender may change the body while the message waits.
+        message: JSON.parse(JSON.stringify(message)) as TopicMessage,
+      });
+    };
+  }
+
+  setView(view: FaultView): void {
+    this.#view = view;
+    this.#proxy.setRules(view.rules.map(sparingChannels));
+  }
+}
+
+/** No path repeats a message of a channel, and apps rely on that. */
+function sparingChannels(rule: FaultRule): FaultRule {
+  if (rule.kind !== 'duplicate') return rule;
+  return { ...rule, messages: (rule.messages ?? PAGE_MESSAGES).filter((type) => type !== 'channel') };
+}

@@ -1,0 +1,42 @@
+import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
+import type { Session } from '../session.ts';
+import type { SimulatedTab } from './tab.ts';
+import type { TabOptions, TestBrowser } from './types.ts';
+
+/** What a test does with a simulated browser and its device. */
+export class SimulatedBrowser implements TestBrowser {
+  readonly #device: SimBrowser;
+  readonly #session: Session;
+
+  constructor(
+    device: SimBrowser,
+    session: Session,
+    readonly openTab: (options?: TabOptions) => SimulatedTab,
+  ) {
+    this.#device = device;
+    this.#session = session;
+  }
+
+  get date(): number {
+    return this.#device.dateMs;
+  }
+
+  setDate(date: number | Date): void {
+    const dateMs: unknown = date instanceof Date ? date.getTime() : date;
+    if (typeof dateMs !== 'number' || !Number.isSafeInteger(dateMs) || dateMs <= 0)
+      throw new TypeError(
+        `setDate: expected a Date after 1970, or its milliseconds, received ${String(date)}`,
+      );
+    this.#device.epochMs += dateMs - this.date;
+  }
+
+  async sleep(): Promise<void> {
+    this.#device.sleep();
+    await this.#session.publish();
+  }
+
+  async wake(): Promise<void> {
+    this.#device.wake();
+    await this.#session.publish();
+  }
+}
