@@ -6,6 +6,9 @@ type Tab = Pick<ClusterTab, 'topics' | 'listeners' | 'bootstrap'> & {
   readonly supervisor: Pick<ClusterTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 
+/** A tab with a quorum waits this long for the time. Perhaps none of the tabs that it reaches knows it. */
+const MAX_WAIT_MS = 10_000;
+
 /** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
 export class Identity {
   readonly id: string;
@@ -16,6 +19,7 @@ export class Identity {
   #clusterId = '';
   /** The pages for which the clock has last asked. */
   #asked = '';
+  #cancelWait: (() => void) | null = null;
 
   constructor(private readonly tab: Tab) {
     const { platform } = tab.setup;
@@ -44,22 +48,34 @@ export class Identity {
     const { run, keys, isClosed } = supervisor;
     if (isClosed) {
       clock.close();
+      this.#cancelWait?.();
       return;
     }
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
-    // Nobody can tell the time if this tab leads, or if the leader runs an earlier release.
-    if (
-      !clock.isSet &&
-      run?.status?.hasQuorum === true &&
-      run.mesh?.reads(leaderPage ?? '', 'topic') !== true
-    )
-      clock.set(0);
+    if (!clock.isSet) this.#reviewUnset(run, leaderPage);
     const asked = clock.isSet
       ? (leaderPage ?? '')
       : topics.peers.map(({ page, memberId }) => `${page}${memberId}`).join();
     if (asked !== this.#asked) clock.ask();
     this.#asked = asked;
+  }
+
+  /** Nobody can tell the time if this tab leads, or if the leader runs an earlier release. The tab then takes its date. */
+  #reviewUnset(run: Tab['supervisor']['run'], leaderPage: string | null): void {
+    const { clock } = this.tab.setup.platform;
+    const hasGreeted = run?.peers().some(({ page, memberId }) => page === leaderPage && memberId !== null);
+    const isOld = hasGreeted === true && run?.mesh?.reads(leaderPage ?? '', 'topic') === false;
+    if (run?.status?.hasQuorum !== true) {
+      this.#cancelWait?.();
+      this.#cancelWait = null;
+    } else if (run.status.role === 'leader' || isOld) {
+      this.clock.set(0);
+    } else {
+      this.#cancelWait ??= clock.after(MAX_WAIT_MS, () => {
+        if (!this.clock.isSet) this.clock.set(0);
+      });
+    }
   }
 
   #leaderPage(): string | null {

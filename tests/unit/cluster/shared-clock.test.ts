@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { SEAM, type Seam } from '../../../src/cluster/extend.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
 const HOUR = 3_600_000;
@@ -103,6 +104,26 @@ describe('now()', () => {
       await tabs.sleep(11_000);
       expect(spreadOf([a, b])).toBeLessThan(100);
     }, FAR),
+  );
+
+  it.each([
+    ['waits for an answer', 5000, 0],
+    ['takes its own date if none comes', 60_000, HOUR],
+  ])('in a new browser %s, and so does `ready`', (_, lostMs, aheadMs) =>
+    inTabs(async (tabs) => {
+      const a = await tabs.open();
+      const { topics } = Reflect.get(a.cluster, SEAM) as Seam<string>;
+      const transmit = topics.transmit.bind(topics);
+      topics.transmit = () => undefined;
+      void tabs.sleep(lostMs).then(() => (topics.transmit = transmit));
+      const tab = tabs.openTab();
+      tab.browser.epochMs = a.tab.browser.epochMs + HOUR;
+      const { cluster } = await tabs.open(tab);
+      await tabs.until(() => cluster.status.phase === 'ready');
+      expect(cluster.now()).toBe(0);
+      await cluster.ready();
+      expect(Math.abs(cluster.now() - a.cluster.now() - aheadMs)).toBeLessThan(20);
+    })(),
   );
 
   it(
