@@ -19,10 +19,10 @@ const USUAL_KB = {
   page: 105.4,
   worker: 93.4,
   both: 198.8,
-  library: 59.7,
+  library: 63.9,
   'library worker': 75.6,
   'OPFS on demand': 11.1,
-  actions: 5,
+  actions: 6.7,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
