@@ -19,6 +19,8 @@ interface Page {
   /** The links whose members the worker was told to ask for a response. */
   readonly probed: string[];
   readonly messages: object[];
+  /** The sender and the body of each message of a topic. */
+  readonly topics: [string, unknown][];
   /** What it rejected, by kind. */
   readonly refused: string[];
   /** What the nodes of the other pages read, by link. */
@@ -48,6 +50,7 @@ function openPage(): Page {
     ends: new Map<string, RTCPeerConnection>(),
     probed: [] as string[],
     messages: [] as object[],
+    topics: [] as [string, unknown][],
     refused: [] as string[],
     reads: new Map<string, unknown>(),
   };
@@ -71,6 +74,7 @@ function openPage(): Page {
     onSignaling: ignore,
     onConnected: ignore,
     onMessage: (_page, message) => !('isLater' in message) && page.messages.push(message) > 0,
+    onTopic: (from, { body }) => page.topics.push([from, body]),
     onRejected: (what) => page.refused.push(what),
   });
   onTestFinished(() => mesh.close());
@@ -168,7 +172,7 @@ test('without WebRTC the pages of a browser find each other, and no path leads o
 
 test('in a large cluster only voters stay linked to all pages, and pass on what the others say', async () => {
   Reflect.deleteProperty(globalThis, 'RTCPeerConnection'); // links within the browser cost less
-  const pages = Array.from({ length: 12 }, openPage);
+  const pages = Array.from({ length: 30 }, openPage);
   const voters = pages.slice(0, 3);
   const learners = pages.slice(3);
   const members = pages.map(({ memberId: id }, position) => {
@@ -183,7 +187,7 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
   }
   const [one, other] = learners;
   if (one === undefined || other === undefined) throw new Error('no learners');
-  expect(one.mesh.knownPeers()).toHaveLength(11);
+  for (const { mesh } of pages) await vi.waitFor(() => expect(mesh.knownPeers()).toHaveLength(29), PATIENCE);
   expect(one.mesh.knownPeers()).toContainEqual({
     page: other.mesh.self,
     memberId: other.memberId,
@@ -193,8 +197,16 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
   const message = { type: 'of tests', text: 'x'.repeat(100_000) };
   expect(one.mesh.send(other.mesh.self, message)).toBe(true);
   await vi.waitFor(() => expect(other.messages).toEqual([message]), PATIENCE);
-  // The voters leave together. The others find each other again.
-  for (const { mesh } of voters) mesh.close();
+  // A channel's value reaches each other page once.
+  for (const { mesh } of pages)
+    for (const { page } of mesh.knownPeers())
+      mesh.send(page, { type: 'topic', topic: 'channel', body: mesh.self, lossy: true });
+  for (const page of pages) {
+    const expected = idsOf(pages.filter((each) => each !== page)).map((id) => [id, id]);
+    await vi.waitFor(() => expect(page.topics.toSorted()).toEqual(expected), PATIENCE);
+  }
+  // The voters leave together, and so do most learners. The others find each other again.
+  for (const { mesh } of [...learners.splice(9), ...voters]) mesh.close();
   for (const { mesh } of learners)
     await vi.waitFor(
       () =>
@@ -250,6 +262,7 @@ test('a page of release 0.0.1 is told nothing that it does not know', async () =
     const greeted = (): boolean[] => mesh.peers().map(({ memberId }) => memberId !== null);
     await vi.waitFor(() => expect(greeted()).toEqual([true, true]), PATIENCE);
   }
+  one.mesh.send(old, { type: 'topic', topic: 'channel', body: null, lossy: true });
   one.mesh.send(old, { type: 'last' });
   await vi.waitFor(() => expect(heard.map(({ type }) => type)).toContain('last'), PATIENCE);
   expect(heard.filter(({ type }) => !['hello', 'relay', 'last'].includes(type))).toEqual([]);

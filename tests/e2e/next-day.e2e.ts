@@ -221,14 +221,20 @@ test.describe('with release 0.2.0', () => {
   test('its guest writes after a sole voter of this release has called close()', async ({
     people: { ada, bob },
   }) => {
-    const [host, guest] = await gather([await ada.newPage(), await bob.newPage()], (at) =>
-      at === 0 ? { quorum: 'dynamic' } : OLD,
+    // The old tab founds the cluster, because one without old members rises to a version that 0.2.0 cannot read.
+    const [guest, host] = await gather([await bob.newPage(), await ada.newPage()], (at) =>
+      at === 0 ? { ...OLD, quorum: 'dynamic' } : {},
     );
+    const invitation = await invitationOf(guest);
+    await guest.call('close');
+    await host.untilVoters('B');
+    await guest.open({ ...OLD, invitation });
+    await guest.until({ phase: 'ready', role: 'learner' });
     await host.until({ isEssential: true });
-    expect(await host.voters()).toBe('A');
+    expect(await host.voters()).toBe('B');
     await host.call('close');
     await ada.quit();
     await guest.expectToWrite();
-    expect(await guest.voters()).toBe('B');
+    expect(await guest.voters()).toBe('A');
   });
 });

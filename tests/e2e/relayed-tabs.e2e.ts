@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
 import { forceTurn } from '../../bench/force-turn.ts';
 import { RealBrowser } from '../../src/tools/drive/browser.ts';
-import { gather, test, type Driven } from './support/app-site.ts';
+import { addActions, expectChannelAmong } from './support/app-rules.ts';
+import { gather, test, type AppTab, type Driven } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
 
@@ -16,6 +17,8 @@ test('blockDirect moves a pair or a tab to the relay, where faults of messages s
   const pair = await tabraft.blockDirect({ between: [a.page, c.page] });
   await a.untilPaths({ B: 'direct', C: 'server' });
   await b.untilPaths({ A: 'direct', C: 'direct' });
+  await c.untilPaths({ A: 'server', B: 'direct' });
+  await expectChannelAmong([a, b, c]);
 
   await tabraft.blockDirect(c.page);
   await pair.heal();
@@ -56,7 +59,30 @@ test('relayed tabs stay linearizable under the nemesis', async ({ newPage, tabra
   expect((await tabraft.verify()).operations).toBeGreaterThan(15);
 });
 
-test('hidden tabs keep their circuits and their leader, and write over the relay', async ({
+/** A hidden page's own timers fire once a second. Each of the ten steps would take that long if it waited for one. */
+async function expectActionsAtFullSpeed({ page }: AppTab): Promise<void> {
+  const { ownTimersMs, actionsMs, lateMs } = await page.evaluate(async () => {
+    const time = async (count: number, step: () => Promise<unknown>): Promise<number> => {
+      const start = performance.now();
+      for (let at = 0; at < count; at += 1) await step();
+      return performance.now() - start;
+    };
+    const ownTimers = time(3, () => new Promise((resolve) => setTimeout(resolve, 10)));
+    await appActions.run('add');
+    const elapsedMs = await time(10, () => appActions.run('add'));
+    await appActions.run('tick', 10, 100);
+    let late = '';
+    for await (const { value } of appCluster.watch({ key: 'late' })) if ((late = value ?? '') !== '') break;
+    return { ownTimersMs: await ownTimers, actionsMs: elapsedMs, lateMs: JSON.parse(late) as number[] };
+  }, null);
+  expect(ownTimersMs).toBeGreaterThan(1500);
+  expect(actionsMs).toBeLessThan(5000);
+  expect(lateMs).toHaveLength(10);
+  expect(Math.min(...lateMs)).toBeGreaterThanOrEqual(0);
+  expect(lateMs.toSorted((a, b) => a - b)[5]).toBeLessThan(400);
+}
+
+test('hidden tabs keep their circuits and their leader, write over the relay, and run actions at full speed', async ({
   profile,
   site,
 }) => {
@@ -91,6 +117,10 @@ test('hidden tabs keep their circuits and their leader, and write over the relay
       await tabs[round % tabs.length]?.put(`key-${round}`);
       expect(await state()).toEqual(before);
     }
+    await addActions(tabs);
+    const follower = tabs[before[0]?.leader === 'B' ? 0 : 1];
+    if (follower === undefined) throw new Error('no follower');
+    await expectActionsAtFullSpeed(follower);
   } finally {
     await browser.close();
   }

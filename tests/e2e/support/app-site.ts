@@ -34,6 +34,9 @@ type Options = Partial<ClusterOptions> & { readonly library?: string };
 /** Machines are slow and shared. Simulated tabs test how long things take. */
 const PATIENCE_MS = 60_000;
 
+/** The add-ons import the library by its name. */
+const IMPORT_MAP = '<script type="importmap">{ "imports": { "tabraft": "/lib/index.js" } }</script>';
+
 /** A tab of an app that has nothing but the library. */
 export class AppTab<D extends Driven = Driven> {
   constructor(readonly page: D) {}
@@ -157,7 +160,7 @@ export const test = base.extend<
     async ({}, use) => {
       const folder = await mkdtemp(join(tmpdir(), 'tabraft-site-'));
       await buildLibrary(join(folder, 'lib'));
-      await writeFile(join(folder, 'index.html'), '<!doctype html><title>An app</title>');
+      await writeFile(join(folder, 'index.html'), `<!doctype html><title>An app</title>${IMPORT_MAP}`);
       const server = createServer(sirv(folder, { dev: true }));
       const signaling = createSignalingServer({ server });
       await once(server.listen(0, '127.0.0.1'), 'listening');
