@@ -76,7 +76,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
-        pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/mutants\\.ts$'],
+        pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/(action-)?mutants\\.ts$'],
       },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|extend)\\.ts$' },
     },

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig } from 'vitest/config';
 import { BROWSER_ARGS, findBrowser, findHeadlessShell } from './scripts/browser.mjs';
+import { bundledTests } from './tests/sim/support/bundled-tests.ts';
 
 const executablePath = findHeadlessShell() ?? findBrowser();
 
@@ -47,8 +48,8 @@ export default defineConfig({
         },
       },
       { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: LONG } },
-      { test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
-      { test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
+      { plugins: [bundledTests], test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
+      { plugins: [bundledTests], test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
       { test: { ...IN_NODE, name: 'long', include: LONG } },
       {
         // Found while a test runs, a dependency makes Vite reload the page under it: name them all.

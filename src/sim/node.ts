@@ -5,7 +5,6 @@ import type { Message } from '../core/message.ts';
 import type { Effect, RaftOptions } from '../core/raft/interface.ts';
 import type { Entry } from '../core/raft/log-entry.ts';
 import type { Raft } from '../core/raft/state.ts';
-import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { nextInteger, type Random } from '../core/random.ts';
 import type { SessionMachine } from '../core/session/machine.ts';
 import type { FaultRule } from '../faults/rule.ts';
@@ -22,7 +21,7 @@ import type { Storage } from '../storage/storage.ts';
 import type { Stamp, Tracer } from '../trace/tracer.ts';
 import type { AssembledParts } from './assembled-parts.ts';
 import type { CrashOutcome, SimDisk } from './disk.ts';
-import { createLaterMachine } from './later-release.ts';
+import { laterMachineFrom } from './later-release.ts';
 import type { Mutant } from './mutants.ts';
 import type { Parcel } from './network.ts';
 import { Process, type Scheduler } from './scheduler.ts';
@@ -33,6 +32,8 @@ export interface SimNodeParts {
   readonly random: Random;
   readonly options: RaftOptions;
   readonly disk: SimDisk;
+  /** As in `Mix`. */
+  readonly laterLevel: number;
   readonly mutant: Mutant | null;
   /** Null: this cluster has no registers. */
   readonly registers: RegisterOptions | null;
@@ -96,7 +97,7 @@ export class SimNode {
   /** The highest cluster version that this member supports. A change applies from its next start on. */
   level: number;
 
-  constructor(private readonly parts: SimNodeParts) {
+  constructor(readonly parts: SimNodeParts) {
     this.level = parts.options.level;
     this.#run = this.#start();
     parts.observer.onStart(this);
@@ -196,11 +197,11 @@ export class SimNode {
   }
 
   #start(): Run {
-    const { scheduler, random, disk, mutant, traces, observer } = this.parts;
+    const { scheduler, random, disk, mutant, traces, observer, laterLevel } = this.parts;
     const process = new Process(scheduler);
     const { level } = this;
     const options = { ...this.parts.options, level, seed: nextInteger(random, 0, 0xffffffff) };
-    const createMachine = mutant?.machine ?? (level > CLUSTER_VERSION ? createLaterMachine : undefined);
+    const createMachine = mutant?.machine ?? (level >= laterLevel ? laterMachineFrom(laterLevel) : undefined);
     const instrumented: { by: Instruments | null } = { by: null };
     const registers = this.#registers();
     const storage = this.#storage(process);

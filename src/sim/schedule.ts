@@ -1,7 +1,6 @@
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION, ORDER_VERSION } from '../core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../core/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../core/random.ts';
 import { MAX_MEMBERS } from '../core/raft/log-entry.ts';
-import { LATER_CLUSTER_VERSION } from './later-release.ts';
 
 /** The kinds of faults in all runs. */
 export const FAULT_KINDS = [
@@ -66,7 +65,10 @@ export const PATH_FAULT_KINDS = [
   'circuit-closed',
   'server-down',
 ] as const;
+/** The faults that concern actions and the cluster's time, in runs of whole tabs. */
+export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
 export type FaultKind =
+  | (typeof APP_FAULT_KINDS)[number]
   | (typeof PATH_FAULT_KINDS)[number]
   | (typeof TAB_FAULT_KINDS)[number]
   | (typeof FAULT_KINDS)[number]
@@ -128,8 +130,10 @@ export interface Mix {
   readonly codec: boolean;
   /** The nodes keep their logs in OPFS, as with `storage.kind: "opfs"`. */
   readonly privateFiles: boolean;
-  /** The range of cluster versions that nodes support at first. Each node is later reloaded with the newest one. */
-  readonly levels: readonly [number, number];
+  /** The cluster versions that nodes support at first. Each node is later reloaded with the newest one. */
+  readonly levels: readonly number[];
+  /** From this cluster version on, the state has a field that older nodes do not know. */
+  readonly laterLevel?: number;
   /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
   readonly isForPeople?: true;
   /** No election timer runs out within a run. People or a script decide who campaigns. */
@@ -164,7 +168,9 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (algorithm === 'days') return [];
   if (algorithm === 'tabs')
-    return [...drawTabFaults(seed, random), ...drawPathFaults(seed)].sort((a, b) => a.atMs - b.atMs);
+    return [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
@@ -212,6 +218,26 @@ function drawPathFaults(seed: number): Fault[] {
     pick: nextInteger(random, 0, 1000),
     strength: nextFraction(random),
   }));
+}
+
+/** About half of the runs of whole tabs have actions. Their traffic would hide the bugs of a cluster that is often idle. */
+export function hasActions(seed: number): boolean {
+  return seed % 13 >= 7;
+}
+
+/** A run with actions and faults has each of these kinds with a chance of one half. */
+function drawAppFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0xac75);
+  const kinds = APP_FAULT_KINDS.filter(() => hasActions(seed) && !isCalm(seed) && nextFraction(random) < 0.5);
+  return kinds.flatMap((kind) =>
+    Array.from({ length: nextInteger(random, 1, kind === 'deploy' ? 2 : 4) }, () => ({
+      kind,
+      atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+      forMs: kind === 'date-set' ? 0 : nextInteger(random, 500, 10_000),
+      pick: nextInteger(random, 0, 1000),
+      strength: nextFraction(random),
+    })),
+  );
 }
 
 function hasLastingFaults(seed: number): boolean {
@@ -274,13 +300,19 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
  */
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
-/** In some runs, tabs of two releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks. */
-function versionsOf(seed: number, algorithm: Algorithm): readonly [number, number] {
+/**
+ * In some runs, tabs of several releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks.
+ * Links to seeds must replay. So a list keeps its length: a new cluster version replaces the last one.
+ */
+function versionsOf(seed: number, algorithm: Algorithm): Pick<Mix, 'levels' | 'laterLevel'> {
   if (algorithm === 'coordination')
-    return [seed % 16 < 8 ? FIRST_CLUSTER_VERSION : CLUSTER_VERSION, CLUSTER_VERSION];
+    return { levels: seed % 16 < 8 ? [1, 2, 3, 4, CLUSTER_VERSION] : [CLUSTER_VERSION] };
   // A quarter of the runs with bursts begin with a state machine that keeps no order.
-  if (algorithm === 'raft' && seed % 20 === 12) return [ORDER_VERSION - 1, CLUSTER_VERSION];
-  return [CLUSTER_VERSION, seed % 16 === 13 ? LATER_CLUSTER_VERSION : CLUSTER_VERSION];
+  if (algorithm === 'raft' && seed % 20 === 12) return { levels: [3, 4, CLUSTER_VERSION] };
+  if (seed % 16 !== 13) return { levels: [CLUSTER_VERSION] };
+  // This release meets the one before it, or an imaginary later one.
+  const laterLevel = seed % 32 === 13 ? CLUSTER_VERSION + 1 : CLUSTER_VERSION;
+  return { levels: [laterLevel - 1, laterLevel], laterLevel };
 }
 
 /** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
@@ -329,7 +361,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
-    levels: versionsOf(seed, algorithm),
+    ...versionsOf(seed, algorithm),
     chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),

@@ -1,7 +1,7 @@
 import { sameBytes } from '../core/bytes.ts';
 import { messageOf } from '../core/error-text.ts';
 import { KeyValueMachine } from '../core/kv/machine.ts';
-import { createLaterMachine } from './later-release.ts';
+import { laterMachineFrom } from './later-release.ts';
 import type { SimNode } from './node.ts';
 
 /** How much commands in flight may add to a full state. The leader accepted them before the state was full. */
@@ -14,12 +14,12 @@ export class SizeInvariants {
     private readonly violate: (invariant: string, detail: string) => void,
   ) {}
 
-  onState({ id, machine }: SimNode, index: number, snapshot: Uint8Array): void {
+  onState({ id, machine, parts }: SimNode, index: number, snapshot: Uint8Array): void {
     // For forwarded commands, a leader lets the state exceed its limit by an eighth.
     if (machine.bytes > 1.125 * this.maxStateBytes + IN_FLIGHT_BYTES)
       this.violate('the state has a limit', `${id} has ${machine.bytes} bytes after entry ${index}`);
     // This machine reads the snapshots of both releases.
-    const copy = createLaterMachine(new KeyValueMachine());
+    const copy = laterMachineFrom(parts.laterLevel)(new KeyValueMachine());
     try {
       copy.restore(snapshot);
     } catch (error) {

@@ -2,6 +2,7 @@ import { MUST_HAPPEN_IN_DAYS } from './days/run.ts';
 import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants.ts';
 import { run } from './run.ts';
 import {
+  APP_FAULT_KINDS,
   drawFaults,
   FAULT_KINDS,
   LAST_FAULT_KIND,
@@ -79,6 +80,7 @@ const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs' | 'days'>, readonly strin
 const MUST_HAPPEN_IN_TABS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
+  ...APP_FAULT_KINDS,
   'circuit opened',
   'circuit replaced',
   'lock granted',
@@ -89,6 +91,17 @@ const MUST_HAPPEN_IN_TABS = [
   'watch missed',
   'mirror checked',
   'error too-large',
+  'action done',
+  'action rejected',
+  'action unknown',
+  'action outdated',
+  'action predicted',
+  'actions batched',
+  'timer fired',
+  'timer replaced',
+  'timer cancelled',
+  'clock compared',
+  'update got its turn',
 ];
 
 function mustHappen(algorithm: Algorithm | null): readonly string[] {

@@ -30,10 +30,10 @@ export function createWorld(
   const { seed, nodes, mutant } = options;
   const mix = drawMix(seed, nodes, options.algorithm);
   // A mutant's state machine cannot act as the later release. Such a run would fail without the mutant's bug, too.
-  const isTooNew = mutant?.machine !== undefined && mix.levels[1] > CLUSTER_VERSION;
+  const isTooNew = mutant?.machine !== undefined && mix.laterLevel !== undefined;
   return new World({
     seed,
-    mix: isTooNew ? { ...mix, levels: [CLUSTER_VERSION - 1, CLUSTER_VERSION] } : mix,
+    mix: isTooNew ? { ...mix, levels: [4, CLUSTER_VERSION] } : mix,
     faults: options.faults ?? drawFaults(seed, options.algorithm),
     mutant,
     narrate: options.narrate ?? null,

@@ -11,7 +11,7 @@ import type { RaftOptions } from '../core/raft/interface.ts';
 import type { Configuration, Member } from '../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../core/raft/message.ts';
 import { configurationInForce, configurationUpTo } from '../core/raft/state.ts';
-import { createRandom, nextInteger, type Random } from '../core/random.ts';
+import { createRandom, drawOne, nextInteger, type Random } from '../core/random.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
 import { BurstClient } from './burst-client.ts';
 import { SimClient } from './client.ts';
@@ -243,7 +243,8 @@ export class World {
     const node = new SimNode({
       scheduler: this.scheduler,
       random: this.#random,
-      options: raftOptions(id, mix, nextInteger(this.#releases, ...mix.levels)),
+      options: raftOptions(id, mix, drawOne(this.#releases, mix.levels) ?? this.#newestLevel),
+      laterLevel: mix.laterLevel ?? Infinity,
       disk,
       mutant,
       registers: this.hasRegisters ? registerOptions(id, mix) : null,
@@ -281,8 +282,11 @@ export class World {
   }
 
   get #mixesReleases(): boolean {
-    const [oldest, newest] = this.options.mix.levels;
-    return oldest < newest;
+    return this.options.mix.levels.length > 1;
+  }
+
+  get #newestLevel(): number {
+    return Math.max(...this.options.mix.levels);
   }
 
   /**
@@ -299,7 +303,7 @@ export class World {
 
   /** The node's tab is reloaded, and gets the later release. */
   #reloadIn(node: SimNode, ms: number): void {
-    const [, newest] = this.options.mix.levels;
+    const newest = this.#newestLevel;
     this.scheduler.at(this.scheduler.now + ms, () => {
       const isOlder = node.level < newest;
       node.level = newest;
@@ -540,7 +544,7 @@ export class World {
   #onStop(node: SimNode, reason: string): void {
     this.narrate(`${nameOf(node.id)} stops: ${reason}`);
     if (reason.includes('no space')) this.#count(this.coverage, 'stopped by its disk');
-    else if (reason === new NewerVersionError().message && node.level < this.options.mix.levels[1]) {
+    else if (reason === new NewerVersionError().message && node.level < this.#newestLevel) {
       this.#count(this.coverage, 'told to reload');
       this.#reloadIn(node, REJOIN_MS);
     } else this.invariants.violate('no node stops by itself', `${nameOf(node.id)} stopped: ${reason}`);

@@ -81,3 +81,16 @@ describe('the simulator', () => {
     expect(result.virtualMs).toBeGreaterThan(3_600_000);
   });
 });
+
+// The hashes date from cluster version 5. Each seed mixes cluster versions in another way.
+it.each([
+  [2, 'coordination', '81daf0cacb3c3d69'],
+  [13, 'raft', '593aa07b3445a244'],
+  [29, 'raft', 'f8b48785d2629b9d'],
+  [32, 'raft', '96910ff806cd3a08'],
+] as const)(
+  'seed %i of %s keeps its hash in a new cluster version, so that its links replay',
+  async (seed, algorithm, hash) => {
+    expect((await run({ seed, nodes: null, algorithm, mutant: null })).hash).toBe(hash);
+  },
+);

@@ -3,14 +3,20 @@ import { run } from '../../src/sim/run.ts';
 
 const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
 
-it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  'whole tabs keep the guarantees of the library with seed %i',
-  async (seed) => {
-    const { violation, acknowledged } = await runSeed(seed);
-    expect(violation).toBeNull();
-    expect(acknowledged).toBeGreaterThan(50);
-  },
-);
+it.each([1, 2, 3, 4, 5, 6])('whole tabs keep the guarantees of the library with seed %i', async (seed) => {
+  const { violation, acknowledged } = await runSeed(seed);
+  expect(violation).toBeNull();
+  expect(acknowledged).toBeGreaterThan(50);
+});
+
+it('whole tabs keep the guarantees of actions, and their seed repeats exactly', async () => {
+  const first = await runSeed(7);
+  expect(first.violation).toBeNull();
+  expect([...first.coverage.keys()]).toEqual(
+    expect.arrayContaining(['action done', 'action rejected', 'timer fired', 'update got its turn']),
+  );
+  expect(await runSeed(7)).toEqual(first);
+});
 
 it.each([2, 8, 14])(
   'a room keeps the promises of the guide for several days with seed %i, and repeats exactly',
@@ -21,7 +27,3 @@ it.each([2, 8, 14])(
     expect(await play()).toEqual(first);
   },
 );
-
-it('a seed of whole tabs repeats exactly', async () => {
-  expect(await runSeed(11)).toEqual(await runSeed(11));
-});

@@ -9,11 +9,11 @@ import { WorkerMain } from '../../node/worker-main.ts';
 import { CommitIndexWriter } from '../../runtime/commit-index-writer.ts';
 import { HandOver } from '../../runtime/departures/hand-over.ts';
 import { VotePlacer } from '../../runtime/departures/vote-placer.ts';
-import { patch, type Patch } from '../tabs/patch.ts';
+import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
 
-const BUGS: readonly { readonly name: string; readonly bug: string; readonly patchTabs: Patch }[] = [
+const BUGS: readonly TabMutant[] = [
   {
     name: 'stands-in-for-known',
     bug: 'a tab stands in only for the voters that its own log names',

@@ -41,7 +41,7 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   chunkBytes: null,
   codec: false,
   privateFiles: false,
-  levels: [CLUSTER_VERSION, CLUSTER_VERSION],
+  levels: [CLUSTER_VERSION],
 };
 const BUSY_CLIENTS = 4;
 
@@ -77,7 +77,7 @@ function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
     appendBytes,
     replaceVoterMs: 2 * MAX_RUN_MS,
     // A sole voter would raise the version, which takes an entry.
-    levels: [FIRST_CLUSTER_VERSION, FIRST_CLUSTER_VERSION],
+    levels: [FIRST_CLUSTER_VERSION],
   };
 }
 

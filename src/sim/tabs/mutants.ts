@@ -14,16 +14,13 @@ import { Watches } from '../../node/watches.ts';
 import { OrderedCalls } from '../../runtime/ordered-calls.ts';
 import { OrderedReads } from '../../runtime/ordered-reads.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-import { both, patch, type Patch } from './patch.ts';
+import { ACTION_MUTANTS } from './action-mutants.ts';
+import { both, patch, type TabMutant } from './patch.ts';
 
 const NOTHING = (): void => undefined;
 
 /** Bugs between `openCluster` and the core. */
-export const TAB_MUTANTS: readonly {
-  readonly name: string;
-  readonly bug: string;
-  readonly patchTabs: Patch;
-}[] = [
+export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lease-only-in-worker',
     bug: 'only the worker times the lease, so the page of a hung worker keeps its locks',
@@ -187,9 +184,10 @@ export const TAB_MUTANTS: readonly {
   {
     name: 'absent-keys-not-counted',
     bug: 'a transaction has no condition for a key that it found absent',
-    patchTabs: patch(SharedData.prototype, 'transact', (transact) => (transaction, options) => {
-      const conditions = transaction.if?.filter((each) => !('revision' in each && each.revision === 0));
-      return transact({ ...transaction, ...(conditions && { if: conditions }) }, options);
+    patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
+      const kept = instructions.filter((each) => each.op !== 'ASSERT_REVISION' || each.revision > 0);
+      return commit(kept, ...rest);
     }),
   },
+  ...ACTION_MUTANTS,
 ];

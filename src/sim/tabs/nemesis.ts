@@ -2,7 +2,7 @@ import { configurationInForce } from '../../core/raft/state.ts';
 import type { Fault, TAB_FAULT_KINDS } from '../schedule.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import type { TabNetwork } from './platform/network.ts';
-import type { User } from './user.ts';
+import type { Gathering, User } from './user.ts';
 
 /** Starts a fault. Returns the function that ends it, or null if it needs no end. */
 export type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | null;
@@ -10,6 +10,7 @@ export type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | 
 /** The whole run, for faults that concern more than one tab. */
 export interface Stage {
   readonly network: TabNetwork;
+  readonly gathering: Gathering;
   /** The users that have not left permanently. */
   readonly users: readonly User[];
   /** Adds a user. Without `browser`, its tab is on a new device. */

@@ -1,5 +1,11 @@
 type Method = (...given: never[]) => unknown;
-export type Patch = () => () => void;
+type Patch = () => () => void;
+
+export interface TabMutant {
+  readonly name: string;
+  readonly bug: string;
+  readonly patchTabs: Patch;
+}
 
 /** Replaces a method of a class for one run. `change` gets the real method, bound to the instance. */
 export function patch<K extends string, T extends Record<K, Method>>(

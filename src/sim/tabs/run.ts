@@ -1,11 +1,23 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/random.ts';
 import type { RunOptions, RunResult } from '../result.ts';
-import { drawFaults, PATH_FAULT_KINDS, TAB_FAULT_KINDS, TABS_BUSY_MS, type Fault } from '../schedule.ts';
+import {
+  APP_FAULT_KINDS,
+  drawFaults,
+  hasActions,
+  PATH_FAULT_KINDS,
+  TAB_FAULT_KINDS,
+  TABS_BUSY_MS,
+  type Fault,
+} from '../schedule.ts';
+import { INJECT_ON_APPS } from './app-faults.ts';
 import { INJECT, type Stage } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
+import { checkClock, timeOfLeader } from '../workload/clock-client.ts';
+import { updateHotKey } from '../workload/hot-key.ts';
+import { Ledger } from '../workload/ledger.ts';
 import { AFTERMATH_MS, Referee } from '../workload/referee.ts';
 import { Tokens } from '../workload/tokens.ts';
 import { User, type Gathering } from './user.ts';
@@ -14,6 +26,10 @@ import { VoteChecks } from './vote-checks.ts';
 const NAMES = 'ABCDEFGH';
 /** The longest pause before a node restarts, plus an election. */
 const RECOVERY_MS = 45_000;
+/** A timer fires and commits within this time. */
+const OVERDUE_MS = 1000;
+/** The longest delay between two pages of one browser. */
+const LOCAL_MS = 20;
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
 export async function runTabs(options: RunOptions): Promise<RunResult> {
@@ -61,7 +77,7 @@ class TabRun implements Stage {
   readonly faults = new Map<string, number>();
   readonly network: TabNetwork;
   readonly #everybody: User[] = [];
-  readonly #gathering: Gathering;
+  readonly gathering: Gathering;
   readonly #votes: VoteChecks;
   readonly #voters: number;
   readonly #schedule: readonly Fault[];
@@ -90,13 +106,17 @@ class TabRun implements Stage {
       if (path === 'server') this.referee.note('circuit opened');
       else if (former === 'server') this.referee.note('circuit replaced');
     };
-    this.#gathering = {
+    this.gathering = {
       referee: this.referee,
       tokens: new Tokens(),
       tally: { certain: 0, possible: 0 },
       hasBulk,
+      hasActions: hasActions(seed),
       quorum,
       invitation: '',
+      ledger: new Ledger(this.referee),
+      version: 1,
+      messageDelays: () => [0],
     };
     // In some runs, the first browser has a second tab, or all tabs.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
@@ -115,7 +135,7 @@ class TabRun implements Stage {
     const user = new User(
       NAMES.charAt(this.#everybody.length),
       this.network.openTab(browser),
-      this.#gathering,
+      this.gathering,
     );
     this.#everybody.push(user);
     return user;
@@ -136,8 +156,12 @@ class TabRun implements Stage {
     for (const fault of faults) time.after(fault.atMs, () => this.#inject(fault));
     await this.#advance(Math.max(TABS_BUSY_MS, ...faults.map(({ atMs, forMs }) => atMs + forMs + 2000)));
     referee.isBusy = false;
+    const isCurrent = ({ actions }: User): boolean =>
+      actions === null || actions.version === this.gathering.version;
+    // Timers need a tab with the highest version.
+    const updated = this.users.some(isCurrent) ? undefined : this.users[0];
     for (const user of this.users) {
-      if (user.app !== null && user.app.cluster.status.phase !== 'stopped') continue;
+      if (user !== updated && user.app !== null && user.app.cluster.status.phase !== 'stopped') continue;
       referee.onFault(0);
       user.reload(0);
     }
@@ -145,10 +169,29 @@ class TabRun implements Stage {
       this.users.every(({ app }) => app?.cluster.status.phase === 'ready'),
     );
     await this.#advance(AFTERMATH_MS + 2000);
+    if (this.gathering.hasActions && referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
     this.#checkCopies();
     const { requests } = oracle.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
+  }
+
+  /** The faults have healed. So the clocks must agree, the timers must have fired, and each tab must get its turn. */
+  async #probe(): Promise<void> {
+    const { referee, users, gathering, network } = this;
+    const apps = users.flatMap(({ app }) => app ?? []);
+    const now = timeOfLeader(apps);
+    for (const { id, at } of gathering.ledger.timers.values())
+      referee.check(at > now - OVERDUE_MS, 'fires', `the timer of ${id} is ${now - at} ms late`);
+    // Half of the longest round trip: a circuit has twice the delay of a direct link.
+    const toleranceMs = Math.max(2 * network.options.networkMs[1], LOCAL_MS) + 1;
+    const work = [
+      ...apps.map((app) => checkClock(app, apps, toleranceMs)),
+      ...users.flatMap(({ actions }) => actions?.count() ?? []),
+    ];
+    const [writer, updater] = [apps.at(0), apps.at(-1)];
+    if (writer !== undefined && updater !== undefined) work.push(updateHotKey(writer, updater));
+    await referee.time.run(Promise.all(work));
   }
 
   /** Each browser has had an open tab for long enough to delete the copies that it does not need. */
@@ -162,7 +205,9 @@ class TabRun implements Stage {
 
   #inject(fault: Fault): void {
     const { referee, users } = this;
-    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS].find((known) => known === fault.kind);
+    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS, ...APP_FAULT_KINDS].find(
+      (known) => known === fault.kind,
+    );
     const leader = users.find(({ app }) => app?.cluster.status.role === 'leader');
     const holder = users.find(({ app }) => app !== null && app.heldLocks > 0);
     // Half of the faults hit a tab that holds a lock. It keeps the lock for longer than the fault lasts.
@@ -175,7 +220,7 @@ class TabRun implements Stage {
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${user.name} for ${fault.forMs} ms`);
     referee.onFault(fault.forMs);
-    const end = { ...INJECT, ...INJECT_ON_PATHS }[kind](user, fault, this);
+    const end = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS }[kind](user, fault, this);
     if (end !== null) referee.time.after(fault.forMs, end);
   }
 

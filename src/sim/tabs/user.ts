@@ -1,3 +1,5 @@
+import { ActionClient, seamOf, type Deploy } from '../workload/action-client.ts';
+import { readClock } from '../workload/clock-client.ts';
 import { App } from '../workload/app.ts';
 import { BankClient, type Tally } from '../workload/bank-client.ts';
 import { KeyClient, KEYS, stayPresent, writeBulk } from '../workload/key-client.ts';
@@ -9,19 +11,24 @@ import { WatchClient } from '../workload/watch-client.ts';
 import { ClusterError, type Cluster, type Quorum } from '../../cluster/index.ts';
 
 /** What all users of a run share. */
-export interface Gathering {
+export interface Gathering extends Deploy {
   readonly referee: Referee;
   readonly tokens: Tokens;
   readonly tally: Tally;
   readonly hasBulk: boolean;
+  readonly hasActions: boolean;
   readonly quorum: Quorum;
   invitation: string;
+  /** The extra delay of each copy of a message between pages. An empty list loses it. */
+  messageDelays: () => readonly number[];
 }
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
 export class User {
   /** Null: the cluster is not open. */
   app: App<Cluster> | null = null;
+  /** The actions of the latest opening. */
+  actions: ActionClient | null = null;
   hasQuit = false;
   #openings = 0;
 
@@ -52,6 +59,11 @@ export class User {
       referee.note(`phase ${phase}`, `${name} ${role}`);
       referee.setRestarting(this.name, phase === 'starting');
     });
+    if (gathering.hasActions) {
+      disturbPageMessages(app, () => gathering.messageDelays());
+      this.actions = new ActionClient(app, gathering);
+      void readClock(app);
+    }
     const keys = new KeyClient(app);
     void app.repeat([1, 2500], () => keys.burst());
     const locks = new LockClient(app, tokens);
@@ -94,4 +106,15 @@ export class User {
     await app.page.sleep(afterMs);
     await this.open();
   }
+}
+
+/** Sends a copy of each message to another page after each of the delays. */
+function disturbPageMessages({ cluster, page }: App<Cluster>, delaysOf: () => readonly number[]): void {
+  const { topics } = seamOf(cluster);
+  const transmit = topics.transmit.bind(topics);
+  topics.transmit = (to, message) => {
+    for (const delayMs of delaysOf())
+      if (delayMs === 0) transmit(to, message);
+      else page.after(delayMs, transmit.bind(null, to, structuredClone(message)));
+  };
 }

@@ -20,6 +20,8 @@ export class Oracle {
   /** The entry from which on the cluster has revisions. */
   revisionsFrom = Infinity;
   onChange: (change: StoredChange) => void = () => undefined;
+  /** Called after each entry, with all its changes. */
+  onEntry: (changes: readonly StoredChange[]) => void = () => undefined;
   readonly #state = createState();
 
   follow({ machine }: Replica): void {
@@ -47,6 +49,7 @@ export class Oracle {
 
   #record(revision: number, apply: () => unknown): void {
     if (revision <= this.latest.revision) return;
+    const first = this.changes.length;
     const values = new Map(this.latest.values);
     this.#state.values.listener = {
       onSet: (key, value) => {
@@ -61,6 +64,7 @@ export class Oracle {
     const queues = [...this.#state.values.locks.queues()];
     this.latest = { revision, values, requests: new Map(queues.map(([name, { length }]) => [name, length])) };
     this.versions.push(this.latest);
+    this.onEntry(this.changes.slice(first));
   }
 
   #onChange(change: StoredChange): void {

@@ -4,7 +4,7 @@ import type { Mutant } from '../mutants.ts';
 import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 
-/** The guarantees of docs/library.md and docs/library-reference.md. */
+/** The guarantees of docs/library.md, docs/library-reference.md and docs/actions.md. */
 export const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',
@@ -19,6 +19,17 @@ export const INVARIANTS = {
   sum: 'each snapshot shows whole transactions',
   ownWrites: 'a view shows the writes of its tab',
   presence: 'each open tab is present once',
+  linearizable: 'actions and transactions are linearizable',
+  atMostOnce: 'an action takes effect at most once',
+  oneExecutor: 'only the executor commits actions',
+  newest: 'the highest version executes',
+  firesOnce: 'only a timer that is set fires',
+  notEarly: 'a timer never fires early',
+  fires: 'a timer that is due fires',
+  predicted: 'a view shows each action once, and keeps it',
+  monotonic: 'the time never runs backwards',
+  agrees: 'the tabs agree on the time',
+  starves: 'an update does not starve',
   oneRun: 'a member runs in one worker at a time',
   majority: 'a committed entry is stored by a majority',
   oneLeader: 'a term has one leader',

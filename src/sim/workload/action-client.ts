@@ -1,0 +1,250 @@
+import { withActions, type ActionScope } from '../../actions/index.ts';
+import { SEAM, type Seam } from '../../cluster/extend.ts';
+import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { drawOne } from '../../core/random.ts';
+import type { App } from './app.ts';
+import type { Ledger, Run } from './ledger.ts';
+import { COUNTER, decide, NOTES, readIn, SEATS, type Deed } from './rules.ts';
+
+const TIMEOUT_MS = 15_000;
+/** With this timeout, many calls end as `unknown` while an executor still has them. */
+const SHORT_TIMEOUT_MS = 1200;
+const REJECTED = 'rejected';
+
+/** What the tabs of one app share. */
+export interface Deploy {
+  readonly ledger: Ledger;
+  /** The version that a tab gets when it opens the cluster. */
+  version: number;
+}
+
+interface Answer {
+  readonly result: string;
+  readonly isRejected: boolean;
+}
+
+interface Call {
+  readonly deed: Deed;
+  readonly isAction: boolean;
+  /** The ledger's positions at the start of the call, and at its end. */
+  readonly from: number;
+  to: number;
+  /** Null: the call has not ended. */
+  end: Answer | Pick<ClusterError, 'outcome'> | null;
+}
+
+export function seamOf(cluster: Cluster): Seam<unknown> {
+  return Reflect.get(cluster, SEAM) as Seam<unknown>;
+}
+
+/** Calls the rules as actions and as transactions, and writes their keys directly. It checks each call with the ledger. */
+export class ActionClient {
+  readonly version: number;
+  readonly #calls: Call[] = [];
+  readonly #pages = new Set<string>();
+  readonly #timeoutMs: number;
+  readonly #actions;
+
+  constructor(
+    private readonly app: App<Cluster>,
+    private readonly deploy: Deploy,
+  ) {
+    const { cluster, referee } = app;
+    const { listeners, topics } = seamOf(cluster);
+    const notePage = (): void => void (topics.page !== null && this.#pages.add(topics.page));
+    notePage();
+    listeners.add(notePage);
+    this.version = deploy.version;
+    this.#timeoutMs = app.chance(0.2) ? SHORT_TIMEOUT_MS : TIMEOUT_MS;
+    this.#actions = withActions(cluster, {
+      version: this.version,
+      timeoutMs: this.#timeoutMs,
+      // A frozen page must not fail an action: its timer would be deleted without firing.
+      deadlineMs: 600_000,
+      actions: { act: (tx: ActionScope<string>, deed: Deed) => this.#execute(tx, deed) },
+      onTimerError: (error) => referee.check(false, 'fires', `a timer has failed: ${error.message}`),
+    });
+    this.#watchNotes();
+    referee.finalChecks.push(() => this.#checkCalls());
+    void app.repeat([1, 3000], () => {
+      for (let left = referee.time.draw([1, 4]); left > 0; left -= 1) void this.#callAny();
+    });
+  }
+
+  get #notes(): string {
+    return NOTES + this.app.name;
+  }
+
+  count(): Promise<void> {
+    return this.#call({ id: this.app.uniqueName(), kind: 'count' }, true);
+  }
+
+  async #callAny(): Promise<unknown> {
+    const { app } = this;
+    const { cluster } = app;
+    if (app.chance(0.85)) {
+      const deed = this.#drawDeed();
+      return this.#call(deed, deed.kind === 'arm' || deed.kind === 'note' || app.chance(0.9));
+    }
+    if (app.chance(0.5)) return app.call('seat', cluster.put(SEATS + app.uniqueName(), 'taken'));
+    if (app.chance(0.3)) return app.call('clear', cluster.delete({ prefix: SEATS }));
+    if (app.chance(0.5)) return app.call('reset', cluster.put(COUNTER, '0'));
+    return this.#update();
+  }
+
+  #drawDeed(): Deed {
+    const { app } = this;
+    const { time } = app.referee;
+    const id = app.uniqueName();
+    const from = time.draw([0, 2]);
+    const deeds: Deed[] = [
+      { id, kind: 'count' },
+      { id, kind: app.chance(0.5) ? 'count' : 'audit' },
+      { id, kind: 'transfer', from, to: (from + time.draw([1, 2])) % 3, amount: time.draw([1, 4]) },
+      { id, kind: 'sit' },
+      { id, kind: 'stand', reverse: app.chance(0.5) },
+      { id, kind: 'note', list: this.#notes },
+      { id, kind: 'arm', timer: `t${from}`, delayMs: app.chance(0.2) ? null : time.draw([0, 6000]) },
+    ];
+    return drawOne(time.random, deeds) ?? { id, kind: 'count' };
+  }
+
+  async #update(): Promise<void> {
+    const { app } = this;
+    const { cluster, referee } = app;
+    const from = referee.oracle.latest.revision;
+    const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), {
+      timeoutMs: TIMEOUT_MS,
+    });
+    const updated = await app.call('update', update, TIMEOUT_MS);
+    if (updated instanceof ClusterError) return;
+    const { revision, value } = updated;
+    const [change] = referee.oracle.between(COUNTER, revision, revision);
+    const isNext =
+      revision > from && change?.value === value && Number(value) === Number(change.previous) + 1;
+    referee.check(
+      isNext,
+      'linearizable',
+      `an update gave ${value}, and the log has ${JSON.stringify(change)}`,
+    );
+  }
+
+  async #execute(tx: ActionScope<string>, deed: Deed): Promise<string> {
+    if (deed.kind === 'arm') {
+      const { id, timer, delayMs } = deed;
+      if (delayMs === null) tx.cancel(timer);
+      else tx.schedule(timer, { action: 'act', args: [{ id, kind: 'ring' }], at: tx.now + delayMs });
+    }
+    // A timer must be due by both clocks that an action can read.
+    const now = deed.kind === 'ring' ? Math.min(tx.now, this.app.cluster.now()) : tx.now;
+    return this.#perform(tx, deed, { pages: this.#pages, version: this.version, now }, tx.isPrediction);
+  }
+
+  async #perform(
+    tx: Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>,
+    deed: Deed,
+    executor: Run['executor'],
+    isPrediction = false,
+  ): Promise<string> {
+    const { app } = this;
+    const { result, writes, isRejected } = decide(deed, await readIn(tx, deed));
+    // Other writes and faults come between the reads and the commit.
+    if (!isPrediction && app.chance(0.1)) await app.pause([1, 200]);
+    for (const [key, value] of Object.entries(writes))
+      if (value === null) tx.delete(key);
+      else tx.put(key, value);
+    if (!isPrediction) tx.put(this.deploy.ledger.add({ deed, result, executor }), 'yes');
+    if (isRejected) throw Object.assign(new Error(result), { code: REJECTED });
+    return result;
+  }
+
+  async #call(deed: Deed, isAction: boolean): Promise<void> {
+    const { app, deploy } = this;
+    const call: Call = { deed, isAction, from: deploy.ledger.position, to: Infinity, end: null };
+    const timeoutMs = isAction ? this.#timeoutMs : TIMEOUT_MS;
+    this.#calls.push(call);
+    const running = isAction
+      ? this.#actions.run('act', deed)
+      : app.cluster.runTransaction((tx) => this.#perform(tx, deed, null), { timeoutMs });
+    const ending = running.then(
+      (result) => ({ result, isRejected: false }),
+      (error: unknown) => {
+        const { code, message } = error as { code?: string; message: string };
+        if (code === REJECTED) return { result: message, isRejected: true };
+        if (code !== 'outdated' || this.version === deploy.version) throw error;
+        app.referee.note('action outdated');
+        return error as ClusterError;
+      },
+    );
+    call.end = await app.call(
+      `${isAction ? 'action' : 'transaction'} ${deed.kind} ${deed.id}`,
+      ending,
+      timeoutMs,
+    );
+    call.to = deploy.ledger.position;
+    if (isAction) app.referee.note(`action ${describe(call.end)}`);
+  }
+
+  /** Gives each call its earliest possible position. If that order fails, every order does. */
+  #checkCalls(): void {
+    const { referee } = this.app;
+    const { ledger } = this.deploy;
+    let reached = 0;
+    for (const call of this.#calls) {
+      const { deed, end, isAction } = call;
+      const effect = ledger.effects.get(deed.id);
+      const what = `${deed.kind} ${deed.id} gave ${JSON.stringify(end)}, and the log has ${JSON.stringify(effect)}`;
+      let positions = effect === undefined ? [] : [effect.position - 1];
+      if (end !== null && ('outcome' in end ? end.outcome === 'failed' : end.isRejected))
+        referee.check(effect === undefined, 'outcome', what);
+      if (end !== null && 'result' in end) {
+        if (end.isRejected) positions = this.#rejectingPositions(call, end.result);
+        const isTrue = end.isRejected || (effect?.result === end.result && effect.position <= call.to);
+        referee.check(isTrue && positions.some((position) => position >= call.from), 'linearizable', what);
+      }
+      if (!isAction || positions.length === 0) continue;
+      const found = positions.find((position) => position >= reached);
+      referee.check(found !== undefined, 'order', `${what}, but an earlier action is at ${reached}`);
+      reached = (found ?? reached) + Number(effect !== undefined);
+    }
+  }
+
+  /** A rejected call leaves no trace in the keys. The model must reject it in the same way while it is pending. */
+  #rejectingPositions({ deed, from, to }: Call, result: string): number[] {
+    return Array.from({ length: to - from + 1 }, (_, at) => from + at).filter((position) => {
+      const decision = this.deploy.ledger.decideAt(position, deed);
+      return decision.isRejected === true && decision.result === result;
+    });
+  }
+
+  /** Only this tab appends to its notes. So a note may leave the view only if its call ends with an error. */
+  #watchNotes(): void {
+    const { app } = this;
+    const { referee } = app;
+    const view = this.#actions.live({ key: this.#notes });
+    const dropped = new Set<string>();
+    let before: string[] = [];
+    view.subscribe(({ entries: [entry], pending }) => {
+      const shown = entry?.value.trimEnd().split(' ') ?? [];
+      if (pending) referee.note('action predicted');
+      referee.check(new Set(shown).size === shown.length, 'predicted', `${app.name} sees ${shown.join()}`);
+      for (const id of before) if (!shown.includes(id)) dropped.add(id);
+      before = shown;
+    });
+    referee.finalChecks.push(() => {
+      for (const { deed, end } of this.#calls)
+        if (dropped.has(deed.id) && end !== null)
+          referee.check('outcome' in end, 'predicted', `${deed.id} has left the view, and has succeeded`);
+      const { entries, pending, error } = view.getSnapshot();
+      if (!app.isOpen || error !== null) return;
+      const stored = referee.oracle.latest.values.get(this.#notes);
+      const detail = `${app.name} ends with "${entries[0]?.value}", not "${stored}"`;
+      referee.check(!pending && entries[0]?.value === stored, 'predicted', detail);
+    });
+  }
+}
+
+function describe(end: NonNullable<Call['end']>): string {
+  if ('outcome' in end) return end.outcome;
+  return end.isRejected ? REJECTED : 'done';
+}

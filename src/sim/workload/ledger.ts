@@ -1,0 +1,135 @@
+import { EXECUTOR_KEY } from '../../actions/protocol.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
+import type { Referee } from './referee.ts';
+import { decide, readsOf, RULED, type Decision, type Deed } from './rules.ts';
+
+/** Each run also writes a key with this prefix and its number. So the log shows which runs count. */
+const JOURNAL = 'ran/';
+
+/** One run of a rule. Of the runs of one deed, at most one may be committed. */
+export interface Run {
+  readonly deed: Deed;
+  readonly result: string;
+  /** Null: a transaction has run the rule, and not an action. */
+  readonly executor: {
+    /** The ids that the page has had. */
+    readonly pages: ReadonlySet<string>;
+    readonly version: number;
+    /** The cluster's time when the run began. */
+    readonly now: number;
+  } | null;
+}
+
+type State = ReadonlyMap<string, string>;
+
+/**
+ * The sequential model of the rules. It replays the committed runs one by one, in the order of the log, with the plain
+ * writes between them. Each step gives a *position*. The history is linearizable if each run has decided as the model
+ * does, and each call has a position between its start and its end.
+ */
+export class Ledger {
+  /** The deeds that have taken effect, by id. */
+  readonly effects = new Map<string, { readonly position: number; readonly result: string }>();
+  /** The timers that are set: the id of the deed that has set each, and its time. */
+  readonly timers = new Map<string, { readonly id: string; readonly at: number }>();
+  /** The keys of the rules at each position. */
+  readonly #states: State[] = [new Map()];
+  readonly #runs: Run[] = [];
+  #executorRecord = '';
+  #version = 0;
+
+  constructor(private readonly referee: Referee) {
+    referee.oracle.onEntry = (changes) => this.#onEntry(changes);
+  }
+
+  get position(): number {
+    return this.#states.length - 1;
+  }
+
+  /** Returns the key that the run must write. */
+  add(run: Run): string {
+    return `${JOURNAL}${this.#runs.push(run) - 1}`;
+  }
+
+  /** What the deed would decide at a position. */
+  decideAt(position: number, deed: Deed): Decision {
+    const reads = readsOf(deed);
+    const all = [...(this.#states[position] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+    if (!('prefix' in reads))
+      return decide(
+        deed,
+        reads.flatMap((wanted) => all.filter(([key]) => key === wanted)),
+      );
+    const found = all.filter(([key]) => key.startsWith(reads.prefix));
+    return decide(deed, (reads.reverse === true ? found.reverse() : found).slice(0, reads.limit));
+  }
+
+  #onEntry(changes: readonly StoredChange[]): void {
+    const { referee } = this;
+    const written = changes.filter(({ key }) => key.startsWith(RULED));
+    // The runs of one entry come from one page, so their numbers give their order.
+    const runs = changes
+      .filter(({ key }) => key.startsWith(JOURNAL))
+      .map(({ key }) => Number(key.slice(JOURNAL.length)))
+      .sort((a, b) => a - b)
+      .flatMap((number) => this.#runs[number] ?? []);
+    for (const run of runs) this.#replay(run);
+    if (runs.length > 1) referee.note('actions batched');
+    if (runs.length === 0 && written.length > 0) this.#step(written.map(({ key, value }) => [key, value]));
+    if (runs.length > 0) this.#compare(written);
+    this.#executorRecord = changes.find(({ key }) => key === EXECUTOR_KEY)?.value ?? this.#executorRecord;
+  }
+
+  #replay({ deed, result, executor }: Run): void {
+    const { referee } = this;
+    const what = `${deed.kind} ${deed.id}`;
+    if (executor !== null) {
+      const isNamed = [...executor.pages].some((page) => this.#executorRecord.includes(page));
+      referee.check(isNamed, 'oneExecutor', `${what} has run in another page than ${this.#executorRecord}`);
+      referee.check(executor.version >= this.#version, 'newest', `${what} has run in an outdated tab`);
+      this.#version = executor.version;
+    }
+    if (deed.kind === 'ring') this.#ring(deed.id, executor?.now ?? 0);
+    else referee.check(!this.effects.has(deed.id), 'atMostOnce', `${what} is committed again`);
+    if (deed.kind === 'arm') this.#arm(deed, executor?.now ?? 0);
+    const expected = this.decideAt(this.position, deed);
+    referee.check(
+      result === expected.result,
+      'linearizable',
+      `${what} has read ${result}, not ${expected.result}`,
+    );
+    this.#step(Object.entries(expected.writes));
+    if (deed.kind !== 'ring') this.effects.set(deed.id, { position: this.position, result });
+  }
+
+  #arm({ id, timer, delayMs }: Extract<Deed, { kind: 'arm' }>, now: number): void {
+    if (this.timers.delete(timer)) this.referee.note(delayMs === null ? 'timer cancelled' : 'timer replaced');
+    if (delayMs !== null) this.timers.set(timer, { id, at: now + delayMs });
+  }
+
+  #ring(id: string, now: number): void {
+    const { referee } = this;
+    const [name = '', timer] = [...this.timers].find(([, each]) => each.id === id) ?? [];
+    referee.note('timer fired', id);
+    referee.check(timer !== undefined, 'firesOnce', `the timer of ${id} is not set, and fires`);
+    referee.check(now >= (timer?.at ?? 0), 'notEarly', `the timer of ${id} for ${timer?.at} fires at ${now}`);
+    this.timers.delete(name);
+  }
+
+  #step(writes: readonly (readonly [string, string | null])[]): void {
+    const state = new Map(this.#states.at(-1));
+    for (const [key, value] of writes)
+      if (value === null) state.delete(key);
+      else state.set(key, value);
+    this.#states.push(state);
+  }
+
+  /** The entry must have written what its runs have decided, and nothing else. */
+  #compare(written: readonly StoredChange[]): void {
+    const { values } = this.referee.oracle.latest;
+    const state: State = this.#states.at(-1) ?? new Map();
+    for (const key of [...state.keys(), ...written.map((change) => change.key)])
+      if (values.get(key) !== state.get(key))
+        this.referee.check(false, 'linearizable', `${key} is ${values.get(key)}, not ${state.get(key)}`);
+  }
+}

@@ -1,0 +1,100 @@
+import type { ActionScope } from '../../actions/index.ts';
+
+/** The rules of the workload's app. Actions and transactions run them on the cluster, and the ledger on its model. */
+
+export const RULED = 'rule/';
+export const COUNTER = `${RULED}counter`;
+export const SEATS = `${RULED}seat/`;
+export const NOTES = `${RULED}notes/`;
+const ACCOUNTS = `${RULED}account/`;
+const RINGS = `${RULED}rings`;
+const SEAT_COUNT = 2;
+const OPENING_BALANCE = 3;
+
+/** One call of a rule. */
+export type Deed = { readonly id: string } & (
+  | { readonly kind: 'count' | 'audit' | 'sit' }
+  | { readonly kind: 'transfer'; readonly from: number; readonly to: number; readonly amount: number }
+  | { readonly kind: 'stand'; readonly reverse: boolean }
+  | { readonly kind: 'note'; readonly list: string }
+  /** Sets or replaces a timer, or cancels it if there is no delay. The timer calls `ring` with the id of this deed. */
+  | { readonly kind: 'arm'; readonly timer: string; readonly delayMs: number | null }
+  | { readonly kind: 'ring' }
+);
+
+interface KeysRead {
+  readonly prefix: string;
+  readonly limit?: number;
+  readonly reverse?: boolean;
+}
+
+type Found = readonly (readonly [key: string, value: string])[];
+
+/** What a rule has decided. Null deletes a key. A rejection writes nothing. */
+export interface Decision {
+  readonly result: string;
+  readonly writes: Readonly<Record<string, string | null>>;
+  readonly isRejected?: true;
+}
+
+/** The keys or the range that a rule reads. */
+export function readsOf(deed: Deed): readonly string[] | KeysRead {
+  switch (deed.kind) {
+    case 'count':
+      return [COUNTER];
+    case 'transfer':
+      return [`${ACCOUNTS}${deed.from}`, `${ACCOUNTS}${deed.to}`];
+    case 'audit':
+      return { prefix: ACCOUNTS };
+    case 'sit':
+      return { prefix: SEATS };
+    case 'stand':
+      return { prefix: SEATS, limit: 1, reverse: deed.reverse };
+    case 'note':
+      return [deed.list];
+    case 'arm':
+      return [];
+    case 'ring':
+      return [RINGS];
+  }
+}
+
+/** Each result shows all that the rule has read, so any stale read changes it. */
+export function decide(deed: Deed, found: Found): Decision {
+  const result = JSON.stringify(found);
+  const values = new Map(found);
+  const plus = (key: string, amount: number, absent = 0): Record<string, string> => ({
+    [key]: String(Number(values.get(key) ?? absent) + amount),
+  });
+  const rejection = { result, writes: {}, isRejected: true } as const;
+  switch (deed.kind) {
+    case 'count':
+      return { result, writes: plus(COUNTER, 1) };
+    case 'transfer': {
+      const writes = {
+        ...plus(`${ACCOUNTS}${deed.from}`, -deed.amount, OPENING_BALANCE),
+        ...plus(`${ACCOUNTS}${deed.to}`, deed.amount, OPENING_BALANCE),
+      };
+      return Object.values(writes).some((balance) => Number(balance) < 0) ? rejection : { result, writes };
+    }
+    case 'sit':
+      return found.length < SEAT_COUNT ? { result, writes: { [SEATS + deed.id]: 'taken' } } : rejection;
+    case 'stand':
+      return found[0] === undefined ? rejection : { result, writes: { [found[0][0]]: null } };
+    case 'note':
+      return { result, writes: { [deed.list]: `${values.get(deed.list) ?? ''}${deed.id} ` } };
+    case 'ring':
+      return { result, writes: plus(RINGS, 1) };
+    case 'audit':
+    case 'arm':
+      return { result, writes: {} };
+  }
+}
+
+export async function readIn(tx: Pick<ActionScope<string>, 'get' | 'entries'>, deed: Deed): Promise<Found> {
+  const reads = readsOf(deed);
+  const entries = await ('prefix' in reads
+    ? tx.entries(reads)
+    : Promise.all(reads.map((key) => tx.get(key))));
+  return entries.flatMap((entry) => (entry === null ? [] : [[entry.key, entry.value] as const]));
+}
