@@ -67,7 +67,7 @@ module.exports = {
     ),
     only(
       'bindings',
-      ['^src/cluster/index\\.ts$', '^signaling/index\\.ts$'],
+      ['^src/(cluster|actions)/index\\.ts$', '^signaling/index\\.ts$'],
       'Adapters use only what apps can use.',
     ),
     {

@@ -20,7 +20,7 @@ const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };
 const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
 const ISOLATED = [
-  'tests/unit/{lab,signaling}/**/*.test.ts',
+  'tests/unit/{bindings,lab,signaling}/**/*.test.ts',
   'tests/unit/cluster/{browser,mesh}/*.test.ts',
   'tests/unit/cluster/outside-browser.test.ts',
   'tests/unit/cluster/supervisor/supervisor.test.ts',

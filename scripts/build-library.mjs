@@ -78,8 +78,10 @@ export function builtLibrary() {
     name: 'built-library',
     resolveId: {
       order: 'pre',
-      handler: (source) =>
-        source.endsWith('../cluster/index.ts') ? { id: 'tabraft', external: true } : null,
+      handler(source) {
+        if (source.endsWith('../cluster/index.ts')) return { id: 'tabraft', external: true };
+        return source.endsWith('../actions/index.ts') ? { id: 'tabraft/actions', external: true } : null;
+      },
     },
   };
 }

@@ -1,23 +1,16 @@
 import { StrictMode, useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
-import { createCluster, deleteCluster, listClusters, type KnownCluster } from 'tabraft';
-import { ClusterProvider } from 'tabraft/react';
+import { deleteCluster, listClusters, type KnownCluster } from 'tabraft';
+import { ClusterProvider, OPTIONS } from './game.ts';
 import { Room } from './room.tsx';
-
-const OPTIONS = { app: 'four-in-a-row', signaling: '/signaling', codec: 'json', quorum: 'dynamic' } as const;
 
 function Lobby() {
   const [rooms, setRooms] = useState<KnownCluster[]>([]);
   const list = () => listClusters(OPTIONS).then(setRooms);
   useEffect(() => void list(), []);
-  const create = async () => {
-    const room = await createCluster(OPTIONS);
-    await room.close(); // The provider opens it again.
-    location.hash = room.invitation;
-  };
   return (
     <>
-      <button onClick={() => void create()}>New room</button>
+      <button onClick={() => (location.hash = 'new')}>New room</button>
       {rooms.map(({ invitation, openedAt }) => (
         <nav key={invitation}>
           <a href={invitation}>Room of {new Date(openedAt).toLocaleString()}</a>
@@ -46,7 +39,13 @@ function App() {
       {invitation === '' ? (
         <Lobby />
       ) : (
-        <ClusterProvider options={{ ...OPTIONS, invitation }} fallback="Opening…" errorFallback={failed}>
+        <ClusterProvider
+          options={{ invitation }}
+          create={invitation === '#new'}
+          onCreate={(created) => location.replace(created)}
+          fallback="Opening…"
+          errorFallback={failed}
+        >
           <Room name={name || 'Guest'} />
         </ClusterProvider>
       )}

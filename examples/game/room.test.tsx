@@ -1,9 +1,9 @@
 // @vitest-environment jsdom
 import { fireEvent, render, within } from '@testing-library/react';
 import type { Json } from 'tabraft';
-import { ClusterProvider } from 'tabraft/react';
 import { createTestNetwork, type ClusterTab } from 'tabraft/testing';
 import { test } from 'vitest';
+import { ClusterProvider } from './game.ts';
 import { Room } from './room.tsx';
 
 function show({ cluster }: ClusterTab<Json>, name: string) {
@@ -11,7 +11,7 @@ function show({ cluster }: ClusterTab<Json>, name: string) {
   return within(render(room).container);
 }
 
-test('a spectator takes over from a player whose tab has crashed', async () => {
+test('a spectator takes over from a player whose tab has crashed, and an unused turn passes', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
   const ada = show(host, 'Ada');
@@ -22,5 +22,8 @@ test('a spectator takes over from a player whose tab has crashed', async () => {
   await host.crash();
   fireEvent.click(await network.until(() => bob.queryByText('Play Red')));
   await network.until(() => bob.queryByText('Your turn.'));
+  fireEvent.click(bob.getByLabelText('Column 4'));
+  await network.until(() => bob.queryByText('The turn passes in 60 s.'));
+  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
   await network.verify();
 });

@@ -3,7 +3,7 @@ import { flushSync } from 'react-dom';
 import { createRoot, type Root } from 'react-dom/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterProvider, useCluster, usePresence } from '../../src/bindings/react.ts';
-import { acquire } from '../../src/bindings/shared-openings.ts';
+import { acquire } from '../../src/bindings/react/shared-openings.ts';
 import type { Cluster } from '../../src/cluster/index.ts';
 
 // `tabraft/react` from its sources. `tests/e2e/frameworks.e2e.ts` tests the package with each version of React.

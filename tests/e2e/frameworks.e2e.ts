@@ -59,6 +59,7 @@ test('three browsers play the game to its end while the host leaves', async ({ t
       await expect(page.getByRole('status')).toHaveText('Your turn.');
       await click(page, `Column ${column}`);
       await expect(page.getByRole('status')).not.toHaveText('Your turn.');
+      await expect(page.locator('.board')).toHaveAttribute('aria-busy', 'false');
     }
   };
   const host = await arrive('Ada', urlOf(server));
@@ -232,7 +233,9 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
 test('the code blocks of the library’s manual have the right types, and the package exports each of its types', async () => {
   const root = await placeExample(installed.fromTarball, 'game');
   const pages = await Promise.all(
-    ['library.md', 'library-reference.md', 'frameworks.md', 'testing/your-app.md'].map(codeBlocksOf),
+    ['library.md', 'library-reference.md', 'actions.md', 'frameworks.md', 'testing/your-app.md'].map(
+      codeBlocksOf,
+    ),
   );
   const blocks = pages.flat().filter(({ language }) => /^[jt]sx?$/.test(language));
   expect(blocks.length).toBeGreaterThan(10);
@@ -261,7 +264,7 @@ test('the code blocks of the library’s manual have the right types, and the pa
   });
   expect(await check.catch((error: unknown) => error)).toMatchObject({ stdout: '', stderr: '' });
 
-  for (const entry of ['index', 'react', 'vite', 'testing', 'playwright']) {
+  for (const entry of ['index', 'actions', 'react', 'vite', 'testing', 'playwright']) {
     const types = await readFile(join(root, `node_modules/tabraft/lib/${entry}.d.ts`), 'utf8');
     const exported = /^export \{.*/m.exec(types)?.[0].split(/\W+/) ?? [];
     const declared = Array.from(types.matchAll(/^(?:interface|type) (\w+)/gm), ([, name = '']) => name);

@@ -59,6 +59,7 @@ async function runPlaywright(
 for (const [name, extension, files] of [
   ['seats', 'js', ['seats.test.js', 'seats.e2e.js']],
   ['game', 'ts', ['room.test.tsx', 'game.e2e.ts']],
+  ['auction', 'ts', ['room.test.tsx', 'auction.e2e.ts']],
 ] as const) {
   test(`the unit tests and the Playwright test of the ${name} pass, and each file has at most 30 lines`, async () => {
     const project = await placeExample(installation, name);

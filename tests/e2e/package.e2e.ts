@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { build } from 'esbuild';
 import { type InstalledPackage, installPackage } from '../../scripts/install-package.mjs';
 import { brokenLinks } from '../support/links.ts';
 import { type CommandResult, runNode } from './support/command.ts';
@@ -78,6 +79,23 @@ test('an installation holds no development package', async () => {
     for (const name of ['tsx', 'vite', 'typescript', 'lit', '@redis', 'playwright-core'])
       expect(packages).not.toContain(name);
   }
+});
+
+test('only an app that imports tabraft/actions ships the add-on, and it has one copy of the library', async () => {
+  const filesOf = async (entry: string) => {
+    const stdin = { contents: `export * from '${entry}';`, resolveDir: installed.fromTarball };
+    const options = { stdin, bundle: true, write: false, format: 'esm' } as const;
+    const { metafile, outputFiles } = await build({ ...options, metafile: true, external: ['react'] });
+    return {
+      files: Object.keys(metafile.inputs).flatMap((path) => /lib\/(.*)/.exec(path)?.[1] ?? []),
+      hasAddOn: outputFiles.some(({ text }) => text.includes('function withActions(')),
+    };
+  };
+  expect(await Promise.all(['tabraft', 'tabraft/react', 'tabraft/actions'].map(filesOf))).toEqual([
+    { files: ['index.js'], hasAddOn: false },
+    { files: ['index.js', 'react.js'], hasAddOn: false },
+    { files: ['index.js', 'actions.js'], hasAddOn: true },
+  ]);
 });
 
 test('every link of the installed manual leads to a file and a heading in the package', async () => {
@@ -256,6 +274,11 @@ const { applied } = await days.transact({ if: [{ key: 'a', value: null }], then:
 if (applied) await days.put('a', 'today');
 const outcome: 'failed' | 'unknown' = new ClusterError('closed', 'failed', '').outcome;
 days.dispatchEvent(new Event(outcome));
+import { withActions } from 'tabraft/actions';
+const { run } = withActions(seats, { version: 1, actions: { guestOf: async (tx, seat: string) => (await tx.get(seat))?.value.guest } });
+const guest: string | undefined = await run('guestOf', 'seat/1');
+// @ts-expect-error A seat is no number.
+await run('guestOf', guest?.length);
 `,
   );
   const compilerOptions = { noEmit: true, strict: true, module: 'nodenext', target: 'es2022', types: [] };

@@ -1,10 +1,19 @@
-import { openCluster, type Cluster, type ClusterOptions, type Schemas } from '../cluster/index.ts';
+import {
+  createCluster,
+  openCluster,
+  type Cluster,
+  type ClusterOptions,
+  type CreateOptions,
+  type Schemas,
+} from '../../cluster/index.ts';
 
-export type AnyOptions = ClusterOptions<unknown, Schemas>;
+export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
 
 interface Opening {
   readonly opened: Promise<Cluster<unknown>>;
   users: number;
+  /** How many of the users have asked for a new cluster. */
+  creators: number;
   timer?: ReturnType<typeof setTimeout>;
 }
 
@@ -16,7 +25,8 @@ const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
 /** Equal for options that name one cluster. A hash router changes the rest of the fragment. */
-export function identityOf({ app, signaling, invitation }: AnyOptions): string {
+export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = false): string {
+  if (isNew) return JSON.stringify([app, signaling]);
   const text = invitation?.trim() ?? '';
   const secret = [...text.matchAll(/[#?&]c=([^#&]*)/g)].map(([, found]) => found).join();
   return JSON.stringify([app, signaling, secret || (text.startsWith('#') ? '' : text)]);
@@ -24,30 +34,42 @@ export function identityOf({ app, signaling, invitation }: AnyOptions): string {
 
 /**
  * Opens the cluster unless this page has it open. It is closed soon after the last user has released it. `hold` adds
- * another user of the same opening.
+ * another user of the same opening. `isNew`: creates a cluster, unless this page has just done so.
  */
 export function acquire(
   options: AnyOptions,
+  isNew = false,
 ): [opened: Promise<Cluster<unknown>>, release: () => void, hold: () => () => void] {
   const openings = (page[OPENINGS] ??= new Map());
-  const identity = identityOf(options);
+  const identity = identityOf(options, isNew);
   const forget = (): void => {
     for (const [name, each] of openings) if (each === opening) openings.delete(name);
   };
   const open = (): Opening => {
-    const opened = (openCluster as (given: AnyOptions) => Promise<Cluster<unknown>>)(options);
+    const opened = start(options, isNew);
     opened.then((cluster) => {
       // An app that opens its own cluster often puts the invitation into its URL next.
       const named = identityOf({ ...options, invitation: cluster.invitation });
       if (openings.get(identity) === opening && !openings.has(named)) openings.set(named, opening);
       cluster.addEventListener('change', ({ status }) => status.phase === 'closed' && forget());
     }, forget);
-    return { opened, users: 0 };
+    return { opened, users: 0, creators: 0 };
   };
   const opening = (openings.get(identity) as Opening | undefined) ?? open();
   openings.set(identity, opening);
+  // Once all users name the cluster by its invitation, the next creation is another one. React releases and acquires in
+  // one task, so the count is final only after it.
+  const count = (change: number): void => {
+    opening.users += change;
+    if (isNew) opening.creators += change;
+    queueMicrotask(() => {
+      const creation = identityOf(options, true);
+      if (opening.users > 0 && opening.creators === 0 && openings.get(creation) === opening)
+        openings.delete(creation);
+    });
+  };
   const release = (): void => {
-    opening.users -= 1;
+    count(-1);
     if (opening.users > 0) return;
     opening.timer = setTimeout(() => {
       forget();
@@ -56,9 +78,14 @@ export function acquire(
     }, LINGER_MS);
   };
   const hold = (): (() => void) => {
-    opening.users += 1;
+    count(1);
     clearTimeout(opening.timer);
     return release;
   };
   return [opening.opened, hold(), hold];
+}
+
+function start({ invitation, from, ...common }: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
+  const call = (isNew ? createCluster : openCluster) as (given: object) => Promise<Cluster<unknown>>;
+  return call(isNew ? { ...common, from } : { ...common, invitation });
 }

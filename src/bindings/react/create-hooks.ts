@@ -1,0 +1,134 @@
+import { createElement, type ReactNode } from 'react';
+import type { Actions, ActionSnapshot, ArgumentsOf, ResultOf } from '../../actions/index.ts';
+import type {
+  Channel,
+  ChannelMessage,
+  Cluster,
+  ClusterOptions,
+  ClusterStatus,
+  Codec,
+  CreateOptions,
+  Json,
+  LiveScope,
+  NoSchemas,
+  Schemas,
+  SchemaValue,
+  Snapshot,
+  ValueAt,
+  ValueUnder,
+  Writable,
+} from '../../cluster/index.ts';
+import { useAction, useActions, type ActionState } from './actions.ts';
+import { useCheckedChannel } from './channel.ts';
+import { useCountdown, useNow } from './clock.ts';
+import { useCluster } from './context.ts';
+import { ClusterProvider, type ClusterProviderProps, type ProviderSettings } from './provider.ts';
+import {
+  useEntries,
+  useKey,
+  usePredictedEntries,
+  usePredictedKey,
+  usePresence,
+  useStatus,
+  type KeyState,
+  type PredictedKeyState,
+  type PresenceState,
+} from './views.ts';
+
+export interface HooksConfig<V, S extends Schemas, A, C extends Schemas> {
+  /** The options of `openCluster`. Their codec and schemas type the hooks. */
+  readonly options: ClusterOptions<V, S>;
+  /** Calls `withActions`, and returns its result. */
+  readonly actions?: (cluster: Cluster<NoInfer<V>, NoInfer<S>>) => Actions<A, NoInfer<V>, NoInfer<S>>;
+  /** A Standard Schema for the values of a channel, by its name. */
+  readonly channels?: C;
+}
+
+export interface BoundProviderProps extends ProviderSettings {
+  /** Added to the options of `createHooks`, as in `{ invitation }`. */
+  readonly options?: Partial<Omit<ClusterOptions & CreateOptions, 'codec' | 'schemas'>>;
+  /** A cluster that the app has opened with the options of `createHooks`, and will close. */
+  readonly cluster?: Pick<Cluster, 'status'>;
+}
+
+export type ChannelValue<C extends Schemas, N extends string> = N extends keyof C ? SchemaValue<C, N> : Json;
+
+/** The exports of `tabraft/react`, with the types of one app. */
+export interface Hooks<V, S extends Schemas, A, C extends Schemas> {
+  readonly ClusterProvider: (props: BoundProviderProps) => ReactNode;
+  readonly useCluster: () => Cluster<V, S>;
+  readonly useStatus: () => ClusterStatus;
+  readonly useEntries: <P extends string>(scope: P | LiveScope<P>) => Snapshot<ValueUnder<V, S, P>>;
+  readonly useKey: <K extends string>(key: K) => KeyState<ValueAt<V, S, K>>;
+  readonly usePresence: <N extends string>(
+    name: N,
+    value?: Writable<ValueUnder<V, S, `${N}/`>>,
+  ) => PresenceState<ValueUnder<V, S, `${N}/`>>;
+  readonly useActions: () => Actions<A, V, S>;
+  readonly useAction: <N extends keyof A & string>(name: N) => ActionState<ArgumentsOf<A[N]>, ResultOf<A[N]>>;
+  readonly usePredictedEntries: <P extends string>(
+    scope: P | LiveScope<P>,
+  ) => ActionSnapshot<ValueUnder<V, S, P>>;
+  readonly usePredictedKey: <K extends string>(key: K) => PredictedKeyState<ValueAt<V, S, K>>;
+  readonly useChannel: <N extends string>(
+    name: N,
+    listener?: (message: ChannelMessage<ChannelValue<C, N>>) => void,
+  ) => Channel<ChannelValue<C, N>>['send'];
+  readonly useNow: typeof useNow;
+  readonly useCountdown: typeof useCountdown;
+}
+
+/** Returns a provider that knows the app's options and actions, and hooks that have their types. Call it outside components. */
+export function createHooks<S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
+  config: HooksConfig<string, S, A, C> & { readonly options: { readonly codec?: undefined } },
+): Hooks<string, S, A, C>;
+export function createHooks<S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
+  config: HooksConfig<Uint8Array, S, A, C> & { readonly options: { readonly codec: 'bytes' } },
+): Hooks<Uint8Array, S, A, C>;
+export function createHooks<
+  V = Json,
+  S extends Schemas = NoSchemas,
+  A = unknown,
+  C extends Schemas = NoSchemas,
+>(
+  config: HooksConfig<V, S, A, C> & { readonly options: { readonly codec: 'json' | Codec<V> } },
+): Hooks<V, S, A, C>;
+export function createHooks(config: unknown): Record<keyof Hooks<Json, Schemas, unknown, Schemas>, unknown> {
+  const problem = problemOf(Object(config) as Record<string, unknown>);
+  if (problem !== null) throw new TypeError(`createHooks: ${problem}`);
+  const { options, actions, channels = {} } = config as HooksConfig<Json, Schemas, unknown, Schemas>;
+  const schemas = new Map(Object.entries(channels));
+  return {
+    ClusterProvider: function BoundProvider(props: BoundProviderProps): ReactNode {
+      const source = props.cluster === undefined ? { ...options, ...props.options } : undefined;
+      return createElement(ClusterProvider, { ...props, options: source, actions } as ClusterProviderProps);
+    },
+    useCluster,
+    useStatus,
+    useEntries,
+    useKey,
+    usePresence,
+    useActions,
+    useAction,
+    usePredictedEntries,
+    usePredictedKey,
+    useChannel: (name: string, listener?: (message: ChannelMessage<unknown>) => void) =>
+      useCheckedChannel(name, schemas.get(name), listener),
+    useNow,
+    useCountdown,
+  };
+}
+
+function problemOf({ options, actions, channels = {}, ...rest }: Record<string, unknown>): string | null {
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined) return `expected options, actions and channels, received ${unknown}`;
+  if (Object(options) !== options) return 'options: expected the options of openCluster';
+  if (actions !== undefined && typeof actions !== 'function')
+    return 'actions: expected a function, as in (cluster) => withActions(cluster, …)';
+  if (
+    Object(channels) !== channels ||
+    !Object.values(channels as object).every((each) => '~standard' in Object(each))
+  )
+    return 'channels: expected a Standard Schema for each name';
+  return null;
+}

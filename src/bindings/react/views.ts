@@ -1,0 +1,130 @@
+import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import type { ActionSnapshot } from '../../actions/index.ts';
+import type { Cluster, ClusterStatus, Json, LiveScope, Presence, Snapshot } from '../../cluster/index.ts';
+import { useActions } from './actions.ts';
+import { useCluster } from './context.ts';
+
+export interface KeyState<V> {
+  readonly loaded: boolean;
+  /** Undefined: the key does not exist, or is not loaded yet. */
+  readonly value: V | undefined;
+  readonly error: Snapshot<V>['error'];
+}
+
+export interface PredictedKeyState<V> extends KeyState<V> {
+  /** A pending action of this tab sets or deletes the key. */
+  readonly pending: boolean;
+}
+
+export interface PresenceState<V> extends Snapshot<V> {
+  /** The key of this tab's entry. */
+  readonly key: string;
+}
+
+interface View<T> {
+  readonly getSnapshot: () => T;
+  readonly subscribe: (listener: () => void) => () => void;
+  readonly close: () => void;
+}
+
+const LOADING: Snapshot<never> = { loaded: false, revision: 0, entries: [], error: null };
+const PREDICTING: ActionSnapshot<never> = { ...LOADING, pending: false };
+
+export function useStatus(): ClusterStatus {
+  const cluster: Pick<Cluster, 'status' | 'addEventListener' | 'removeEventListener'> = useCluster();
+  const subscribe = useMemo(
+    () => (listener: () => void) => {
+      cluster.addEventListener('change', listener);
+      return () => cluster.removeEventListener('change', listener);
+    },
+    [cluster],
+  );
+  const read = (): ClusterStatus => cluster.status;
+  return useSyncExternalStore(subscribe, read, read);
+}
+
+/** The keys that start with `prefix`. */
+export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
+  const cluster: Pick<Cluster<V>, 'live'> = useCluster<V>();
+  const live = scopeOf(scope);
+  return useView(() => cluster.live(live), LOADING, [cluster, JSON.stringify(live)]);
+}
+
+export function useKey<V = Json>(key: string): KeyState<V> {
+  const { loaded, entries, error } = useEntries<V>({ key });
+  return useMemo(() => ({ loaded, value: entries[0]?.value, error }), [loaded, entries, error]);
+}
+
+/** Like `useEntries`, with the predicted writes of this tab's pending actions. */
+export function usePredictedEntries<V = Json>(scope: string | LiveScope): ActionSnapshot<V> {
+  const actions = useActions<unknown, V>();
+  const live = scopeOf(scope);
+  return useView(() => actions.live(live), PREDICTING, [actions, JSON.stringify(live)]);
+}
+
+/** Like `useKey`, with the predicted writes of this tab's pending actions. */
+export function usePredictedKey<V = Json>(key: string): PredictedKeyState<V> {
+  const { loaded, entries, pending, error } = usePredictedEntries<V>({ key });
+  return useMemo(
+    () => ({ loaded, value: entries[0]?.value, pending, error }),
+    [loaded, entries, pending, error],
+  );
+}
+
+function scopeOf(scope: string | LiveScope): LiveScope {
+  return typeof scope === 'string' ? { prefix: scope } : scope;
+}
+
+/** The tabs that are present. With a `value`, this tab is among them while the component is mounted. */
+export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
+  const cluster: Pick<Cluster<V>, 'presence'> = useCluster<V>();
+  const [, fail] = useState();
+  const isPresent = value !== undefined;
+  const snapshot = useView(() => cluster.presence(name), LOADING, [cluster, name]);
+  const set = (next: V | null): void => {
+    withPresence(cluster, name, (presence) => presence.set(next)).catch((error: unknown) =>
+      fail(() => {
+        throw error;
+      }),
+    );
+  };
+  useEffect(() => (isPresent ? () => set(null) : undefined), [cluster, name, isPresent]);
+  // Apps write their value inline, so only its content counts.
+  useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, JSON.stringify(value)]);
+  const key = withPresence(cluster, name, (presence) => presence.key);
+  return useMemo(() => ({ ...snapshot, key }), [snapshot, key]);
+}
+
+/** Holds the presence only for the call, so that a render that is discarded leaks nothing. */
+function withPresence<V, T>(
+  cluster: Pick<Cluster<V>, 'presence'>,
+  name: string,
+  use: (presence: Presence<V>) => T,
+): T {
+  const presence = cluster.presence(name);
+  try {
+    return use(presence);
+  } finally {
+    presence.close();
+  }
+}
+
+/** Opens the view when React subscribes, never during a render. */
+function useView<T>(open: () => View<T>, loading: NoInfer<T>, dependencies: readonly unknown[]): T {
+  const { subscribe, read } = useMemo(() => {
+    let view: View<T> | null = null;
+    return {
+      subscribe: (listener: () => void) => {
+        const opened = open();
+        view = opened;
+        const unsubscribe = opened.subscribe(listener);
+        return () => {
+          unsubscribe();
+          opened.close();
+        };
+      },
+      read: () => view?.getSnapshot() ?? loading,
+    };
+  }, dependencies);
+  return useSyncExternalStore(subscribe, read, read);
+}
