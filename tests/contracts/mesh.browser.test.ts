@@ -235,6 +235,31 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(endOf(one, other).connection.connectionState).toBe('connected');
 });
 
+test('lossy messages leave together and keep their order, and a burst loses only those', async () => {
+  const one = openPage();
+  const other = openPage();
+  await connect(one, other);
+  await vi.waitFor(() => expect(one.mesh.peers()).toMatchObject([{ link: { channel: 'worker' } }]), PATIENCE);
+  await vi.waitFor(() => expect(one.mesh.reads(other.mesh.self, 'topic')).toBe(true), PATIENCE);
+  const send = (body: string, lossy: boolean): boolean =>
+    one.mesh.send(other.mesh.self, { type: 'topic', topic: 'test', body, lossy });
+  const expectToArrive = (bodies: string[]) =>
+    vi.waitFor(() => expect(other.topics.map(([, body]) => body)).toEqual(bodies), PATIENCE);
+  const sends = vi.spyOn(RTCDataChannel.prototype, 'send');
+  onTestFinished(() => sends.mockRestore());
+
+  const few = ['one', 'two\nlines', 'three'];
+  for (const body of few) send(body, true);
+  await expectToArrive(few);
+  expect(sends.mock.calls.flat().filter((data) => /"topic"/.test(data as unknown as string))).toHaveLength(1);
+
+  const burst = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(1000));
+  const accepted = burst.filter((body) => send(body, true));
+  expect(accepted.length).toBeLessThan(burst.length);
+  expect(send('last', false)).toBe(true);
+  await expectToArrive([...few, ...accepted, 'last']);
+});
+
 test('a page of release 0.0.1 is told nothing that it does not know', async () => {
   const one = openPage();
   const other = openPage();

@@ -4,9 +4,11 @@ import {
   isLossy,
   OWN_CAPABILITIES,
   parseControl,
+  PART_CHARS,
   CAPABILITIES,
   type Readable,
 } from './messages.ts';
+import { inNextTask } from './next-task.ts';
 import { PartJoiner } from './parts.ts';
 import type { Path } from './path.ts';
 import type { RemoteContext } from './remote-context.ts';
@@ -26,6 +28,8 @@ export class ControlChannel {
   #heard: Path | null = null;
   readonly #held: (readonly [Path, string])[] = [];
   #joiner = new PartJoiner();
+  /** Lossy messages that will leave together, one on each line. Each send costs the browser far more than its bytes do. */
+  #batch: { readonly path: Path; text: string } | null = null;
 
   constructor(
     private readonly page: string,
@@ -39,9 +43,26 @@ export class ControlChannel {
   }
 
   send(path: Path, message: object): boolean {
-    if (path.isCongested && isLossy(message)) return false;
-    return this.#sender.send(path, JSON.stringify(message));
+    const text = JSON.stringify(message);
+    const mayDrop = isLossy(message);
+    const mayWait = mayDrop && this.reads('topic');
+    if (mayWait && this.#batch?.path === path && this.#batch.text.length + text.length < PART_CHARS) {
+      this.#batch.text += `\n${text}`;
+      return true;
+    }
+    this.#flush();
+    if (mayDrop && path.isCongested) return false;
+    if (!mayWait) return this.#sender.send(path, text);
+    this.#batch = { path, text };
+    inNextTask(this.#flush);
+    return true;
   }
+
+  readonly #flush = (): void => {
+    const batch = this.#batch;
+    this.#batch = null;
+    if (batch !== null) this.#sender.send(batch.path, batch.text);
+  };
 
   /** Sends the last message over `former`, and the first one over `path`. */
   greet(path: Path, former: Path | null): void {
@@ -56,7 +77,7 @@ export class ControlChannel {
   }
 
   onText(path: Path, text: string): void {
-    if (path === (this.#heard ??= path)) this.#deliver(path, text);
+    if (path === (this.#heard ??= path)) for (const line of text.split('\n')) this.#deliver(path, line);
     else if (this.#held.length < MAX_HELD) this.#held.push([path, text]);
   }
 
