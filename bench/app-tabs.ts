@@ -17,6 +17,8 @@ export interface Link {
 }
 
 export interface AppOptions {
+  /** Absent: only the three voters. */
+  readonly tabs?: number;
   readonly link?: Link;
   /** The tabs find no direct path. */
   readonly isRelayed?: boolean;
@@ -44,7 +46,7 @@ export class AppTabs extends Tabs {
   async open(options: AppOptions = {}): Promise<this> {
     const timer = new AbortController();
     return this.prepare(async () => {
-      await this.load(VOTERS, options);
+      await this.load(options.tabs ?? VOTERS, options);
       await Promise.race([this.#form(), failAfter(options.formTimeoutMs ?? FORM_TIMEOUT_MS, timer.signal)]);
     }).finally(() => timer.abort());
   }
@@ -88,12 +90,13 @@ export class AppTabs extends Tabs {
       const given = [app, invitation, this.areApart] as const;
       invitation = await page.evaluate((all) => window.app.open(...all), given);
     }
+    const size = [this.pages.length, VOTERS] as const;
     for (const page of this.pages)
-      while (!(await page.evaluate((voters) => window.app.hasVoters(voters), VOTERS))) await pause(POLL_MS);
+      while (!(await page.evaluate((all) => window.app.hasFormed(...all), size))) await pause(POLL_MS);
     while (this.#roles === null) {
-      const leads = await Promise.all(this.pages.map((page) => page.evaluate(() => window.app.isLeader())));
-      const leader = this.pages[leads.indexOf(true)];
-      const follower = this.pages[leads.indexOf(false)];
+      const roles = await Promise.all(this.pages.map((page) => page.evaluate(() => window.app.role())));
+      const leader = this.pages[roles.indexOf('leader')];
+      const follower = this.pages[roles.indexOf('follower')];
       if (leader === undefined || follower === undefined) await pause(POLL_MS);
       else this.#roles = { leader, follower };
     }

@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
 import { ROOT } from '../scripts/setup.mjs';
 import { LIBRARY_ENTRY } from './earlier.ts';
 
 const HERE = join(ROOT, 'bench');
+const ACTIONS_ENTRY = 'src/actions/index.ts';
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -15,11 +17,12 @@ export type BenchPage = 'baseline' | 'app';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
+  const entries = [LIBRARY_ENTRY, ACTIONS_ENTRY].filter((entry) => existsSync(join(root, entry)));
   await build({
     root: join(HERE, page),
     configFile: false,
     logLevel: 'error',
-    resolve: { alias: { '../../src/cluster/index.ts': join(root, LIBRARY_ENTRY) } },
+    resolve: { alias: Object.fromEntries(entries.map((entry) => [`../../${entry}`, join(root, entry)])) },
     // An earlier library may lack calls that only other benchmarks use.
     build: {
       outDir,

@@ -1,7 +1,9 @@
 import { abd } from './abd.ts';
+import { actions } from './actions.ts';
 import { backup } from './backup.ts';
 import type { Benchmark } from './benchmark.ts';
 import { catchUp } from './catch-up.ts';
+import { channels } from './channels.ts';
 import { check } from './check.ts';
 import { churn } from './churn.ts';
 import { classroom } from './classroom.ts';
@@ -45,6 +47,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
   watch,
   lock,
   network,
+  actions,
+  channels,
   badNetwork,
   relayed,
   failover,

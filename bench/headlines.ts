@@ -7,6 +7,13 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['A write through the leader', 'commit', 'library: p50'],
     ['A write through a follower', 'commit-follower', 'library: p50'],
     ['A write through a follower, over a round trip of 200 ms', 'network', 'a follower’s write: p50'],
+    ['An action through a follower, over a round trip of 200 ms', 'actions', 'a follower’s action: p50'],
+    ['Twelve actions on one key at once, over a round trip of 200 ms', 'actions', 'twelve actions at once'],
+    [
+      'A channel’s value among twelve tabs, over a round trip of 200 ms',
+      'channels',
+      '12 senders: to a connected tab: p50',
+    ],
     ['A linearizable read through a follower', 'read', 'library, follower, 1 in flight: p50'],
   ],
   Throughput: [
@@ -14,6 +21,7 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['2,048 writes in flight', 'throughput', 'library, 2,048 in flight'],
     ['256 writes of 4 KiB in flight', 'throughput', 'library, 256 in flight, 4 KiB'],
     ['256 writes in flight through a follower', 'throughput', 'library, 256 in flight through a follower'],
+    ['256 actions in flight on one key', 'actions', '256 in flight through the leader'],
   ],
   'Size and memory': [
     ['The library and its worker, with gzip', 'size', 'library and worker together'],

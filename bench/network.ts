@@ -8,7 +8,7 @@ import { rowOf, type Target, type BenchContext, type Benchmark, type Row } from 
 import { WRITE_BYTES } from './loads.ts';
 import { percentile } from './samples.ts';
 
-const FAR: Link = { roundTripMs: 200, lossPercent: 0 };
+export const FAR: Link = { roundTripMs: 200, lossPercent: 0 };
 const LOSSY: Link = { roundTripMs: 200, lossPercent: 2 };
 const BAD: Link = { roundTripMs: 600, lossPercent: 5 };
 
@@ -181,7 +181,7 @@ function countRow(figure: string, unit: string, count: number, target?: Target):
 }
 
 /** A tab that has lost all connections knows no round trip. Its row then has no baseline and no target. */
-function roundTripRow(
+export function roundTripRow(
   benchmark: string,
   figure: string,
   values: readonly number[],
@@ -202,7 +202,7 @@ async function write(page: Page, count: number): Promise<Series> {
   return page.evaluate((what) => window.app.writeSeries(what), options);
 }
 
-async function trafficOf(page: Page): Promise<Traffic> {
+export async function trafficOf(page: Page): Promise<Traffic> {
   return page.evaluate(() => window.app.traffic());
 }
 

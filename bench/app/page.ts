@@ -3,6 +3,8 @@ import { runLoad, type Load } from '../load/load.ts';
 import { valueOf } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';
 import { clockOfOther, tellTime } from './clock.ts';
+import type { Counter } from './counter.ts';
+import { openCursors, type Cursors } from './cursors.ts';
 import { timeEchoes } from './echo.ts';
 import { ElectionCounter } from './elections.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
@@ -40,6 +42,10 @@ export interface Turns {
 declare global {
   interface Window {
     app: typeof api;
+    /** Exists after `app.openCounter()`. */
+    counter: Counter;
+    /** Exists after `app.openCursors()`. */
+    cursors: Cursors;
   }
 }
 
@@ -136,18 +142,31 @@ const api = {
     return now() - start;
   },
 
-  hasVoters(voters: number): boolean {
+  hasFormed(tabs: number, voters: number): boolean {
     const { phase, members } = theCluster().status;
-    return phase === 'ready' && members.filter(({ kind }) => kind === 'voter').length === voters;
+    const hasAll = members.filter(({ reachable }) => reachable).length === tabs;
+    return phase === 'ready' && hasAll && members.filter(({ kind }) => kind === 'voter').length === voters;
   },
 
-  isLeader: () => theCluster().status.role === 'leader',
+  role: () => theCluster().status.role,
 
   /** Runs a load of writes or reads. Rejects if one fails. */
   async putLoad(load: Load): Promise<LoadResult> {
     const open = theCluster();
     const value = valueOf(load.content ?? 'noise', load.bytes);
     return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
+  },
+
+  /** The add-on loads on demand, so that the other benchmarks run without it. */
+  async openCounter(): Promise<void> {
+    window.counter = (await import('./counter.ts')).openCounter(theCluster());
+  },
+
+  /** Runs a load of increments. Rejects if one fails. */
+  incrementLoad: (by: 'action' | 'update', load: Load) => runLoad(load, window.counter[by]),
+
+  async openCursors(): Promise<void> {
+    window.cursors = await openCursors(theCluster());
   },
 
   /** Writes one value after the other, and continues after a failure. */
