@@ -16,6 +16,8 @@ export const MAX_BACKLOG = 32 * 1024 * 1024;
  * can resume from the history after a restart, however long its own keys have been quiet.
  */
 const PROGRESS_SIZE = 64 * 1024;
+/** How often a node that is behind its reader checks whether it has caught up. */
+const BEHIND_MS = 100;
 
 /** In characters, with a fixed amount for the change itself. */
 const sizeOf = ({ key, value, previous }: StoredChange): number =>
@@ -132,6 +134,11 @@ class Watch {
 
   tell(): void {
     if (!this.#isReady || !this.#isDue) return;
+    // A node that has restarted may be behind its reader. The keys of further scopes would then go back.
+    if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
+      this.#setAlarm(BEHIND_MS);
+      return;
+    }
     this.port.postMessage(this.#message(this.#backlog));
     this.#isReady = false;
     this.#isAsked = false;

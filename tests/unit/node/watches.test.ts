@@ -164,3 +164,14 @@ describe('the node’s end of a watch', () => {
     expect([stayed.port.isClosed, rig.planned]).toEqual([true, []]);
   });
 });
+
+it('a node that is behind its reader sends the keys of further scopes only once it has caught up', () => {
+  const rig = new Rig();
+  rig.set('b', 'old');
+  const { messages, answer } = rig.open({ key: 'a', also: [{ key: 'b' }], from: 4 });
+  expect(messages).toEqual([]);
+  rig.set('b', 'new');
+  answer('now');
+  expect(messages.map(({ also }) => also?.items.map(({ value }) => value))).toEqual([['new']]);
+  answer('end');
+});
