@@ -1,4 +1,4 @@
-import { createRandom, drawOne, type Random } from '../core/random.ts';
+import { createRandom, drawOne, mixSeed, type Random } from '../core/random.ts';
 import { COMMON_FAULTS, type FaultKind, type MemberAction, type Undo } from '../faults/kinds.ts';
 import { runNemesis, type NemesisTarget } from '../faults/nemesis.ts';
 import { presetRules } from '../faults/presets.ts';
@@ -10,11 +10,12 @@ import type { Session } from './session.ts';
 /** A test must ask for these faults. Two stop the app's own code, and the third would change what existing seeds do. */
 const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
+const MOMENTARY = ['restart', 'campaign', 'reload'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
 /** How soon a waiting nemesis notices that it must stop. */
 const POLL_MS = 100;
 
-type TabTarget = NemesisTarget & Pick<TabNemesis, 'block'>;
+type TabTarget = NemesisTarget & Pick<TabNemesis, 'block' | 'leave' | 'appTabs'>;
 type TabFaultKind = FaultKind<TabTarget>;
 
 /** Blocks the victim's direct paths: to all others, or to one. */
@@ -29,12 +30,34 @@ const BLOCK_DIRECT: TabFaultKind = {
   },
 };
 
+/** Ends a page, and opens it again later. The kit must know how to start the tab's app, or the test would wait forever. */
+const PAGE_ENDS = (['close-tab', 'crash-tab'] as const).map((name): TabFaultKind => ({
+  name,
+  needs: ['open-tab'],
+  async inject(run, victim) {
+    const { appTabs } = run;
+    const tab = appTabs.length === 0 || appTabs.includes(victim) ? victim : run.pick(appTabs);
+    return { what: `${name} of ${tab}`, undo: await run.leave(tab, name === 'close-tab') };
+  },
+}));
+
+/** A fault that a nemesis has injected. */
+export interface NemesisRecord {
+  /** Counts from 1, including the faults that were left out. */
+  readonly number: number;
+  readonly what: string;
+  /** The links to which its rules apply. */
+  readonly links: readonly string[];
+  readonly atMs: number;
+  endedAtMs: number | null;
+}
+
 /** The kinds with these names. Absent: the default ones. `actions`: what the kit can do to a tab. */
 export function faultKindsOf(
   names: readonly string[] | undefined,
   actions: readonly MemberAction[],
 ): TabFaultKind[] {
-  const possible = [...COMMON_FAULTS, BLOCK_DIRECT].filter(({ needs }) =>
+  const possible = [...COMMON_FAULTS, BLOCK_DIRECT, ...PAGE_ENDS].filter(({ needs }) =>
     needs.every((action) => OF_NODES.includes(action) || actions.includes(action)),
   );
   if (names === undefined) return possible.filter(({ name }) => !ON_REQUEST.includes(name));
@@ -50,11 +73,16 @@ export function faultKindsOf(
 export class TabNemesis implements NemesisTarget {
   readonly random: Random;
   members: readonly string[] = [];
-  /** A description of each fault so far. */
-  readonly injected: string[] = [];
+  readonly records: NemesisRecord[] = [];
   readonly #booked: BookedFault[] = [];
   readonly #undos: Undo[] = [];
   #hasActed = false;
+  #lastNumber = 0;
+  /** Null: this nemesis is not replayed. `keep` has the numbers of the faults that take effect, or is null for all. */
+  #replay: { readonly keep: readonly number[] | null } | null = null;
+  /** The fault that is being injected or undone takes its time, but has no effect. */
+  #isLeftOut = false;
+  #links = new Set<string>();
   /** `soon`: stop once a fault has had an effect, or else at the end of the current one. */
   #stops: 'now' | 'soon' | null = null;
   #running: Promise<void> = Promise.resolve();
@@ -71,6 +99,16 @@ export class TabNemesis implements NemesisTarget {
     return this.members;
   }
 
+  /** A description of each fault so far. */
+  get injected(): string[] {
+    return this.records.map(({ what }) => what);
+  }
+
+  /** The tabs that run an app. */
+  get appTabs(): string[] {
+    return this.session.openTabs.filter((tab) => tab.hasApp?.() === true).map(({ name }) => name);
+  }
+
   get isStopped(): boolean {
     return this.#stops !== null;
   }
@@ -79,19 +117,23 @@ export class TabNemesis implements NemesisTarget {
     return this.#hasActed || this.#booked.some((fault) => this.session.book.hasHit(fault));
   }
 
+  /** Makes the kind and the duration of each fault independent of the earlier faults, so that a replay can leave some out. */
+  makeReplayable(keep: readonly number[] | null): void {
+    this.#replay = { keep };
+  }
+
   /** Resolves once the first fault is in force. Rejects if there are too few tabs. */
   async start(): Promise<void> {
     await this.#findMembers();
+    if (this.appTabs.length === 0 && this.kinds.every((kind) => PAGE_ENDS.includes(kind)))
+      throw new Error('The nemesis closes and crashes only tabs that have got their app through tab.run.');
     if (this.#possibleKinds().length === 0)
       throw new Error(`The nemesis needs more tabs with an open cluster: there are ${this.members.length}.`);
     await new Promise<void>((resolve, reject) => {
       this.#running = runNemesis<TabTarget>(this, {
         isOver: () => this.isStopped,
-        nextKinds: () => this.#possibleKinds(),
-        onInjected: (_, what) => {
-          this.injected.push(what);
-          resolve();
-        },
+        nextKinds: () => this.#possibleKinds().map((kind) => this.#recorded(kind)),
+        onInjected: () => resolve(),
       }).finally(() => this.repair());
       // After the first fault, `stop` reports an error.
       this.#running.then(resolve, reject);
@@ -115,12 +157,14 @@ export class TabNemesis implements NemesisTarget {
   }
 
   async setRules(rules: readonly FaultRule[]): Promise<string[]> {
-    return this.#book(this.session.book.add('nemesis', rules));
+    const named = (end: FaultRule['from']): string => [end ?? 'all'].flat().join(' + ');
+    for (const { from, to } of rules) this.#links.add(`${named(from)} → ${named(to)}`);
+    return this.#isLeftOut ? [] : this.#book(this.session.book.add('nemesis', rules));
   }
 
   /** Returns the ids that `clearRules` takes. */
   async block(ends: Omit<DirectBlock, 'id'>): Promise<string[]> {
-    return this.#book(this.session.book.block('nemesis', ends));
+    return this.#isLeftOut ? [] : this.#book(this.session.book.block('nemesis', ends));
   }
 
   async clearRules(ids: readonly string[]): Promise<void> {
@@ -130,9 +174,18 @@ export class TabNemesis implements NemesisTarget {
 
   async act(action: MemberAction, member: string): Promise<void> {
     const tab = this.session.openTabs.find(({ name }) => name === member);
-    if (tab === undefined) return;
+    if (tab === undefined || this.#isLeftOut) return;
     await this.session.act(action, tab);
     this.#hasActed = true;
+  }
+
+  /** Ends a tab's page, and returns the function that opens it again. */
+  async leave(member: string, saysGoodbye: boolean): Promise<Undo> {
+    const tab = this.session.openTabs.find(({ name }) => name === member);
+    if (tab?.leave === undefined || tab.hasApp?.() !== true || this.#isLeftOut)
+      return () => Promise.resolve();
+    this.#hasActed = true;
+    return tab.leave(saysGoodbye);
   }
 
   async pause(delayMs: number): Promise<void> {
@@ -159,6 +212,36 @@ export class TabNemesis implements NemesisTarget {
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
   }
 
+  /** Numbers and records the faults of a kind. */
+  #recorded(kind: TabFaultKind): TabFaultKind {
+    const { deps } = this.session;
+    const inject: TabFaultKind['inject'] = async (run, victim) => {
+      const number = (this.#lastNumber += 1);
+      const isLeftOut = this.#replay?.keep?.includes(number) === false;
+      const record = {
+        number,
+        what: kind.name,
+        links: [] as string[],
+        atMs: deps.now(),
+        endedAtMs: null as number | null,
+      };
+      // A run may fail while a fault is still being injected.
+      if (!isLeftOut) this.records.push(record);
+      this.#isLeftOut = isLeftOut;
+      this.#links = new Set();
+      const { what, undo } = await kind.inject(run, victim);
+      Object.assign(record, { what, links: [...this.#links] });
+      if (this.#replay !== null) Object.assign(this.random, createRandom(mixSeed(this.seed, `${number}`)));
+      const end = async (): Promise<void> => {
+        this.#isLeftOut = isLeftOut;
+        if (!MOMENTARY.includes(kind.name)) record.endedAtMs = deps.now();
+        await undo();
+      };
+      return { what, undo: end };
+    };
+    return { ...kind, inject };
+  }
+
   async #book(fault: BookedFault): Promise<string[]> {
     this.#booked.push(fault);
     await this.session.publish();
@@ -177,6 +260,8 @@ export class TabNemesis implements NemesisTarget {
   #possibleKinds(): TabFaultKind[] {
     const least = ({ name, needs }: TabFaultKind): number =>
       NEED_THREE.includes(name) ? 3 : needs.length === 0 ? 2 : 1;
-    return this.kinds.filter((kind) => least(kind) <= this.members.length);
+    const possible = this.kinds.filter((kind) => least(kind) <= this.members.length);
+    const others = possible.filter((kind) => !PAGE_ENDS.includes(kind));
+    return this.appTabs.length > 0 || others.length === 0 ? possible : others;
   }
 }

@@ -1,4 +1,4 @@
-import type { MemberAction } from '../faults/kinds.ts';
+import type { MemberAction, Undo } from '../faults/kinds.ts';
 import { exportTrace } from '../trace/export.ts';
 import { MemoryTrace } from '../trace/store.ts';
 import type { AgentCalls, OpeningStatus, Uplink } from './contract.ts';
@@ -22,6 +22,10 @@ export interface SessionTab {
   isSuspended?(): boolean;
   /** The agents of its documents that can respond now. */
   agents(): readonly AgentCalls[];
+  /** The kit can start the tab's app again in a new page. */
+  hasApp?(): boolean;
+  /** Ends the page, and returns the function that loads a new one. */
+  leave?(saysGoodbye: boolean): Promise<Undo>;
   /** What only the kit can do to a tab. */
   readonly actions: Partial<Record<MemberAction, () => Promise<void>>>;
 }

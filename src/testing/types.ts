@@ -30,9 +30,19 @@ export type Repeated<T, N extends number, R extends T[] = []> = number extends N
 export type PresetName =
   'isolate' | 'split' | 'majorities-ring' | 'bridge' | 'one-way' | 'flaky' | 'slow' | 'swizzle';
 
-/** `freeze` exists only in simulated tabs, and `reload` only in real ones. */
+/** `freeze`, `close-tab` and `crash-tab` exist only in simulated tabs, and `reload` only in real ones. */
 export type NemesisFault =
-  PresetName | 'hold' | 'pause' | 'crash' | 'restart' | 'campaign' | 'block-direct' | 'freeze' | 'reload';
+  | PresetName
+  | 'hold'
+  | 'pause'
+  | 'crash'
+  | 'restart'
+  | 'campaign'
+  | 'block-direct'
+  | 'freeze'
+  | 'close-tab'
+  | 'crash-tab'
+  | 'reload';
 
 /** A fault in force. */
 export interface Fault {

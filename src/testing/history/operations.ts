@@ -69,7 +69,7 @@ function ofWrite(
 ): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   const write = { client, asked: transact(transactionOf(instructions, keys)), calledAt };
-  // The model has no conditions on ranges. So it checks a transaction without them, and accepts any conflict.
+  // The model has no conditions on ranges. So it accepts any conflict, and ranges.ts checks the applied ones.
   const hasRange = instructions.some(({ op }) => op === 'ASSERT_RANGE');
   const hasLost = hasRange && ending?.answer.outcome === 'written' && !ending.answer.applied;
   if (ending?.answer.outcome === 'failed' || hasLost)

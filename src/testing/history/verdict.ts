@@ -5,6 +5,7 @@ import type { CallLog } from './call-log.ts';
 import { eventsOf } from './events.ts';
 import { KnownKeys } from './keys.ts';
 import { operationsOfCalls, operationsOfFounding } from './operations.ts';
+import { problemOfRanges } from './ranges.ts';
 
 const CHECK_LIMIT_MS = 20_000;
 
@@ -13,6 +14,8 @@ export interface CheckedHistory {
   readonly events: readonly HistoryEvent[];
   /** Null: the test has not seen the cluster being founded, so its initial state is not known. */
   readonly result: CheckResult | null;
+  /** Says which condition on a range was false, although its transaction was applied. */
+  readonly ofRanges?: string | null;
 }
 
 /** `errorMs`: how far the clocks of two pages may differ. `now` is a real clock, in milliseconds. */
@@ -26,15 +29,16 @@ export function checkHistories(log: CallLog, errorMs: number, now: () => number)
     if (initial === undefined) return [{ events, result: null }];
     const parsed = operationsOf(events);
     if (!parsed.ok) throw new Error(`Event ${parsed.line} of the recorded history: ${parsed.reason}.`);
-    return [{ events, result: checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now }) }];
+    const result = checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now });
+    return [{ events, result, ofRanges: problemOfRanges(calls, initial, keys) }];
   });
 }
 
 /** Null: the history is linearizable. */
-export function problemOf({ result }: CheckedHistory): string | null {
+export function problemOf({ result, ofRanges = null }: CheckedHistory): string | null {
   if (result === null)
     return 'The history cannot be checked: its cluster was founded outside of this test, so its initial state is not known.';
-  if (result.verdict === 'linearizable') return null;
+  if (result.verdict === 'linearizable') return ofRanges;
   const headline =
     result.verdict === 'unknown'
       ? `The checker found no verdict on ${result.operations} operations within its limits. Make fewer concurrent calls, or use more keys.`

@@ -1,55 +1,58 @@
 import { env } from 'node:process';
 import { messageOf } from '../../core/error-text.ts';
-import { mixSeed } from '../../core/random.ts';
 import { checkOptions, countOf } from '../conductor.ts';
-import type { TabNemesis } from '../nemesis.ts';
-import { SimulatedNetwork } from './network.ts';
+import type { Milliseconds } from '../types.ts';
+import { runSeed, type SeedRun } from './run-seed.ts';
+import { shrink } from './shrink.ts';
 import type { Explored, ExploreOptions, Scenario } from './types.ts';
 
 const DEFAULT_SEEDS = 50;
-/** The first fault comes at most this long after the cluster has formed, so that it meets calls at every stage. */
-const MAX_START_MS = 100;
-const POLL_MS = 5;
-/** After the last fault, the tabs get this long to elect a leader for the final reads. */
-const RECOVERY_MS = 3000;
-/** The virtual time that one seed may take. */
-const LIMIT_MS = 600_000;
+/** The seeds take these one-way latencies in turn, from one room to different continents. */
+const LATENCIES: readonly Milliseconds[] = [
+  [80, 120],
+  [2, 20],
+  [30, 80],
+  [1, 4],
+  [10, 50],
+];
 
 /**
  * Runs a scenario once for each seed, each time on a new network. The nemesis injects random faults once two tabs are
- * ready, until the scenario ends or calls `heal`. Then the history is verified. Rejects at the first seed that fails.
+ * ready, until the scenario ends or calls `heal`. Then the history is verified. Rejects at the first seed that fails,
+ * after replays have shown which faults the failure needs.
  */
 export async function explore(scenario: Scenario, options: ExploreOptions = {}): Promise<Explored> {
   if (typeof scenario !== 'function') throw new TypeError('explore: expected a function');
-  checkOptions('explore', options, ['seeds', 'seed', 'faults', 'latencyMs']);
-  const { seeds = DEFAULT_SEEDS, faults, ...rest } = options;
-  const given = env['TABRAFT_SEED'] ?? '';
-  const only =
-    given === '' ? options.seed : countOf('TABRAFT_SEED', /^\d+$/.test(given) ? Number(given) : given);
+  checkOptions('explore', options, [
+    'seeds',
+    'seed',
+    'keep',
+    'shrink',
+    'faults',
+    'latencyMs',
+    'virtualTimers',
+  ]);
+  const { seeds = DEFAULT_SEEDS, shrink: shrinks = true, ...rest } = withVariable(options);
+  const { seed: only, keep } = rest;
+  if (typeof shrinks !== 'boolean') throw new TypeError('shrink: expected true or false');
+  if (keep !== undefined && (only === undefined || !Array.isArray(keep)))
+    throw new TypeError('keep: expected a list of the numbers of faults, together with seed');
+  for (const number of keep ?? []) countOf('keep', number, 1);
   const all =
     only === undefined ? Array.from({ length: countOf('seeds', seeds, 1) }, (_, at) => at + 1) : [only];
   const total = { seeds: all.length, faults: 0, operations: 0 };
   let hasHadEffect = false;
   for (const seed of all) {
-    const network = new SimulatedNetwork({ ...rest, seed });
-    const nemesis = network.createNemesis({
-      ...(faults && { faults }),
-      seed: mixSeed(seed, 'nemesis') >>> 0,
-    });
-    try {
-      total.operations += await runSeed(network, nemesis, scenario);
-    } catch (error) {
-      const lines = [
-        `Seed ${seed} fails: ${messageOf(error)}`,
-        `Faults: ${nemesis.injected.join(', ') || 'none so far'}.`,
-        `To repeat it, pass { seed: ${seed} } to explore, or set TABRAFT_SEED=${seed}.`,
-      ];
-      throw Object.assign(new Error(lines.join('\n'), { cause: error }), { seed });
-    } finally {
-      network.close();
+    const latencyMs = rest.latencyMs ?? LATENCIES[seed % LATENCIES.length] ?? 0;
+    const own = { ...rest, seed, latencyMs };
+    const run = await runSeed(scenario, own);
+    if (run.failure !== null) {
+      const replay = (kept: readonly number[]): Promise<SeedRun> => runSeed(scenario, { ...own, keep: kept });
+      throw await errorOf(run, own, shrinks && keep === undefined ? replay : null);
     }
-    total.faults += nemesis.injected.length;
-    hasHadEffect ||= nemesis.hasHadEffect;
+    total.operations += run.operations;
+    total.faults += run.injected.length;
+    hasHadEffect ||= run.hasHadEffect;
   }
   if (hasHadEffect || only !== undefined) return total;
   throw new Error(
@@ -57,33 +60,41 @@ export async function explore(scenario: Scenario, options: ExploreOptions = {}):
   );
 }
 
-/** Resolves with the number of operations that were checked. */
-async function runSeed(network: SimulatedNetwork, nemesis: TabNemesis, scenario: Scenario): Promise<number> {
-  const { running } = network;
-  const broken = new Promise<never>((_, reject) => {
-    running.onError = reject;
-    startNemesis(network, nemesis).catch(reject);
-    void network.sleep(LIMIT_MS).then(() => reject(new Error(STUCK)));
-  });
-  const play = async (): Promise<number> => {
-    await scenario(network);
-    await network.heal();
-    await network.sleep(RECOVERY_MS);
-    return (await network.verify()).operations;
-  };
-  return Promise.race([play(), broken]);
+/** `TABRAFT_SEED=7:2,5` stands for `{ seed: 7, keep: [2, 5] }`. */
+function withVariable(options: ExploreOptions): ExploreOptions {
+  const given = env['TABRAFT_SEED'] ?? '';
+  if (given === '') return options;
+  const [, seed, kept] = /^(\d+)(?::((?:\d+(?:,\d+)*)?))?$/.exec(given) ?? [];
+  if (seed === undefined)
+    throw new TypeError(
+      `TABRAFT_SEED: expected an integer, or one with faults such as 7:2,5, received ${given}`,
+    );
+  return { ...options, seed: Number(seed), keep: kept?.split(',').filter(Boolean).map(Number) };
 }
 
-const STUCK = `The scenario has not ended after ${LIMIT_MS / 60_000} minutes of virtual time. It may wait for a page that has ended, or for a real timer in place of network.sleep.`;
+async function errorOf(
+  failed: SeedRun,
+  { seed, latencyMs }: { readonly seed: number; readonly latencyMs: Milliseconds },
+  replay: ((keep: readonly number[]) => Promise<SeedRun>) | null,
+): Promise<Error> {
+  const shrunk = replay && (await shrink(failed, replay, (run) => kindOf(run) === kindOf(failed)));
+  const { failure, injected, numbers } = shrunk?.smallest ?? failed;
+  const count = failed.numbers.length;
+  const notes = [
+    ...(numbers.length < count ? [`Shrunk from ${count} to ${numbers.length}.`] : []),
+    ...(shrunk?.isMinimal === false ? ['Fewer may be enough.'] : []),
+    `One-way latency: ${[latencyMs].flat().join(' to ')} ms.`,
+  ];
+  const lines = [
+    `Seed ${seed} fails: ${messageOf(failure?.error)}`,
+    `Faults: ${injected.join(', ') || 'none'}. ${notes.join(' ')}`,
+    `To repeat it, pass { seed: ${seed}, keep: [${numbers.join(', ')}] } to explore, or set TABRAFT_SEED=${seed}:${numbers.join()}`,
+    ...(failure?.timeline ?? []),
+  ];
+  return Object.assign(new Error(lines.join('\n'), { cause: failure?.error }), { seed, keep: numbers });
+}
 
-async function startNemesis(network: SimulatedNetwork, nemesis: TabNemesis): Promise<void> {
-  const { session } = network;
-  const hasFormed = async (): Promise<boolean> => {
-    const statuses = await Promise.all(session.openTabs.map((tab) => session.statusesOf(tab)));
-    const ready = statuses.filter((own) => own.some(({ isReady }) => isReady));
-    return network.forming === 0 && ready.length >= 2;
-  };
-  while (!(await hasFormed())) await session.deps.sleep(POLL_MS);
-  await session.deps.sleep(Math.floor(MAX_START_MS * network.random() ** 2));
-  if (!nemesis.isStopped) await nemesis.start();
+/** Equal for failures whose first lines differ only in numbers. So shrinking does not slip to another failure. */
+function kindOf({ failure }: SeedRun): string | null {
+  return failure && messageOf(failure.error).replace(/\n.*/s, '').replace(/\d+/g, '0');
 }

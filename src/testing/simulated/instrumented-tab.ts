@@ -8,7 +8,9 @@ import type { Thread } from '../../sim/tabs/platform/thread.ts';
 import type { NodeControl, Uplink } from '../contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';
+import type { AppTime } from './app-time.ts';
 import type { RunningTime } from './running-time.ts';
+import { showAction, type ShownCall } from './timeline.ts';
 import { wrapActions } from './wrap-actions.ts';
 
 /** The date of the trace at virtual time zero. */
@@ -19,7 +21,9 @@ const PENDING_MS = 10_000;
 export interface TabDeps {
   readonly network: TabNetwork;
   readonly running: RunningTime;
+  readonly appTime: AppTime;
   readonly name: string;
+  onAction(call: ShownCall): void;
   connect(): Uplink;
 }
 
@@ -37,6 +41,20 @@ export class InstrumentedTab extends SimTab {
 
   get agent(): PageAgent {
     return this.#load().agent;
+  }
+
+  override inPage<T>(call: () => T): T {
+    return this.deps.appTime.inPage(this.#load().page, () => super.inPage(call));
+  }
+
+  /** Runs the app's code as a part of the current page. The result never settles if that page ends first. */
+  runApp<T>(app: () => T): Promise<Awaited<T>> {
+    const { page } = this;
+    this.deps.appTime.followPages();
+    const result = Promise.resolve().then(() => (page.isAlive ? this.inPage(app) : undefined));
+    return result.finally(() => (page.isAlive ? undefined : new Promise(() => undefined))) as Promise<
+      Awaited<T>
+    >;
   }
 
   protected override adjust<V>(setup: AppSetup<V>, options: ClusterOptions): AppSetup<V> {
@@ -76,6 +94,7 @@ export class InstrumentedTab extends SimTab {
     const { page } = this;
     if (this.#loaded?.page !== page) {
       const uplink = this.deps.connect();
+      this.deps.appTime.watch(page);
       this.#loaded = { page, uplink, agent: new PageAgent(uplink, () => this.time.now) };
     }
     return this.#loaded;
@@ -102,9 +121,9 @@ export class InstrumentedTab extends SimTab {
         cancel = page.after(PENDING_MS, keepRunning);
       };
       keepRunning();
-      return run(...given)
-        .then((result) => (running.onProgress(), result))
-        .finally(() => cancel());
+      const called = run(...given);
+      this.deps.onAction(showAction(name, () => this.time.now, given, called));
+      return called.then((result) => (running.onProgress(), result)).finally(() => cancel());
     });
     const transmit = topics.transmit.bind(topics);
     topics.transmit = (to, message) => {

@@ -6,11 +6,13 @@ import { TabNetwork } from '../../sim/tabs/platform/network.ts';
 import type { Span } from '../../sim/tabs/platform/virtual-time.ts';
 import { checkOptions, Conductor, countOf } from '../conductor.ts';
 import { Session } from '../session.ts';
+import { AppTime } from './app-time.ts';
 import { SimulatedBrowser } from './browser.ts';
 import { completeGlobals } from './globals.ts';
 import { InstrumentedTab } from './instrumented-tab.ts';
 import { nextTask, RunningTime } from './running-time.ts';
 import { SimulatedTab } from './tab.ts';
+import type { ShownCall } from './timeline.ts';
 import type { NetworkOptions, TabOptions, TestBrowser, TestNetwork, TestTab } from './types.ts';
 
 const POLL_MS = 10;
@@ -22,14 +24,19 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   readonly running: RunningTime;
   /** The number of `openTabs` calls in flight. */
   forming = 0;
+  /** The calls of actions in all tabs. */
+  readonly actionCalls: ShownCall[] = [];
   readonly #network: TabNetwork;
+  readonly #appTime: AppTime;
   readonly #tabs: SimulatedTab[] = [];
   /** Separate from the platform's generator, so that the test's draws change no delay. */
   readonly #random: Random;
   #isClosed = false;
 
   constructor(options: NetworkOptions) {
-    checkOptions('createTestNetwork', options, ['seed', 'latencyMs']);
+    checkOptions('createTestNetwork', options, ['seed', 'latencyMs', 'virtualTimers']);
+    const { virtualTimers = false } = options;
+    if (typeof virtualTimers !== 'boolean') throw new TypeError('virtualTimers: expected true or false');
     completeGlobals();
     const seed = countOf('seed', options.seed ?? 1);
     if (seed > MAX_SEED) throw new TypeError(`seed: expected at most ${MAX_SEED}, received ${seed}`);
@@ -44,11 +51,13 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
       realNow: () => performance.now(),
       onProgress: () => running.onProgress(),
     });
-    super(session, ['freeze', 'thaw']);
+    super(session, ['freeze', 'thaw', 'open-tab']);
     this.seed = seed;
     this.running = running;
     this.#network = network;
     this.#random = createRandom(mixSeed(seed, 'test'));
+    this.#appTime = new AppTime(network.time, running);
+    if (virtualTimers) this.#appTime.replaceGlobals();
   }
 
   get now(): number {
@@ -103,8 +112,10 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   async sleep(delayMs: number): Promise<void> {
     if (!(delayMs >= 0 && Number.isFinite(delayMs)))
       throw new TypeError(`sleep: expected a time in milliseconds, received ${String(delayMs)}`);
+    const { page } = this.#appTime;
     this.running.onProgress(delayMs);
-    await this.#sleep(delayMs);
+    this.#expectOpen();
+    await (page?.sleep(delayMs) ?? this.#sleep(delayMs));
   }
 
   async until<T>(
@@ -127,6 +138,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     this.#isClosed = true;
     this.running.close();
     for (const tab of this.#tabs) tab.discard();
+    this.#appTime.close();
   }
 
   async #sleep(delayMs: number): Promise<void> {
@@ -145,7 +157,14 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     checkOptions('openTab', options, ['name']);
     const name = session.nameFor(options.name);
     const connect = (): ReturnType<Session['connect']> => session.connect(name);
-    const sim = new InstrumentedTab(device, { network: this.#network, running, name, connect });
+    const sim = new InstrumentedTab(device, {
+      network: this.#network,
+      running,
+      appTime: this.#appTime,
+      name,
+      connect,
+      onAction: (call) => this.actionCalls.push(call),
+    });
     const tab = new SimulatedTab(name, browser, sim, session);
     this.#tabs.push(tab);
     this.add(tab, tab.inSession());

@@ -1,5 +1,6 @@
 import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
 import * as library from '../../cluster/index.ts';
+import type { Undo } from '../../faults/kinds.ts';
 import type { Session, SessionTab } from '../session.ts';
 import type { InstrumentedTab } from './instrumented-tab.ts';
 import type { TestBrowser, TestTab } from './types.ts';
@@ -19,6 +20,12 @@ export class SimulatedTab implements TestTab {
   /** Runs in each new page after a reload. */
   onReload = (): Promise<unknown> => Promise.resolve();
   #isOpen = true;
+  /** The nemesis has ended the page, and has not loaded the next one. */
+  #isAway = false;
+  /** Each starts an app in the current page. */
+  readonly #apps: (() => void)[] = [];
+  /** Whether the current page has got as far as starting its apps. */
+  #isLoaded = true;
   #resume: (() => void) | null = null;
   #openings = new Map<string, unknown>();
   readonly #sim: InstrumentedTab;
@@ -44,7 +51,9 @@ export class SimulatedTab implements TestTab {
       browser: this.browser,
       isOpen: () => this.#isOpen,
       isSuspended: () => this.#sim.page.isFrozen || this.#sim.browser.isAsleep,
-      agents: () => (this.#isOpen ? [this.#sim.agent] : []),
+      agents: () => (this.#isOpen && !this.#isAway ? [this.#sim.agent] : []),
+      hasApp: () => this.#apps.length > 0,
+      leave: (saysGoodbye) => this.#leave(saysGoodbye),
       actions: { freeze: () => this.freeze(), thaw: () => this.resume() },
     };
   }
@@ -54,11 +63,30 @@ export class SimulatedTab implements TestTab {
     setCurrent(this, this.#sim.hook(), this.#openings);
   }
 
+  run<T>(app: (tab: this) => T): Promise<Awaited<T>> {
+    return new Promise((resolve, reject) => {
+      if (typeof app !== 'function') throw new TypeError('run: expected a function');
+      this.#expectOpen();
+      let isSettled = false;
+      const start = (): void => {
+        const result = this.#sim.runApp(() => app(this));
+        const settle = (): void => {
+          // Nobody awaits a later run, so its error counts as uncaught.
+          if (isSettled) result.catch((error: unknown) => this.#sim.page.time.fail(error));
+          else result.then(resolve, reject);
+          isSettled = true;
+        };
+        result.then(settle, settle);
+      };
+      this.#apps.push(start);
+      this.#session.deps.onProgress?.();
+      if (this.#isLoaded) start();
+    });
+  }
+
   async reload(): Promise<void> {
     this.#endPage(true);
-    this.#openings = new Map();
-    if (current === this) this.makeCurrent();
-    await this.onReload();
+    await this.#load();
   }
 
   close(): Promise<void> {
@@ -88,6 +116,29 @@ export class SimulatedTab implements TestTab {
     if (current === this) setCurrent(null);
   }
 
+  async #leave(saysGoodbye: boolean): Promise<Undo> {
+    this.#endPage(saysGoodbye);
+    this.#isAway = true;
+    await this.#session.publish();
+    return async () => {
+      if (!this.#isOpen || !this.#isAway) return;
+      this.#sim.reload();
+      await this.#load();
+    };
+  }
+
+  async #load(): Promise<void> {
+    const { page } = this.#sim;
+    this.#isAway = false;
+    this.#openings = new Map();
+    if (current === this) this.makeCurrent();
+    // The test may end this page too while it opens its cluster.
+    await Promise.race([this.onReload(), new Promise<void>((resolve) => page.onEnd(resolve))]);
+    if (!page.isAlive) return;
+    this.#isLoaded = true;
+    for (const start of this.#apps) start();
+  }
+
   async #end(saysGoodbye: boolean): Promise<void> {
     if (!this.#isOpen) return;
     this.#endPage(saysGoodbye);
@@ -99,6 +150,7 @@ export class SimulatedTab implements TestTab {
     this.#expectOpen();
     this.#session.deps.onProgress?.();
     this.#resume = null;
+    this.#isLoaded = false;
     if (saysGoodbye) this.#sim.closeWithGoodbye();
     else this.#sim.close();
   }

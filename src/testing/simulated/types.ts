@@ -17,12 +17,20 @@ export interface NetworkOptions {
   readonly seed?: number;
   /** The one-way delay between two tabs. Absent: 2 to 20. */
   readonly latencyMs?: Milliseconds;
+  /** The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes. */
+  readonly virtualTimers?: boolean;
 }
 
 export interface ExploreOptions extends NetworkOptions {
   /** How many seeds to run, from 1 on. Absent: 50. `seed`, or the variable `TABRAFT_SEED`, runs only one. */
   readonly seeds?: number;
-  /** Absent: all kinds except `freeze`. */
+  /** The one-way delay between two tabs. Absent: it varies by seed, from 1 to 120. */
+  readonly latencyMs?: Milliseconds;
+  /** With `seed`: only the faults with these numbers take effect. A failure's message has them. */
+  readonly keep?: readonly number[] | undefined;
+  /** Whether replays find out which faults a failure needs. Absent: true. */
+  readonly shrink?: boolean;
+  /** Absent: all kinds except `block-direct` and `freeze`. */
   readonly faults?: readonly Exclude<NemesisFault, 'reload'>[];
 }
 
@@ -64,6 +72,11 @@ export interface TestTab {
   readonly deleteCluster: typeof deleteCluster;
   /** From now on, the functions that the app imports from `tabraft` use this tab. */
   makeCurrent(): void;
+  /**
+   * Runs the app in this page, and again in each later page of the tab. Settles as the first run does that ends while its
+   * page lives. The nemesis may close and crash such a tab, and then opens it again.
+   */
+  run<T>(app: (tab: this) => T): Promise<Awaited<T>>;
   /** The page says goodbye, and a new one starts. It has the same storage, and no open cluster. */
   reload(): Promise<void>;
   /** The user closes the tab, so its page says goodbye. */
@@ -102,12 +115,12 @@ export interface TestNetwork extends Faults<TestTab> {
   ): Promise<Repeated<ClusterTab<V, S>, N>>;
   /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */
   leader<T extends TestTab = TestTab>(among?: readonly T[]): Promise<T>;
-  /** Waits in virtual time. */
+  /** Waits in virtual time. Within `tab.run`, the wait stops and ends with the page. */
   sleep(delayMs: number): Promise<void>;
   /** Resolves with the first truthy result. Rejects after `timeoutMs` of virtual time, 60,000 unless set. */
   until<T>(find: () => T, options?: { readonly timeoutMs?: number }): Promise<NonNullable<Awaited<T>>>;
   /** A fraction from 0 to 1 that the seed decides, in place of `Math.random`. */
   random(): number;
-  /** Ends all tabs and stops the time. A network that is idle stops by itself. */
+  /** Ends all tabs, stops the time, and restores the global timers. A network that is idle stops by itself. */
   close(): void;
 }

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClusterError, type Cluster, type Json } from '../../../src/cluster/index.ts';
-import { explore, type TestNetwork } from '../../../src/testing/index.ts';
+import { explore, type ExploreOptions, type TestNetwork } from '../../../src/testing/index.ts';
 
 const APP = { app: 'test', codec: 'json' } as const;
 const KEYS = ['a/1', 'a/2', 'a/3', 'b/1'];
@@ -27,6 +27,7 @@ function randomCall(network: TestNetwork, cluster: Cluster<Json>): Promise<unkno
     () => cluster.transact({ if: [{ key, value }], then, else: [{ delete: other }] }),
     () => cluster.transact({ if: [{ key, version: number }], then }),
     () => cluster.update(key, () => value),
+    () => cluster.runTransaction(async (tx) => tx.put(key, (await tx.entries({ prefix: 'a/' })).length)),
     () => cluster.runTransaction(async (tx) => [await tx.get(key), await tx.get(other)]),
     () =>
       cluster.locks.request('job', { mode: pick(['shared', 'exclusive'] as const) }, ({ token }) =>
@@ -96,14 +97,20 @@ async function fragile(network: TestNetwork): Promise<void> {
 }
 
 test('a failure names its seed and faults, and that seed repeats it', async () => {
-  const failure = (await explore(fragile).catch((error: unknown) => error)) as Error & { seed: number };
-  const { seed, message, cause } = failure;
+  const failure = (await explore(fragile).catch((error: unknown) => error)) as Error & {
+    seed: number;
+    keep: number[];
+  };
+  const { seed, keep, message, cause } = failure;
   expect(cause).toBeInstanceOf(ClusterError);
   expect(message).toMatch(new RegExp(`^Seed ${seed} fails: .*\\nFaults: \\w+.*\\n.*TABRAFT_SEED=${seed}`));
   await expect(explore(fragile, { seed })).rejects.toThrow(message);
   vi.stubEnv('TABRAFT_SEED', `${seed}`);
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(explore(fragile, { seeds: 1000 })).rejects.toThrow(message);
+  vi.stubEnv('TABRAFT_SEED', `${seed}:${keep.join()}`);
+  await expect(explore(fragile)).rejects.toThrow(message.slice(message.indexOf('To repeat')));
+  expect(message).toMatch(/s {2}fault \d: [^]*s {2}tab 1: put key = 1 → (unknown|failed) \(\d+ ms\)/);
   vi.stubEnv('TABRAFT_SEED', 'seven');
   await expect(explore(fragile)).rejects.toThrow('TABRAFT_SEED: expected an integer');
 });
@@ -113,4 +120,22 @@ test('a scenario fails if it meets no fault, makes no call, or never ends', asyn
   await expect(explore(alone, { seeds: 2 })).rejects.toThrow('No fault hit anything in 2 seeds');
   await expect(explore((network) => network.openTabs(2, APP))).rejects.toThrow('The history is empty');
   await expect(explore(() => new Promise(() => undefined))).rejects.toThrow('has not ended after 10 minutes');
+});
+
+test('the latency varies by seed, unless it is given', async () => {
+  const writeMs = async (options: ExploreOptions): Promise<number> => {
+    let tookMs = 0;
+    const scenario = async (network: TestNetwork) => {
+      const [, b] = await network.openTabs(2, APP);
+      const start = network.now;
+      await b.cluster.put('key', 1);
+      tookMs = network.now - start;
+    };
+    await explore(scenario, { ...options, keep: [] });
+    return tookMs;
+  };
+  expect(await writeMs({ seed: 3 })).toBeLessThan(80);
+  expect(await writeMs({ seed: 5 })).toBeGreaterThan(160);
+  expect(await writeMs({ seed: 5, latencyMs: 1 })).toBeLessThan(80);
+  await expect(explore(fragile, { keep: [1] })).rejects.toThrow('together with seed');
 });

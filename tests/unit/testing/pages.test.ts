@@ -5,7 +5,7 @@ import type { Cluster, Json } from '../../../src/cluster/index.ts';
 import { createTestNetwork, type TestNetwork } from '../../../src/testing/index.ts';
 
 const APP = { app: 'test', codec: 'json' } as const;
-type Tx = ActionScope<Json>;
+type Tx = ActionScope;
 
 const actions = {
   async add(tx: Tx) {

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { MESSAGE_TYPES } from '../../../src/core/message.ts';
 import type { TestNetwork } from '../../../src/testing/index.ts';
 import { SimulatedNetwork } from '../../../src/testing/simulated/network.ts';
 
@@ -75,7 +76,7 @@ test('at the end, each tab with a quorum reads the hundred keys that were writte
 test('a node reports only the first message that a fault hits', async () => {
   const { network, a, c } = await three();
   const onHit = vi.spyOn(network.session.book, 'onHit');
-  await network.drop({ from: a, to: c });
+  await network.drop({ from: a, to: c, messages: MESSAGE_TYPES });
   await network.sleep(2000);
   expect(onHit).toHaveBeenCalledOnce();
 });

@@ -13,6 +13,8 @@ export interface Device {
 
 /** A page or a worker. Its monotonic clock starts at zero, and stands still while its device sleeps. */
 export class Thread extends Process implements DeviceClock {
+  /** Surrounds each task. The test kit uses it to tell which page runs the app's code. */
+  enter = (task: () => void): void => task();
   readonly #originMs: number;
   readonly #onEnd = new Set<() => void>();
 
@@ -58,7 +60,7 @@ export class Thread extends Process implements DeviceClock {
   override soon(callback: () => void): void {
     queueMicrotask(() => {
       try {
-        if (this.isAlive) callback();
+        if (this.isAlive) this.enter(callback);
       } catch (error) {
         this.time.fail(error);
       }
@@ -68,7 +70,7 @@ export class Thread extends Process implements DeviceClock {
   /** Tasks that have waited for a thaw stay separate tasks. */
   override run(task: () => void): void {
     this.device.whenAwake(() => {
-      super.run(this.isFrozen ? () => this.time.after(0, () => this.run(task)) : task);
+      super.run(this.isFrozen ? () => this.time.after(0, () => this.run(task)) : () => this.enter(task));
     });
   }
 

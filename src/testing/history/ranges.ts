@@ -1,0 +1,48 @@
+import { isWithin } from '../../core/kv/range.ts';
+import { isHidden } from '../../core/kv/reserved.ts';
+import type { InitialItem } from '../contract.ts';
+import type { RecordedCall } from './call-log.ts';
+import type { KnownKeys } from './keys.ts';
+
+/**
+ * Checks the conditions on ranges, which the checker's model lacks. It replays the applied writes in the order of their
+ * revisions. A key whose state the calls do not show may or may not exist. Null: each applied condition may have held.
+ */
+export function problemOfRanges(
+  calls: readonly RecordedCall[],
+  initial: readonly InitialItem[],
+  keys: KnownKeys,
+): string | null {
+  const unsure = new Set(initial.filter(({ isEphemeral }) => isEphemeral).map(({ key }) => key));
+  const applied = calls.flatMap(({ tab, call, ending }) => {
+    const answer = ending?.answer;
+    if (call.f !== 'write' || answer?.outcome === 'failed') return [];
+    const { instructions } = call;
+    const changes = instructions.flatMap((instruction) => {
+      const { op, key } = instruction;
+      if (op === 'SET' || op === 'OWN') return [{ key, exists: instruction.val !== null }];
+      if (op !== 'DELETE_PREFIX') return [];
+      return keys.all
+        .filter((each) => each.startsWith(key) && !isHidden(each, key))
+        .map((each) => ({ key: each, exists: false }));
+    });
+    const isSure =
+      answer?.outcome === 'written' && !instructions.some(({ op }) => op === 'ELSE' || op === 'OWN');
+    if (!isSure) for (const { key } of changes) unsure.add(key);
+    return isSure && answer.applied ? [{ tab, instructions, changes, revision: answer.revision }] : [];
+  });
+  const revisions = new Map(initial.map(({ key, revision }) => [key, revision]));
+  for (const { tab, instructions, changes, revision } of applied.sort((a, b) => a.revision - b.revision)) {
+    for (const range of instructions) {
+      if (range.op !== 'ASSERT_RANGE') continue;
+      const sure = [...revisions].filter(([key]) => isWithin(range, key) && !unsure.has(key));
+      const most = sure.length + [...unsure].filter((key) => isWithin(range, key)).length;
+      if (range.count < sure.length || range.count > most || sure.some(([, at]) => at > range.revision))
+        return `A transaction of ${tab} was applied at revision ${revision}, although the keys from "${range.from}" had changed since it read them.`;
+    }
+    for (const { key, exists } of changes)
+      if (exists) revisions.set(key, revision);
+      else revisions.delete(key);
+  }
+  return null;
+}

@@ -1,0 +1,42 @@
+/** The replays of one failure end after this many, or once they have taken this much virtual time. */
+const MAX_REPLAYS = 24;
+const MAX_VIRTUAL_MS = 1_200_000;
+
+/** What shrinking needs to know of a run. */
+interface Replayed {
+  /** The numbers of the faults that it has injected. */
+  readonly numbers: readonly number[];
+  readonly endedAtMs: number;
+}
+
+/**
+ * Leaves out ever smaller groups of faults while the run still fails, as in delta debugging. `isMinimal`: the result has
+ * passed without each single one of its faults.
+ */
+export async function shrink<R extends Replayed>(
+  failed: R,
+  replay: (keep: readonly number[]) => Promise<R>,
+  failsAlike: (run: R) => boolean,
+): Promise<{ readonly smallest: R; readonly isMinimal: boolean }> {
+  const tried = new Set<string>();
+  let smallest = failed;
+  let spentMs = 0;
+  for (;;) {
+    const keep = subsetsOf(smallest.numbers).find((subset) => !tried.has(subset.join()));
+    if (keep === undefined || tried.size >= MAX_REPLAYS || spentMs >= MAX_VIRTUAL_MS)
+      return { smallest, isMinimal: keep === undefined };
+    tried.add(keep.join());
+    const run = await replay(keep);
+    spentMs += run.endedAtMs;
+    if (failsAlike(run)) smallest = run;
+  }
+}
+
+/** Without all, then without each half, each quarter and so on. */
+function subsetsOf(numbers: readonly number[]): number[][] {
+  const subsets: number[][] = [];
+  for (let size = numbers.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))
+    for (let at = 0; at < numbers.length; at += size)
+      subsets.push([...numbers.slice(0, at), ...numbers.slice(at + size)]);
+  return subsets;
+}
