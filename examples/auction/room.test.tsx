@@ -12,7 +12,9 @@ const show = ({ cluster }: ClusterTab<Json>) =>
 test('a bid extends the countdown, and the lot is sold although the host has crashed', async () => {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
   const [host, guest, other] = await network.openTabs(3, { app: 'auction', codec: 'json' });
-  const [ada, bob, cleo] = [show(host), show(guest), show(other)];
+  const ada = show(host);
+  const bob = show(guest);
+  const cleo = show(other);
   fireEvent.click(ada.getByText('Bid $10'));
   await network.sleep(10_000);
   fireEvent.change(bob.getByLabelText('Your name'), { target: { value: '<i>Bob</i>' } });

@@ -17,7 +17,9 @@ export function Room({ name }: { name: string }) {
   const { entries: people, key: me } = usePresence('people', name);
   const { value: game = NEW_GAME, pending } = usePredictedKey('game');
   const leftMs = useCountdown(game.endsAt);
-  const [sit, drop, playAgain] = [useAction('sit'), useAction('drop'), useAction('playAgain')];
+  const sit = useAction('sit');
+  const drop = useAction('drop');
+  const playAgain = useAction('playAgain');
   const problem = sit.error ?? drop.error ?? playAgain.error;
   const nameOf = (key?: string) => people.find((person) => person.key === key)?.value;
   const leave = () =>

@@ -6,9 +6,9 @@ import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a' };
 
-async function setUp() {
+function setUp() {
   const network = createNetwork();
-  const tab = await network.openTab();
+  const tab = network.openTab();
   tab.makeCurrent();
   const invitations: string[] = [];
   const { Probe, results, last } = probe(() => {
@@ -39,7 +39,7 @@ async function setUp() {
 }
 
 test('a provider creates one cluster under StrictMode, Activity and hot reload', async () => {
-  const { tab, show, reload, rooms, invitations, child } = await setUp();
+  const { tab, show, reload, rooms, invitations, child } = setUp();
   const own = await tab.openCluster(options);
   await show({ create: true, options: { invitation: own.invitation } });
   const { cluster } = child();
@@ -54,7 +54,7 @@ test('a provider creates one cluster under StrictMode, Activity and hot reload',
 });
 
 test('the children keep their state when the app passes the invitation, and the next creation is another cluster', async () => {
-  const { show, rooms, invitations, child } = await setUp();
+  const { show, rooms, invitations, child } = setUp();
   await show({ create: true });
   const first = child();
   await show({ options: { invitation: `#/room${first.cluster.invitation}` } });
@@ -67,7 +67,7 @@ test('the children keep their state when the app passes the invitation, and the 
 });
 
 test('a provider creates a cluster from a backup, and opens it later with the same options', async () => {
-  const { tab, show, child } = await setUp();
+  const { tab, show, child } = setUp();
   const source = await tab.openCluster(options);
   await source.put('key', 'value');
   const from = await source.export();
