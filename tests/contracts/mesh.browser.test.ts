@@ -251,7 +251,9 @@ test('lossy messages leave together and keep their order, and a burst loses only
   const few = ['one', 'two\nlines', 'three'];
   for (const body of few) send(body, true);
   await expectToArrive(few);
-  expect(sends.mock.calls.flat().filter((data) => /"topic"/.test(data as unknown as string))).toHaveLength(1);
+  expect(
+    sends.mock.calls.flat().filter((data) => (data as unknown as string).includes('"topic"')),
+  ).toHaveLength(1);
 
   const burst = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(1000));
   const accepted = burst.filter((body) => send(body, true));

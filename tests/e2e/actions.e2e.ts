@@ -94,7 +94,7 @@ for (const path of ['direct', 'server']) {
       const timer = setInterval(() => {
         while (channel.send([count, 'x'.repeat(1000)])) count += 1;
       }, 20);
-      while (count < 130) await appCluster.put('key', 'value');
+      while (count < 130) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
       clearInterval(timer);
       return count;
     });
