@@ -29,13 +29,6 @@ export interface Queue extends Omit<Request, 'calls'> {
   next: number;
 }
 
-/** Tests replace a rule by a mutant. */
-export const BATCH_RULES = {
-  isDue: (timer: StoredTimer, now: number): boolean => timer.at <= now,
-  /** The number of the next call to execute. */
-  nextCall: (receipt: Receipt, queue: Queue): number => Math.max(receipt.last + 1, queue.first),
-};
-
 /** Some actions that run one after the other, and commit as one transaction. */
 export class Batch {
   readonly conditions: Instruction[];
@@ -78,7 +71,7 @@ export class Batch {
       if (this.#isFull) return;
       const timer = valueOf(await this.#layer.item(key)) as StoredTimer | undefined;
       const now = timeOf(this.context);
-      if (timer === undefined || !BATCH_RULES.isDue(timer, now)) continue;
+      if (timer === undefined || timer.at > now) continue;
       this.#write(setting(key, null));
       const id = key.slice(TIMERS.length);
       const { error } = await this.#run(timer.run, timer.caller, now, id);
@@ -96,7 +89,7 @@ export class Batch {
     for (const [at, queue] of queues.entries()) {
       const receipt = (valueOf(stored[at]) ?? { last: 0, at: 0, outcomes: {} }) as Receipt;
       const needed = Object.entries(receipt.outcomes).filter(([number]) => Number(number) >= queue.first);
-      queue.next = BATCH_RULES.nextCall(receipt, queue);
+      queue.next = Math.max(receipt.last + 1, queue.first);
       // A deleted receipt may have shown that the call was executed.
       const isInDoubt = stored[at] === undefined && queue.since < collected;
       // A caller must take its results before it gets more.

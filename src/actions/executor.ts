@@ -1,6 +1,6 @@
 import type { Claim, Instruction, ItemView, Write } from '../cluster/extend.ts';
 import type { TransactionResult } from '../cluster/index.ts';
-import { Batch, BATCH_RULES, type Queue } from './batch.ts';
+import { Batch, type Queue } from './batch.ts';
 import { executorOf, isExecutor, itemsUnder, timeOf, valueOf, type Context } from './context.ts';
 import { isLasting, storedError } from './errors.ts';
 import {
@@ -27,7 +27,7 @@ const timeOfTimer = (item: ItemView): number => (valueOf(item) as StoredTimer).a
 export function dueTimers(context: Context): ItemView[] {
   const now = timeOf(context);
   return itemsUnder(context, TIMERS)
-    .filter((item) => BATCH_RULES.isDue(valueOf(item) as StoredTimer, now))
+    .filter((item) => timeOfTimer(item) <= now)
     .sort((a, b) => timeOfTimer(a) - timeOfTimer(b));
 }
 

@@ -5,9 +5,6 @@ import type { ClusterError } from '../cluster-error.ts';
 import type { DataDeps, SharedData } from './shared-data.ts';
 import type { Watch } from './watch.ts';
 
-/** A node that has responded to a write has applied it. The mirror lags behind only if that node has ended since. */
-const SHOWN_WITHIN_MS = 5000;
-
 type MirroredData = Pick<SharedData<unknown>, 'open' | 'calls' | 'views'> & {
   readonly deps: Pick<DataDeps<unknown>, 'errorOf' | 'platform'>;
 };
@@ -64,7 +61,11 @@ export class Mirror {
     for (const release of this.#waiting.keys()) release();
   }
 
-  readonly #untilShown = (keys: readonly string[], revision: number): Promise<void> | null => {
+  readonly #untilShown = (
+    keys: readonly string[],
+    revision: number,
+    withinMs: number,
+  ): Promise<void> | null => {
     const overlaps = (scope: KeyScope): boolean => {
       const name = 'key' in scope ? scope.key : scope.prefix;
       return keys.some((key) => key.startsWith(name) || name.startsWith(key));
@@ -77,7 +78,7 @@ export class Mirror {
         cancel();
         resolve();
       };
-      const cancel = this.data.deps.platform.clock.after(SHOWN_WITHIN_MS, release);
+      const cancel = this.data.deps.platform.clock.after(withinMs, release);
       this.#waiting.set(release, revision);
     });
   };
@@ -88,7 +89,7 @@ export class Mirror {
     const before = this.items;
     const set = (item: ItemView): void => {
       const old = before.get(item.key);
-      this.items.set(item.key, old?.revision === item.revision && old.value === item.value ? old : item);
+      this.items.set(item.key, old !== undefined && isSame(old, item) ? old : item);
     };
     this.revision = message.revision;
     if (message.type === 'state') {
@@ -107,4 +108,8 @@ export class Mirror {
       if (!this.scopes.some((scope) => covers(scope, key))) this.items.delete(key);
     return true;
   }
+}
+
+function isSame(one: ItemView, other: ItemView): boolean {
+  return one.revision === other.revision && one.version === other.version && one.value === other.value;
 }

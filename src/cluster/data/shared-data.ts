@@ -10,7 +10,7 @@ import type { Codec } from './codec.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';
 import { keyRangeOf } from './key-range.ts';
 import { ClusterLocks } from './locks.ts';
-import type { OperationCalls } from '../supervisor/operation-calls.ts';
+import { WORKER_GRACE_MS, type OperationCalls } from '../supervisor/operation-calls.ts';
 import { checkKey } from '../../runtime/text-checks.ts';
 import type {
   CallOptions,
@@ -39,6 +39,9 @@ import type { Topics } from '../topics.ts';
 import { DataCalls, type Place } from './data-calls.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 
+/** A node that has responded to a write has applied it. A view lags behind only if that node has ended or hung since. */
+const SHOWN_WITHIN_MS = 5000;
+
 export interface DataDeps<V> {
   readonly codec: Codec<V>;
   readonly schemas?: Schemas;
@@ -55,7 +58,9 @@ export class SharedData<V> implements Shared<V> {
   readonly calls: DataCalls;
   readonly locks: ClusterLocks;
   /** Each is given the keys or prefixes of a write. It returns what the write must wait for, so that a view shows it. */
-  readonly views = new Set<(keys: readonly string[], revision: number) => Promise<void> | null>();
+  readonly views = new Set<
+    (keys: readonly string[], revision: number, withinMs: number) => Promise<void> | null
+  >();
   readonly #watches = new Set<Watch<unknown>>();
 
   constructor(readonly deps: DataDeps<V>) {
@@ -111,8 +116,10 @@ export class SharedData<V> implements Shared<V> {
     const { codec, config, schemas } = this.deps;
     const change = { put: key, value: value as V, ephemeral: options?.ephemeral };
     const instructions = instructionsOfChange(change as Change<V>, codec, config.limits, schemas);
-    const result = await this.calls.write(instructions, timeoutOf(options, config));
-    if (this.views.size > 0) await this.#untilShown(instructions, result);
+    const timeoutMs = timeoutOf(options, config);
+    const deadline = this.deps.platform.clock.now() + timeoutMs;
+    const result = await this.calls.write(instructions, timeoutMs);
+    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
     if (result.outcome === 'ok') return { revision: result.index };
     throw this.deps.errorOf(result);
   }
@@ -138,25 +145,32 @@ export class SharedData<V> implements Shared<V> {
     timeoutMs: number,
     place?: Place,
   ): Promise<TransactionResult> {
+    const deadline = this.deps.platform.clock.now() + timeoutMs;
     const result = await this.calls.write(instructions, timeoutMs, null, place);
-    if (this.views.size > 0) await this.#untilShown(instructions, result);
+    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
     throw this.deps.errorOf(result);
   }
 
-  async #untilShown(instructions: readonly Instruction[], { index }: WriteResult): Promise<void> {
-    if (index !== undefined)
-      await this.untilShown(
-        instructions.map(({ key }) => key),
-        index,
-      );
+  async #untilShown(
+    instructions: readonly Instruction[],
+    { index }: WriteResult,
+    deadline: number,
+  ): Promise<void> {
+    if (index === undefined) return;
+    const leftMs = Math.max(0, deadline + WORKER_GRACE_MS - this.deps.platform.clock.now());
+    await this.untilShown(
+      instructions.map(({ key }) => key),
+      index,
+      Math.min(leftMs, SHOWN_WITHIN_MS),
+    );
   }
 
-  /** Resolves once the views of these keys or prefixes have reached the revision. */
-  async untilShown(keys: readonly string[], revision: number): Promise<void> {
-    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision) ?? []));
+  /** Resolves once the views of these keys or prefixes have reached the revision, or after `withinMs`. */
+  async untilShown(keys: readonly string[], revision: number, withinMs = SHOWN_WITHIN_MS): Promise<void> {
+    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision, withinMs) ?? []));
   }
 
   watch(
