@@ -1,5 +1,5 @@
-import type { Instruction, ItemView, Layer, Write } from '../cluster/extend.ts';
-import { setting, timeOf, valueOf, type Context } from './context.ts';
+import type { Instruction, Layer, Write } from '../cluster/extend.ts';
+import { itemsUnder, setting, timeOf, valueOf, type Context } from './context.ts';
 import { invoke } from './invoke.ts';
 import {
   FAILURES_KEY,
@@ -24,7 +24,8 @@ const KEPT_FAILURES = 20;
 export interface Queue extends Omit<Request, 'calls'> {
   readonly page: string;
   readonly heardAt: number;
-  readonly calls: Map<number, Invocation>;
+  /** The calls by number, each with the cluster's time at which it arrived. */
+  readonly calls: Map<number, readonly [run: Invocation, arrivedAt: number]>;
   /** The calls before this number are in a batch, or were executed. */
   next: number;
 }
@@ -38,6 +39,9 @@ export class Batch {
   /** A read has failed, so the outcomes do not count. */
   isBroken = false;
   readonly #layer: Layer;
+  /** The time of each timer, with the writes so far. None is before `#earliest`. */
+  readonly #timers = new Map<string, number>();
+  #earliest = Infinity;
   readonly #endsAt: number;
   #reading = 0;
   #actions = 0;
@@ -58,6 +62,8 @@ export class Batch {
     this.#layer = seam.layer(reads);
     this.writes = this.#layer.writes;
     this.#endsAt = seam.clock.now() + MAX_MS;
+    for (const item of itemsUnder(context, TIMERS)) this.#noteTimer(item.key, valueOf(item) as StoredTimer);
+    for (const write of inFlight.values()) this.#noteWrite(write);
   }
 
   get #isFull(): boolean {
@@ -65,12 +71,21 @@ export class Batch {
     return isLong || this.isBroken || this.#actions >= MAX_ACTIONS || this.#chars >= MAX_CHARS;
   }
 
-  /** A timer is deleted even if its action fails, so that it does not fire again. */
-  async fire(timers: readonly ItemView[]): Promise<void> {
-    for (const { key } of timers) {
-      if (this.#isFull) return;
+  /** Fires the timers up to a time, in order. A timer is deleted even if its action fails, so that it does not fire again. */
+  async fire(until: number): Promise<void> {
+    while (!this.#isFull) {
+      let key = '';
+      this.#earliest = Infinity;
+      for (const [each, at] of this.#timers) {
+        if (at >= this.#earliest) continue;
+        key = each;
+        this.#earliest = at;
+      }
+      if (this.#earliest > Math.min(until, timeOf(this.context))) return;
       const timer = valueOf(await this.#layer.item(key)) as StoredTimer | undefined;
       const now = timeOf(this.context);
+      // The mirror may be behind the copy.
+      this.#noteTimer(key, timer);
       if (timer === undefined || timer.at > now) continue;
       this.#write(setting(key, null));
       const id = key.slice(TIMERS.length);
@@ -82,7 +97,7 @@ export class Batch {
     }
   }
 
-  /** Runs one call of each queue in turn. `collected` is that of the `ExecutorRecord`. */
+  /** Runs one call of each queue in turn, after the timers that were due when it arrived. `collected` is that of the `ExecutorRecord`. */
   async serve(queues: readonly Queue[], collected: number): Promise<void> {
     const stored = await Promise.all(queues.map(({ opening }) => this.#layer.item(RECEIPTS + opening)));
     const receipts = new Map<Queue, { -readonly [K in keyof Receipt]: Receipt[K] }>();
@@ -101,10 +116,11 @@ export class Batch {
     for (const [queue, receipt] of turns) {
       const number = Math.max(queue.next, queue.first);
       const call = queue.calls.get(number);
-      if (this.#isFull) break;
       if (call === undefined) continue;
+      if (this.#earliest <= call[1]) await this.fire(call[1]);
+      if (this.#isFull) break;
       receipt.at = timeOf(this.context);
-      const outcome = await this.#run(call, queue.caller, receipt.at, null);
+      const outcome = await this.#run(call[0], queue.caller, receipt.at, null);
       if (Object.keys(outcome).length > 0) {
         receipt.outcomes[number] = outcome;
         this.#chars += JSON.stringify(outcome).length;
@@ -138,5 +154,15 @@ export class Batch {
   #write(write: Write): void {
     this.#chars += write.key.length + (write.val?.length ?? 0);
     this.writes.set(write.key, write);
+    this.#noteWrite(write);
+  }
+
+  #noteWrite({ key, val }: Write): void {
+    if (key.startsWith(TIMERS)) this.#noteTimer(key, JSON.parse(val ?? 'null') as StoredTimer | null);
+  }
+
+  #noteTimer(key: string, timer?: StoredTimer | null): void {
+    this.#timers.set(key, timer?.at ?? Infinity);
+    this.#earliest = Math.min(this.#earliest, timer?.at ?? Infinity);
   }
 }

@@ -89,9 +89,10 @@ export class Election {
     try {
       const { applied } = await seam.data.commit(instructions, COMMIT_MS, 'first');
       if (applied) this.#tookOverAt = seam.clock.now();
+      this.#nextAt = 0;
     } catch (error) {
       if (isLasting(error)) this.onRejected(error as Error);
+      this.#nextAt = seam.clock.now() + RETRY_MS;
     }
-    this.#nextAt = seam.clock.now() + RETRY_MS;
   }
 }

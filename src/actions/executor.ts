@@ -23,12 +23,10 @@ const MAX_ALARM_MS = 5000;
 
 const timeOfTimer = (item: ItemView): number => (valueOf(item) as StoredTimer).at;
 
-/** The timers that should have fired, the earliest first. */
+/** The timers that should have fired. */
 export function dueTimers(context: Context): ItemView[] {
   const now = timeOf(context);
-  return itemsUnder(context, TIMERS)
-    .filter((item) => timeOfTimer(item) <= now)
-    .sort((a, b) => timeOfTimer(a) - timeOfTimer(b));
+  return itemsUnder(context, TIMERS).filter((item) => timeOfTimer(item) <= now);
 }
 
 /**
@@ -55,6 +53,8 @@ export class Executor {
 
   onRequest({ calls, ...request }: Request, page: string): void {
     const { seam, cluster } = this.context;
+    // Until this tab knows the time, all timers go first.
+    const now = timeOf(this.context) || Infinity;
     const queue: Queue = this.#queues.get(request.opening) ?? {
       ...request,
       page,
@@ -64,7 +64,8 @@ export class Executor {
     };
     if (request.first >= queue.first) Object.assign(queue, request, { page, heardAt: seam.clock.now() });
     for (const number of queue.calls.keys()) if (number < queue.first) queue.calls.delete(number);
-    for (const [number, run] of calls) if (number < queue.first + MAX_PENDING) queue.calls.set(number, run);
+    for (const [number, run] of calls)
+      if (number < queue.first + MAX_PENDING && !queue.calls.has(number)) queue.calls.set(number, [run, now]);
     this.#queues.set(request.opening, queue);
     if (request.wantsResponse && cluster.status.hasQuorum) this.respond(page, {});
     this.wake();
@@ -126,8 +127,8 @@ export class Executor {
     if (timers.length + queues.length === 0) return;
     const batch = new Batch(context, this.#inFlight);
     try {
-      await batch.fire(timers);
       await batch.serve(queues, collected);
+      await batch.fire(timeOf(context));
     } catch {
       batch.isBroken = true; // The node has not responded to a read.
     }

@@ -49,8 +49,9 @@ function problemOf(options: Runtime['options']): string | null {
   const areSchemas = (list: unknown): boolean =>
     Array.isArray(list) && list.every((each) => '~standard' in Object(each));
   if (!Number.isSafeInteger(version) || version < 0) return 'version: expected an integer from 0';
-  if (Object(actions) !== actions || ![...Object.values(actions), onTimerError].every(isFunction))
-    return 'expected functions in actions and in onTimerError';
+  if (Object(actions) !== actions) return 'actions: expected an object';
+  const [bad] = Object.entries({ onTimerError, ...actions }).find(([, each]) => !isFunction(each)) ?? [];
+  if (bad !== undefined) return `${bad}: expected a function`;
   if (![timeoutMs, deadlineMs].every((ms) => Number.isFinite(ms) && ms > 0 && ms <= MAX_MS))
     return `timeoutMs, deadlineMs: expected a number above 0, at most ${MAX_MS}`;
   return (

@@ -6,6 +6,8 @@ import type { ActionScope } from './types.ts';
 
 type Facts = Pick<ActionScope, 'caller' | 'now' | 'timer' | 'isPrediction'>;
 
+const MAX_ID_BYTES = 1000;
+
 export interface Run extends Outcome {
   /** Empty if the action has failed. */
   readonly writes: readonly Write[];
@@ -34,18 +36,19 @@ export function invoke(
   const { seam } = context;
   const { tx, writes, write, end } = seam.openScope(source);
   const setTimer = (id: unknown, timer: StoredTimer | null): void => {
+    check(seam.checkText(id, MAX_ID_BYTES), 'The timer’s id');
     const change = setting(TIMERS + String(id), timer);
-    check(
-      typeof id === 'string' ? seam.checkItem(change.key, change.val) : 'expected a text as its id',
-      'The timer',
-    );
+    check(seam.checkText(change.val ?? 'null'), 'The timer');
     write(change);
   };
   const scope: ActionScope<unknown> = {
     ...tx,
     ...facts,
     put: (key, value, ...options: unknown[]) => {
-      check(options[0] === undefined ? null : 'an action has no ephemeral keys', 'put');
+      check(
+        options[0] === undefined ? null : 'expected no options, because an action has no ephemeral keys',
+        'put',
+      );
       tx.put(key, value);
     },
     schedule: (id, timer) => {
@@ -55,7 +58,12 @@ export function invoke(
         Number.isFinite(at) && Array.isArray(given) ? null : 'expected a time in at, and a list in args',
         'The timer',
       );
-      setTimer(id, { run: invocationOf(context, action, given), at, caller: facts.caller });
+      // Timers in the past would go before all calls, and could starve them.
+      setTimer(id, {
+        run: invocationOf(context, action, given),
+        at: Math.max(at, facts.now),
+        caller: facts.caller,
+      });
     },
     cancel: (id) => setTimer(id, null),
   };
@@ -65,7 +73,8 @@ export function invoke(
     const most = seam.limits.transactionInstructions;
     check(writes.size > most ? `expected at most ${most} changes` : null, `The action "${name}"`);
     if (value === undefined) return { writes: [...writes.values()] };
-    const [copy] = JSON.parse(jsonOf(context, `The result of "${name}"`, [value])) as unknown[];
+    const copy: unknown =
+      value === null ? null : JSON.parse(jsonOf(context, `The result of "${name}"`, value));
     return { value: copy, writes: [...writes.values()] };
   };
   return new Promise((resolve) => {
@@ -106,10 +115,10 @@ async function validated({ options }: Context, name: string, args: unknown[]): P
   return values;
 }
 
-function jsonOf({ seam }: Context, what: string, list: unknown[]): string {
+function jsonOf({ seam }: Context, what: string, value: unknown): string {
   try {
-    const json = seam.toJson(list);
-    const problem = seam.checkItem('json', json);
+    const json = seam.toJson(value);
+    const problem = seam.checkText(json);
     if (problem !== null) throw new TypeError(problem);
     return json;
   } catch (error) {

@@ -47,6 +47,7 @@ export class Channels {
         return this.#send(name, value);
       },
       subscribe: (listener) => {
+        if (typeof listener !== 'function') throw invalid('subscribe: expected a function');
         const own: Listener = (message) => listener(message);
         listeners.add(own);
         return () => void listeners.delete(own);
@@ -72,7 +73,7 @@ export class Channels {
     const cost = Math.ceil(json.length / UNIT_CHARS);
     this.#credit = Math.min(RATE, this.#credit + ((now - this.#creditAt) * RATE) / 1000);
     this.#creditAt = now;
-    if (cost > this.#credit) return false;
+    if (cost > this.#credit || this.topics.page === null) return false;
     this.#credit -= cost;
     this.topics.broadcast('channel', [name, this.selfId, json], true);
     return true;

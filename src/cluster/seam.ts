@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import type { MemberId } from '../core/ids.ts';
 import type { WatchScope } from '../node/contract.ts';
-import { checkKey, checkValue } from '../runtime/text-checks.ts';
+import { checkValue } from '../runtime/text-checks.ts';
 import type { ClusterTab } from './cluster-tab.ts';
 import { Layer, type Source, type Write } from './data/layer.ts';
 import { createEntryDecoder, liveScopeOf } from './data/live.ts';
@@ -50,9 +50,9 @@ export function createSeam<V>(tab: ClusterTab<AppHandle, NodeConfig, V>, sharedC
     },
     /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
     patienceMs: () => 3000 + electionTimeoutOf(tab.supervisor.run?.status ?? null),
-    /** Returns what is wrong with a key or an encoded value, or null. */
-    checkItem: (key: string, value: string | null) =>
-      checkKey(key, limits.keyBytes) ?? checkValue(value, limits.valueBytes),
+    /** Returns why a text cannot be stored, or null. */
+    checkText: (text: unknown, maxBytes = limits.valueBytes) =>
+      typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a text',
     mirror: (scope: WatchScope, listener: MirrorListener) => new Mirror(data, scope, listener),
     layer: (below: Source, writes?: Map<string, Write>) => new Layer(below, writes),
     readSet: (read: ReadCopy, inFlight?: Map<string, Write>) => new ReadSet(read, inFlight),

@@ -231,7 +231,7 @@ export interface ChannelMessage<T> {
 
 /** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
 export interface Channel<T> {
-  /** False: the value was dropped, because this tab exceeds its rate. True does not mean that it arrives. */
+  /** False: the value was dropped, because this tab exceeds its rate, or its node does not run. True does not mean that it arrives. */
   readonly send: (value: Writable<T>) => boolean;
   /** Returns a function that unsubscribes. */
   readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;

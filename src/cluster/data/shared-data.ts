@@ -251,7 +251,7 @@ export class SharedData<V> implements Shared<V> {
     if (from !== undefined && !(Number.isSafeInteger(from) && from > 0))
       throw invalid(`from: expected a revision, received ${String(from)}`);
     if (typeof prefix !== 'string') check(checkKey(key, this.deps.config.limits.keyBytes));
-    else if (key !== undefined) throw invalid('watch: expected a key or a prefix, not both');
+    else if (key !== undefined) throw invalid('expected a key or a prefix, not both');
     return {
       ...(typeof prefix === 'string' ? { prefix } : { key: String(key) }),
       ...(from !== undefined && { from }),

@@ -38,8 +38,8 @@ export function openScope<V>(data: SharedData<V>, source: Source): OpenScope<V> 
     check(null);
     layer.writes.set(each.key, each);
   };
-  const change = (given: Change<V>): void => {
-    check(null);
+  const change = (key: string, given: Change<V>): void => {
+    check(checkKey(key, config.limits.keyBytes));
     write(instructionsOfChange(given, codec, config.limits, schemas)[0] as Write);
   };
   const tx = {
@@ -54,9 +54,9 @@ export function openScope<V>(data: SharedData<V>, source: Source): OpenScope<V> 
     },
     put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
       check(checkNames(options, ['ephemeral']));
-      change({ put: key, value: value as V, ...options });
+      change(key, { put: key, value: value as V, ...options });
     },
-    delete: (key: string) => change({ delete: key }),
+    delete: (key: string) => change(key, { delete: key }),
   };
   return { tx, writes: layer.writes, write, end: () => void (isOver = true) };
 }

@@ -108,10 +108,10 @@ export class InstrumentedTab extends SimTab {
     const { running, name } = this.deps;
     const call = calls.call.bind(calls);
     const reason = `The page of ${name} has ended. Use the cluster that its new page has opened.`;
-    calls.call = (operation, timeoutMs) => {
+    calls.call = (operation, timeoutMs, place) => {
       if (!page.isAlive) return Promise.resolve({ outcome: 'failed', code: 'closed', reason });
       running.onActivity(timeoutMs);
-      return call(operation, timeoutMs);
+      return call(operation, timeoutMs, place);
     };
     wrapActions(cluster, (run) => (...given) => {
       if (!page.isAlive) return Promise.reject(new ClusterError('closed', 'failed', reason));

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { withActions } from '../../../src/actions/index.ts';
+import { withActions, type Actions } from '../../../src/actions/index.ts';
 import { SEAM, type Seam } from '../../../src/cluster/extend.ts';
 import { ClusterError } from '../../../src/cluster/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
@@ -210,8 +210,8 @@ describe('bad input fails with `invalid`', () => {
         [['timer', 't', { action: 'add', at: 'soon' }], 'expected a time'],
         [['timer', 't', { action: 'add', at: 1, args: 'n' }], 'a list in args'],
         [['timer', 't', { action: 'add', in: 1 }], 'there is no "in"'],
-        [['timer', 7, { action: 'add', at: 1 }], 'a text as its id'],
-        [['timer', 'x'.repeat(2000), { action: 'add', at: 1 }], 'at most 1024 bytes'],
+        [['timer', 7, { action: 'add', at: 1 }], 'id: expected a text'],
+        [['timer', 'x'.repeat(2000), { action: 'add', at: 1 }], 'at most 1000 bytes'],
       ];
       for (const [given, message] of cases) {
         const error = await (run as (...args: unknown[]) => Promise<unknown>)(...given).catch(
@@ -364,6 +364,22 @@ describe('the executor', () => {
       const start = tabs.time.now;
       expect(await second.run('where')).toBe(2);
       expect(tabs.time.now - start).toBeLessThan(2500);
+    }),
+  );
+
+  it(
+    'is the next leader at once, also just after the start',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await tabs.openThree();
+      const [, { run }] = [a, b, c].map(({ cluster }) =>
+        withActions(cluster, { version: 1, actions: { none: () => 0 } }),
+      ) as [unknown, Actions<{ none(): number }, string>];
+      await run('none');
+      await tabs.sleep(100);
+      const start = tabs.time.now;
+      a.tab.closeWithGoodbye();
+      await run('none');
+      expect(tabs.time.now - start).toBeLessThan(500);
     }),
   );
 

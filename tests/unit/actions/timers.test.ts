@@ -116,3 +116,40 @@ it(
     expect([await valueOf('rung/t'), (await copy.get('rung/t'))?.value]).toEqual([1, 1]);
   }),
 );
+
+it(
+  'timers that other timers set keep the order of their times, and go before later calls',
+  inTabs(
+    async (tabs) => {
+      const note = async (tx: Tx, name: string, next?: number) => {
+        tx.put('order', [...(((await tx.get('order'))?.value ?? []) as string[]), name]);
+        if (next !== undefined) tx.schedule('next', { action: 'note', args: ['next'], at: tx.now + next });
+      };
+      const start = (tx: Tx) => {
+        tx.schedule('first', { action: 'note', args: ['first', 1], at: tx.now + 500 });
+        tx.schedule('last', { action: 'note', args: ['last'], at: tx.now + 520 });
+      };
+      const [{ run, valueOf }] = await threeWith(tabs, () => ({ version: 1, actions: { note, start } }));
+      await run('start');
+      await tabs.sleep(1000);
+      // The commit of this timer is still in flight when the second call arrives.
+      await Promise.all([run('note', 'setter', 10), tabs.sleep(50).then(() => run('note', 'call'))]);
+      expect(await valueOf('order')).toEqual(['first', 'next', 'last', 'setter', 'next', 'call']);
+    },
+    { networkMs: [100, 100] },
+  ),
+);
+
+it(
+  'a timer that always sets itself again for the past does not starve the calls',
+  inTabs(async (tabs) => {
+    const again = async (tx: Tx) => {
+      await tabs.sleep(25);
+      tx.schedule('again', { action: 'again', at: 0 });
+    };
+    const { run } = await openWith(tabs, { version: 1, actions: { add, again }, timeoutMs: 3000 });
+    await run('again');
+    await tabs.sleep(200);
+    expect(await run('add', 'n')).toBe(1);
+  }),
+);

@@ -41,6 +41,9 @@ it(
     a.cluster.channel('cursor').send(1);
     await tabs.sleep(100);
     expect([kept, closed, unsubscribed].map(({ got }) => got.length)).toEqual([1, 0, 0]);
+    expect(() => kept.channel.subscribe(5 as never)).toThrow('expected a function');
+    await b.cluster.close();
+    expect(kept.channel.send(1)).toBe(false);
     expect(() => closed.channel.send(1)).toThrow('This channel was closed.');
   }),
 );

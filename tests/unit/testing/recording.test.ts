@@ -90,3 +90,13 @@ test('the time of a closed network stands still', async () => {
   await three();
   expect(onWake).not.toHaveBeenCalled();
 });
+
+test('an update in a test tab gets its turn beside the writes of its own tab', async () => {
+  const { network, b } = await three();
+  const puts = Array.from({ length: 100 }, (_, at) =>
+    network.sleep(at * 5).then(() => b.cluster.put('k', 'v')),
+  );
+  await network.sleep(50);
+  await b.cluster.update('k', () => 'updated', { timeoutMs: 400 });
+  await Promise.all(puts);
+});
