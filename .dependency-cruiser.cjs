@@ -62,7 +62,12 @@ module.exports = {
     ),
     only(
       'testing',
-      [CORE, '^src/(check|cluster|config|faults|instruments|node|runtime|trace)/', '^src/sim/tabs/platform/'],
+      [
+        CORE,
+        '^src/(check|cluster|config|faults|instruments|node|runtime|trace)/',
+        '^src/actions/protocol\\.ts$',
+        '^src/sim/tabs/platform/',
+      ],
       'The test kits of apps. They know neither the lab nor the tools.',
     ),
     only(

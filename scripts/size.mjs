@@ -22,7 +22,7 @@ const USUAL_KB = {
   library: 63.9,
   'library worker': 75.6,
   'OPFS on demand': 11.1,
-  actions: 6.7,
+  actions: 6.8,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');

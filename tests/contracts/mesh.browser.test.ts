@@ -235,7 +235,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(endOf(one, other).connection.connectionState).toBe('connected');
 });
 
-test('lossy messages leave together and keep their order, and a burst loses only those', async () => {
+test('lossy messages leave together and keep their order, and a burst loses the oldest and delays no other message', async () => {
   const one = openPage();
   const other = openPage();
   await connect(one, other);
@@ -256,10 +256,9 @@ test('lossy messages leave together and keep their order, and a burst loses only
   ).toHaveLength(1);
 
   const burst = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(1000));
-  const accepted = burst.filter((body) => send(body, true));
-  expect(accepted.length).toBeLessThan(burst.length);
-  expect(send('last', false)).toBe(true);
-  await expectToArrive([...few, ...accepted, 'last']);
+  for (const body of burst) send(body, true);
+  send('urgent', false);
+  await expectToArrive([...few, 'urgent', ...burst.slice(-62)]);
 });
 
 test('a page of release 0.0.1 is told nothing that it does not know', async () => {

@@ -87,14 +87,14 @@ for (const path of ['direct', 'server']) {
     });
 
     // The rate limit lets 25 KB a second through.
-    await limit(10_000);
+    await limit(6000);
     const sent = await guest.page.evaluate(async () => {
       const channel = appCluster.channel('flood');
       let count = 0;
       const timer = setInterval(() => {
         while (channel.send([count, 'x'.repeat(1000)])) count += 1;
       }, 20);
-      while (count < 130) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
+      while (count < 170) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
       clearInterval(timer);
       return count;
     });

@@ -105,10 +105,6 @@ export class Circuit extends Path {
     });
   }
 
-  override get isCongested(): boolean {
-    return this.#window.isHalfFull;
-  }
-
   sendControl(text: string): boolean {
     if (!this.isOpen || this.bufferedBytes > MAX_BUFFERED_BYTES) return false;
     this.#enqueue(Record.control, new TextEncoder().encode(text));

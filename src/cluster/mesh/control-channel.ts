@@ -1,14 +1,13 @@
 import { ControlSender } from './control-sender.ts';
+import { LossyQueue } from './lossy-queue.ts';
 import {
   FIRST_CAPABILITIES,
   isLossy,
   OWN_CAPABILITIES,
   parseControl,
-  PART_CHARS,
   CAPABILITIES,
   type Readable,
 } from './messages.ts';
-import { inNextTask } from './next-task.ts';
 import { PartJoiner } from './parts.ts';
 import type { Path } from './path.ts';
 import type { RemoteContext } from './remote-context.ts';
@@ -28,8 +27,8 @@ export class ControlChannel {
   #heard: Path | null = null;
   readonly #held: (readonly [Path, string])[] = [];
   #joiner = new PartJoiner();
-  /** Lossy messages that will leave together, one on each line. Each send costs the browser far more than its bytes do. */
-  #batch: { readonly path: Path; text: string } | null = null;
+  /** Belongs to the current path. */
+  #lossy: LossyQueue | null = null;
 
   constructor(
     private readonly page: string,
@@ -44,30 +43,19 @@ export class ControlChannel {
 
   send(path: Path, message: object): boolean {
     const text = JSON.stringify(message);
-    const mayDrop = isLossy(message);
-    const mayWait = mayDrop && this.reads('topic');
-    if (mayWait && this.#batch?.path === path && this.#batch.text.length + text.length < PART_CHARS) {
-      this.#batch.text += `\n${text}`;
-      return true;
-    }
-    this.#flush();
-    if (mayDrop && path.isCongested) return false;
-    if (!mayWait) return this.#sender.send(path, text);
-    this.#batch = { path, text };
-    inNextTask(this.#flush);
+    if (!isLossy(message) || !this.reads('topic')) return this.#sender.send(path, text);
+    this.#lossy?.add(text);
     return true;
   }
-
-  readonly #flush = (): void => {
-    const batch = this.#batch;
-    this.#batch = null;
-    if (batch !== null) this.#sender.send(batch.path, batch.text);
-  };
 
   /** Sends the last message over `former`, and the first one over `path`. */
   greet(path: Path, former: Path | null): void {
     if (former !== null && this.reads('moved')) this.send(former, { type: 'moved' });
     this.#sender.onOpen();
+    const lossy = new LossyQueue((lines) => {
+      if (lossy === this.#lossy) this.#sender.send(path, lines);
+    });
+    this.#lossy = lossy;
     this.send(path, {
       type: 'hello',
       memberId: this.context.memberId,
@@ -104,10 +92,12 @@ export class ControlChannel {
     const { message } = parsed;
     if (message.type === 'moved') {
       this.onEnd(path);
+    } else if (message.type === 'echo') {
+      this.#lossy?.onEcho();
     } else if (message.type === 'part') {
       const whole = this.#joiner.add(message);
       if (whole === 'too-long') this.#reject();
-      else if (whole !== null) this.#deliver(path, whole.text);
+      else for (const line of whole?.text.split('\n') ?? []) this.#deliver(path, line);
     } else {
       if (message.type === 'hello') {
         this.memberId = message.memberId;

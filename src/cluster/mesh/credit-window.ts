@@ -1,5 +1,3 @@
-/** The sender asks for an ack after this many bytes. That is less than the smallest window, so credit always returns. */
-const ACK_BYTES = 16 * 1024;
 const MIN_BYTES = 32 * 1024;
 const MAX_BYTES = 512 * 1024;
 /** A round trip that exceeds the shortest one by this much has waited in a queue. */
@@ -11,27 +9,29 @@ const QUEUED_MS = 100;
  * queues.
  */
 export class CreditWindow {
-  #limit = MIN_BYTES;
+  #limit: number;
   #inFlight = 0;
   #unmarked = 0;
   /** The acks that are due, each with the bytes that it covers. */
   readonly #marks: { readonly bytes: number; readonly atMs: number }[] = [];
   #shortestMs = Number.POSITIVE_INFINITY;
 
+  constructor(private readonly minBytes = MIN_BYTES) {
+    this.#limit = minBytes;
+  }
+
   get hasCredit(): boolean {
     return this.#inFlight < this.#limit;
   }
 
-  /** Half of the window is waiting for acks that were requested. */
-  get isHalfFull(): boolean {
-    return this.#inFlight - this.#unmarked > this.#limit / 2;
-  }
-
-  /** Counts bytes that are sent now. Returns whether it is time to ask for an ack. */
+  /**
+   * Counts bytes that are sent now. Returns whether it is time to ask for an ack. That is before the smallest window
+   * is full, so credit always returns.
+   */
   add(bytes: number): boolean {
     this.#inFlight += bytes;
     this.#unmarked += bytes;
-    return this.#unmarked >= ACK_BYTES;
+    return this.#unmarked >= this.minBytes / 2;
   }
 
   /** The sender asks for an ack of all bytes sent so far. */
@@ -40,13 +40,13 @@ export class CreditWindow {
     this.#unmarked = 0;
   }
 
-  onAck(nowMs: number): void {
+  onAck(nowMs: number, mayGrow = true): void {
     const mark = this.#marks.shift();
     if (mark === undefined) return;
     const roundTripMs = nowMs - mark.atMs;
     this.#inFlight -= mark.bytes;
     this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
-    const change = roundTripMs > this.#shortestMs + QUEUED_MS ? -mark.bytes / 2 : mark.bytes;
-    this.#limit = Math.max(MIN_BYTES, Math.min(MAX_BYTES, this.#limit + change));
+    const change = roundTripMs > this.#shortestMs + QUEUED_MS ? -mark.bytes / 2 : mayGrow ? mark.bytes : 0;
+    this.#limit = Math.max(this.minBytes, Math.min(MAX_BYTES, this.#limit + change));
   }
 }

@@ -526,7 +526,7 @@ export class Mesh {
     await work().catch((error: unknown) => this.handlers.onRejected('signal', messageOf(error)));
   }
 
-  #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' }>): void {
+  #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' | 'echo' }>): void {
     switch (message.type) {
       case 'relay':
         this.#onRelay(page, message);
@@ -536,6 +536,9 @@ export class Mesh {
         return;
       case 'forward':
         this.#router.onForward(page, message);
+        return;
+      case 'probe':
+        this.send(page, { type: 'echo' });
         return;
       case 'topic':
         this.handlers.onTopic?.(page, message);

@@ -90,6 +90,9 @@ const ControlSchema = v.variant('type', [
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
   TopicSchema,
+  /** A page that reads topics responds to a `probe` with an `echo` (`lossy-queue.ts`). */
+  v.object({ type: v.literal('probe') }),
+  v.object({ type: v.literal('echo') }),
 ]);
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 

@@ -7,9 +7,6 @@ export type PathKind = 'direct' | 'turn' | 'server' | 'local';
 /** How frames get to the node's worker. `worker`: it owns the data channel. `relay`: they pass through the page. */
 export type LinkChannel = 'worker' | 'relay' | 'local';
 
-/** A data channel also counts the messages of the current task as buffered, so the limit allows a burst. */
-const CONGESTED_BYTES = 32 * 1024;
-
 /**
  * A path to another page. It carries that page's control messages, and the link between the two nodes. Each of the two
  * is reliable and ordered until the path closes. The owner sets the handlers in the task that creates the path.
@@ -31,11 +28,6 @@ export abstract class Path {
   abstract readonly maxMessageBytes: number;
   /** Bytes that wait to be sent. */
   abstract readonly bufferedBytes: number;
-
-  /** A further message would delay the node's frames. */
-  get isCongested(): boolean {
-    return this.bufferedBytes > CONGESTED_BYTES;
-  }
 
   /** The caller must respect `maxMessageBytes`. False: the message was not sent. */
   abstract sendControl(text: string): boolean;

@@ -57,7 +57,7 @@ export interface RemoteContext {
   needs(page: string): boolean;
   sendSignal(page: string, message: SignalMessage): void;
   sendCircuit(page: string, payload: Uint8Array): void;
-  onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' }>): void;
+  onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' | 'echo' }>): void;
   /** A message that is not about connections. `link` belongs to the path that carried it. */
   onOther(page: string, message: object, link: string): void;
   /** `what` is the name of a counter. */
