@@ -135,7 +135,11 @@ export class ClusterLocks implements LockManager {
     if (attempt === undefined) return null;
     this.#attempts.delete(request);
     this.#byId.delete(attempt.id);
-    if (attempt.withdraw() || node === null) return null;
+    if (node === null) {
+      attempt.withdraw();
+      return null;
+    }
+    // The request may still wait behind a held write. It keeps its place, because later calls must see it.
     this.deps.calls.post({ type: 'release', id: attempt.id });
     return attempt.id;
   }

@@ -252,6 +252,9 @@ it(
     const start = tabs.time.now;
     const held = a.cluster.put('k', 'held', { timeoutMs: 2000 });
     const read = a.cluster.get('k');
+    const abort = new AbortController();
+    const aborted = a.cluster.locks.request('lock', { signal: abort.signal }, () => 0).catch(() => 0);
+    const queries = [a.cluster.locks.query(), (abort.abort(), a.cluster.locks.query())];
     expect(await a.cluster.get('k', { consistency: 'local' })).toMatchObject({ value: 'first' });
     await expect(a.cluster.get('other', { timeoutMs: 100 })).rejects.toMatchObject({
       code: 'timed-out',
@@ -260,6 +263,8 @@ it(
     await held;
     expect(tabs.time.now - start).toSatisfy((ms: number) => ms >= 1000 && ms < 1200);
     expect(await read).toMatchObject({ value: 'held' });
+    expect((await Promise.all(queries)).map((query) => query.held.length)).toEqual([1, 0]);
+    await aborted;
     await tabs.sleep(4000);
     const lapsedAt = tabs.time.now;
     await a.cluster.put('k', 'free');
