@@ -63,7 +63,12 @@ export class Batch {
     this.writes = this.#layer.writes;
     this.#endsAt = seam.clock.now() + MAX_MS;
     for (const item of itemsUnder(context, TIMERS)) this.#noteTimer(item.key, valueOf(item) as StoredTimer);
-    for (const write of inFlight.values()) this.#noteWrite(write);
+    for (const write of inFlight.values()) {
+      // If a timer's commit fails, nothing that came after it may succeed.
+      if (write.key.startsWith(TIMERS))
+        this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });
+      this.#noteWrite(write);
+    }
   }
 
   get #isFull(): boolean {

@@ -153,3 +153,24 @@ it(
     expect(await run('add', 'n')).toBe(1);
   }),
 );
+
+it(
+  'a timer whose commit conflicts is not overtaken by a later timer or call',
+  inTabs(
+    async (tabs) => {
+      const start = (tx: Tx) => {
+        tx.schedule('first', { action: 'add', args: ['first'], at: tx.now + 1000 });
+        tx.schedule('second', { action: 'add', args: ['second'], at: tx.now + 1050 });
+        return tx.now + 1000;
+      };
+      const [{ cluster, run }] = await threeWith(tabs, () => ({ version: 1, actions: { add, start } }));
+      await tabs.sleep((await run('start')) - cluster.now() - 20);
+      await Promise.all([cluster.put('first', 10), tabs.sleep(100).then(() => run('add', 'third'))]);
+      const entries = await cluster.entries();
+      const revisions = entries.map(({ revision }) => revision);
+      expect(entries.map(({ value }) => value)).toEqual([11, 1, 1]);
+      expect(revisions).toEqual(revisions.toSorted((a, b) => a - b));
+    },
+    { networkMs: [100, 100] },
+  ),
+);

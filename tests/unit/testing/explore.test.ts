@@ -137,5 +137,6 @@ test('the latency varies by seed, unless it is given', async () => {
   expect(await writeMs({ seed: 3 })).toBeLessThan(80);
   expect(await writeMs({ seed: 5 })).toBeGreaterThan(160);
   expect(await writeMs({ seed: 5, latencyMs: 1 })).toBeLessThan(80);
+  await expect(explore(fragile, { seed: 1, keep: [999] })).rejects.toThrow('without fault 999');
   await expect(explore(fragile, { keep: [1] })).rejects.toThrow('together with seed');
 });
