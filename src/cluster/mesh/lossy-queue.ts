@@ -15,13 +15,16 @@ export class LossyQueue {
   #waitingChars = 0;
 
   /** `send` gets several messages, one on each line, because each send costs the browser far more than its bytes do. */
-  constructor(private readonly send: (lines: string) => void) {}
+  constructor(
+    private readonly send: (lines: string) => void,
+    private readonly later = inNextTask,
+  ) {}
 
   add(text: string): void {
     this.#waiting.push(text);
     this.#waitingChars += text.length;
     while (this.#waitingChars > MAX_WAITING_CHARS) this.#take();
-    inNextTask(this.#drain);
+    this.later(this.#drain);
   }
 
   /** The window grows only while it is too small, so a burst after a quiet time is paced too. */

@@ -1,16 +1,15 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LossyQueue } from '../../../../src/cluster/mesh/lossy-queue.ts';
 
-vi.mock('../../../../src/cluster/mesh/next-task.ts', () => ({
-  inNextTask: (callback: () => void) => callback(),
-}));
-
 it('the window starts at 4 KB, grows only while messages wait, and shrinks when echoes are late', () => {
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
   let lines: string[] = [];
-  const queue = new LossyQueue((text) => lines.push(...text.split('\n')));
+  const queue = new LossyQueue(
+    (text) => lines.push(...text.split('\n')),
+    (drain) => drain(),
+  );
   const add = (count: number) => Array.from({ length: count }, () => queue.add('x'.repeat(1024)));
   /** Echoes the probes of a round trip, and returns how many messages it had. */
   const roundTrip = (ms: number): number => {
