@@ -1,4 +1,5 @@
 import type { Instruction } from '../cluster/extend.ts';
+import type { ClusterError } from '../cluster/index.ts';
 import { executorOf, itemsUnder, setting, timeOf, valueOf, versionLead, type Context } from './context.ts';
 import { isLasting } from './errors.ts';
 import { EXECUTOR_KEY, RECEIPTS, VERSION_KEY, type ExecutorRecord, type Receipt } from './protocol.ts';
@@ -24,7 +25,7 @@ export class Election {
   constructor(
     private readonly context: Context,
     /** The cluster rejects the takeover, so no call can be executed. */
-    private readonly onRejected: (error: Error) => void,
+    private readonly onRejected: (error: ClusterError) => void,
   ) {}
 
   review(): void {
@@ -91,7 +92,7 @@ export class Election {
       if (applied) this.#tookOverAt = seam.clock.now();
       this.#nextAt = 0;
     } catch (error) {
-      if (isLasting(error)) this.onRejected(error as Error);
+      if (isLasting(error)) this.onRejected(error);
       this.#nextAt = seam.clock.now() + RETRY_MS;
     }
   }

@@ -16,10 +16,8 @@ export function storedError(thrown: unknown): StoredError {
 
 /** `String` throws for some objects. */
 function textOf(field: unknown): string {
-  return (typeof field === 'object' ? 'An action has thrown an object.' : String(field as string)).slice(
-    0,
-    MAX_MESSAGE_LENGTH,
-  );
+  if (typeof field === 'object') return 'An action has thrown an object.';
+  return String(field as string | undefined).slice(0, MAX_MESSAGE_LENGTH);
 }
 
 export function restoredError(stored: StoredError, outcome: Outcome = 'failed'): Error {
@@ -29,6 +27,6 @@ export function restoredError(stored: StoredError, outcome: Outcome = 'failed'):
 }
 
 /** Whether the cluster would reject the same commit again. */
-export function isLasting(error: unknown): boolean {
+export function isLasting(error: unknown): error is ClusterError {
   return error instanceof ClusterError && ['too-large', 'older-tabs'].includes(error.code);
 }

@@ -22,8 +22,9 @@ export function withActions(cluster: object, options: Runtime['options']): unkno
   const problem =
     SEAM in Object(cluster) ? problemOf(options) : 'expected an open cluster of the same release';
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
-  const holder = cluster as Runtime['cluster'] & { [ACTIONS]?: readonly [Runtime, unknown] };
-  const [runtime, actions] = (holder[ACTIONS] ??= start(new Runtime(holder, options)));
+  if (Reflect.get(cluster, ACTIONS) === undefined)
+    Reflect.set(cluster, ACTIONS, start(new Runtime(cluster as Runtime['cluster'], options)));
+  const [runtime, actions] = Reflect.get(cluster, ACTIONS) as ReturnType<typeof start>;
   runtime.options = options;
   return actions;
 }

@@ -1,4 +1,5 @@
 import { checkNames, type Source, type Write } from '../cluster/extend.ts';
+import type { Schema } from '../cluster/index.ts';
 import { setting, type Context } from './context.ts';
 import { failed, storedError } from './errors.ts';
 import { TIMERS, type Invocation, type Outcome, type StoredTimer } from './protocol.ts';
@@ -95,12 +96,13 @@ export function invoke(
 
 function actionOf({ options: { actions } }: Context, name: string): (typeof actions)[string] {
   const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
-  if (action === undefined) throw failed('invalid', `There is no action "${String(name as unknown)}".`);
+  if (action === undefined) throw failed('invalid', `There is no action "${name}".`);
   return action.bind(actions);
 }
 
 async function validated({ options }: Context, name: string, args: unknown[]): Promise<unknown[]> {
-  const schemas = Object.hasOwn(options.args ?? {}, name) ? options.args?.[name] : undefined;
+  const all: Readonly<Record<string, readonly Schema[] | undefined>> = options.args ?? {};
+  const schemas = Object.hasOwn(all, name) ? all[name] : undefined;
   if (schemas === undefined) return args;
   check(
     args.length > schemas.length ? `expected at most ${schemas.length}` : null,

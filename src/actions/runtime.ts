@@ -26,9 +26,7 @@ export class Runtime implements Context {
   readonly caller: Caller;
   readonly views = new Views(this, () => this.caller.pending.values());
   readonly #executor = new Executor(this, (page, response) => this.#send(page, RESPONSE, response));
-  readonly #election = new Election(this, (error) =>
-    this.caller.fail((error as ClusterError).code, error.message),
-  );
+  readonly #election = new Election(this, (error) => this.caller.fail(error.code, error.message));
   #executorPage: string | undefined;
   /** The number of the last failure of a timer that this tab has reported, or that came before it. */
   #reported: number | undefined;
@@ -108,5 +106,6 @@ export class Runtime implements Context {
 }
 
 function logFailure(error: Error, { timer }: { readonly timer: string }): void {
+  // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
   console.error(`tabraft: the action of the timer "${timer}" has failed.`, error);
 }

@@ -74,7 +74,11 @@ export class Claims {
         this.listeners.add(check);
         renew();
       });
-    return { turn, release: () => (stopWaiting(), announce([])) };
+    const release = (): void => {
+      stopWaiting();
+      announce([]);
+    };
+    return { turn, release };
   }
 
   /** The tab closes, so it sends the writes that it holds. */

@@ -40,7 +40,8 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   /** The next node starts with the state. Messages of the current node are ignored from now on. */
   forgetRevision(): void {
     this.#disconnect();
-    const { from: _, ...scope } = this.scope;
+    const scope = { ...this.scope };
+    delete scope.from;
     this.scope = scope;
   }
 

@@ -189,7 +189,8 @@ class TabRun implements Stage {
       ...apps.map((app) => checkClock(app, apps, toleranceMs)),
       ...users.flatMap(({ actions }) => actions?.count() ?? []),
     ];
-    const [writer, updater] = [apps.at(0), apps.at(-1)];
+    const writer = apps.at(0);
+    const updater = apps.at(-1);
     if (writer !== undefined && updater !== undefined) work.push(updateHotKey(writer, updater));
     await referee.time.run(Promise.all(work));
   }

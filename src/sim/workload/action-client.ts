@@ -51,7 +51,9 @@ export class ActionClient {
   ) {
     const { cluster, referee } = app;
     const { listeners, topics } = seamOf(cluster);
-    const notePage = (): void => void (topics.page !== null && this.#pages.add(topics.page));
+    const notePage = (): void => {
+      if (topics.page !== null) this.#pages.add(topics.page);
+    };
     notePage();
     listeners.add(notePage);
     this.version = deploy.version;

@@ -50,7 +50,7 @@ export async function explore(scenario: Scenario, options: ExploreOptions = {}):
       const replay = (kept: readonly number[]): Promise<SeedRun> => runSeed(scenario, { ...own, keep: kept });
       throw await errorOf(run, own, shrinks && keep === undefined ? replay : null);
     }
-    const missing = keep?.find((number) => !run.numbers.includes(number));
+    const missing = rest.keep?.find((number) => !run.numbers.includes(number));
     if (missing !== undefined)
       throw new Error(`keep: seed ${seed} ended without fault ${missing}, so it repeats nothing.`);
     total.operations += run.operations;

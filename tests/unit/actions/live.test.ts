@@ -91,7 +91,8 @@ it(
   inTabs(async (tabs) => {
     const { tab, cluster, run, live } = await openWith(tabs, OPTIONS);
     await cluster.put('k/a', 1);
-    const [view, closed] = [live({ prefix: 'k/' }), live({ prefix: 'k/' })];
+    const view = live({ prefix: 'k/' });
+    const closed = live({ prefix: 'k/' });
     const frames = await framesOf(tabs, closed);
     const before = view.getSnapshot();
     closed.close();

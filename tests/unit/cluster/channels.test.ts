@@ -12,7 +12,9 @@ it(
   'a channel carries values to the other tabs in order, without an entry or a quorum',
   inTabs(async (tabs) => {
     const [a, b, c] = await tabs.openThree();
-    const [own, other, elsewhere] = [listen(b), listen(c), listen(c, 'other')];
+    const own = listen(b);
+    const other = listen(c);
+    const elsewhere = listen(c, 'other');
     const lastIndex = async () => (await b.cluster.diagnose()).node?.lastIndex;
     const before = await lastIndex();
     const values = [{ x: 1 }, null, 0, '\ud800', [false]];
@@ -35,7 +37,9 @@ it(
   'each object of a channel ends its own subscriptions',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.gather('AB');
-    const [kept, closed, unsubscribed] = [listen(b), listen(b), listen(b)];
+    const kept = listen(b);
+    const closed = listen(b);
+    const unsubscribed = listen(b);
     closed.channel.close();
     unsubscribed.unsubscribe();
     a.cluster.channel('cursor').send(1);
