@@ -14,10 +14,11 @@ export function storedError(thrown: unknown): StoredError {
   return { name: textOf(name), message: textOf(message), code: shown };
 }
 
-/** `String` throws for some objects. */
+/** An action can throw anything, and `String` throws for some objects. */
 function textOf(field: unknown): string {
-  if (typeof field === 'object') return 'An action has thrown an object.';
-  return String(field as string | undefined).slice(0, MAX_MESSAGE_LENGTH);
+  const text =
+    typeof field === 'string' || typeof field === 'number' ? String(field) : 'An action has failed.';
+  return text.slice(0, MAX_MESSAGE_LENGTH);
 }
 
 export function restoredError(stored: StoredError, outcome: Outcome = 'failed'): Error {

@@ -92,7 +92,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'demotes-first': 12,
   'no-stand-in': 13,
   'action-repeated': 7,
-  'timer-early': 7,
+  'timer-early': 8,
   'two-executors': 8,
   'range-misses-new-key': 7,
   'prediction-outlives-commit': 7,
