@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { describe, expect, expectTypeOf, it } from 'vitest';
+import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { withActions, type Actions } from '../../../src/actions/index.ts';
 import { SEAM, type Seam } from '../../../src/cluster/extend.ts';
 import { ClusterError } from '../../../src/cluster/index.ts';
@@ -138,6 +138,16 @@ describe('an action', () => {
   );
 
   it(
+    'cannot set a timer after it has returned',
+    inTabs(async (tabs) => {
+      const kept: Tx[] = [];
+      const { run } = await openWith(tabs, { version: 1, actions: { keep: (tx: Tx) => void kept.push(tx) } });
+      await run('keep');
+      expect(() => kept[0]?.cancel('timer')).toThrow('has ended');
+    }),
+  );
+
+  it(
     'does not fail by the deadline while the node is slow to read',
     inTabs(async (tabs) => {
       const { tab, run } = await openWith(tabs, { ...COUNTER, deadlineMs: 100 });
@@ -254,6 +264,9 @@ describe('bad input fails with `invalid`', () => {
       expect(() => withActions(Promise.resolve(cluster) as never, { version: 0, actions: {} })).toThrow(
         'an open cluster',
       );
+      expect(() => withActions(cluster, { version: 0, actions: {}, args: { bid: [] } })).toThrow(
+        'no action "bid"',
+      );
       const first = withActions(cluster, { version: 0, actions: { name: () => 'first' } });
       expect(withActions(cluster, { version: 0, actions: { name: () => 'second' } })).toBe(first);
       expect(await first.run('name')).toBe('second');
@@ -262,6 +275,18 @@ describe('bad input fails with `invalid`', () => {
 });
 
 describe('the queue', () => {
+  it(
+    'costs one request for a call, and none for the calls of other tabs',
+    inTabs(async (tabs) => {
+      const [a, b] = await threeWith(tabs, () => COUNTER);
+      const transmit = vi.spyOn(seamOf(b.cluster).topics, 'transmit');
+      await b.run('add', 'n');
+      await a.run('add', 'n');
+      await tabs.sleep(3000);
+      expect(transmit.mock.calls.filter(([, { topic }]) => topic === 'actions')).toHaveLength(1);
+    }),
+  );
+
   it(
     'is bounded, and a tab with one call does not wait for a tab with a thousand',
     inTabs(async (tabs) => {
@@ -311,6 +336,7 @@ describe('each call takes effect once', () => {
       };
       expect(await b.run('add', 'n')).toBe(1);
       const repeat = async ({ cluster }: typeof a) => {
+        await tabs.sleep(7000); // The executor has forgotten the caller.
         for (const copy of copies) seamOf(cluster).topics.receive(topics.page ?? '', copy);
         await tabs.sleep(1000);
         expect(await b.valueOf('n')).toBe(1);
@@ -420,6 +446,10 @@ describe('the executor', () => {
       expect(failures.length).toBeGreaterThan(0);
       for (const failure of failures) expect(failure).toMatchObject(outdated);
       expect(await a.valueOf('n')).toBe(100 - failures.length);
+      const lastIndex = async () => (await a.cluster.diagnose()).node?.lastIndex;
+      const before = await lastIndex();
+      await tabs.sleep(15_000);
+      expect(await lastIndex()).toBe(before);
       await d.cluster.close();
       await tabs.sleep(15_000);
       await expect(a.run('where')).rejects.toMatchObject(outdated);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SEAM, type Seam } from '../../../src/cluster/extend.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
@@ -78,6 +78,25 @@ describe('now()', () => {
       tab.browser.isOffline = true;
       expect(Math.abs(offsetOf(await tabs.open(tab)) - before)).toBeLessThan(100);
     }, FAR)(),
+  );
+
+  it(
+    'costs a follower three questions a minute, and leaves no timer after `close`',
+    inTabs(
+      async (tabs) => {
+        const [, { tab, cluster }] = await tabs.openThree();
+        await tabs.sleep(10_000);
+        const transmit = vi.spyOn((Reflect.get(cluster, SEAM) as Seam<string>).topics, 'transmit');
+        await tabs.sleep(60_000);
+        expect(transmit).toHaveBeenCalledTimes(3);
+        await cluster.close();
+        await tabs.sleep(5000);
+        const after = vi.spyOn(tab.page, 'after');
+        await tabs.sleep(60_000);
+        expect(after).not.toHaveBeenCalled();
+      },
+      { networkMs: [10, 10] },
+    ),
   );
 
   it(
@@ -161,5 +180,15 @@ it(
     const { cluster } = await tabs.open(b.tab);
     expect(cluster.self.id).toBe(id);
     expect(Math.abs(cluster.now() - a.tab.browser.dateMs)).toBeLessThan(100);
+  }),
+);
+
+it(
+  'two tabs of a new browser that open a cluster together have one self.id',
+  inTabs(async (tabs) => {
+    await tabs.open();
+    const first = tabs.openTab();
+    const [one, other] = await Promise.all([tabs.open(first), tabs.open(tabs.openTab(first.browser))]);
+    expect(one.cluster.self.id).toBe(other.cluster.self.id);
   }),
 );

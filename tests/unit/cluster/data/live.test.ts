@@ -59,6 +59,18 @@ describe('a live view', () => {
   );
 
   it(
+    'keeps its snapshot when it is closed',
+    inTabs(async (tabs) => {
+      const view = (await tabs.open()).cluster.live({ key: 'k' });
+      await tabs.until(() => view.getSnapshot().loaded);
+      const before = view.getSnapshot();
+      view.close();
+      await tabs.sleep(100);
+      expect(view.getSnapshot()).toBe(before);
+    }),
+  );
+
+  it(
     'says when its node has stopped',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();

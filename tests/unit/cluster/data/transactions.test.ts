@@ -272,3 +272,32 @@ it(
     await hanging;
   }),
 );
+
+it(
+  'a slow transaction that only reads does not starve',
+  inTabs(async (tabs) => {
+    const [a, b] = await tabs.openThree();
+    const puts = Array.from({ length: 100 }, (_, at) =>
+      tabs.sleep(at * 50).then(() => a.cluster.put('hot', 'v')),
+    );
+    await b.cluster.runTransaction(
+      async (tx) => {
+        await tx.get('hot');
+        await tabs.sleep(300);
+        await tx.get('other');
+      },
+      { timeoutMs: 2000 },
+    );
+    await Promise.all(puts);
+  }),
+);
+
+it(
+  'a transaction that only reads waits for a leader for as long as its timeout says',
+  inTabs(async (tabs) => {
+    const [, { tab, cluster }] = await tabs.openThree();
+    tab.browser.isOffline = true;
+    void tabs.sleep(7000).then(() => (tab.browser.isOffline = false));
+    expect(await cluster.runTransaction((tx) => tx.get('k'), { timeoutMs: 20_000 })).toBeNull();
+  }),
+);
