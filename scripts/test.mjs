@@ -119,7 +119,9 @@ async function runSuite(name, extraArgs) {
   const { cli, args, env, report, count } = SUITES[name];
   const reportFile = join(ROOT, report);
   rmSync(reportFile, { force: true });
-  const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], env);
+  // The build sets NODE_ENV to production, in which Vitest cannot load the tests for jsdom. `--rest` has none of them.
+  const mode = name === 'unit' && option !== '--rest' ? { NODE_ENV: 'test' } : {};
+  const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], { ...env, ...mode });
   if (statSync(reportFile, { throwIfNoEntry: false }) === undefined) {
     console.error(`${cli} left no report (exit code ${code}, signal ${signal})`);
     return { passed: 0, failed: 1, skipped: 0 };
