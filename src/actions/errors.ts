@@ -1,4 +1,4 @@
-import { ClusterError, type ErrorCode, type Outcome } from '../cluster/index.ts';
+import { ClusterError, type ErrorCode } from '../cluster/index.ts';
 import type { StoredError } from './protocol.ts';
 
 const MAX_MESSAGE_LENGTH = 2000;
@@ -21,9 +21,9 @@ function textOf(field: unknown): string {
   return text.slice(0, MAX_MESSAGE_LENGTH);
 }
 
-export function restoredError(stored: StoredError, outcome: Outcome = 'failed'): Error {
+export function restoredError(stored: StoredError): Error {
   const { name, code, message } = stored;
-  if (name === 'ClusterError') return new ClusterError(code as ErrorCode, outcome, message);
+  if (name === 'ClusterError') return failed(code as ErrorCode, message);
   return Object.assign(new Error(message), stored);
 }
 

@@ -69,7 +69,7 @@ export interface Request {
   readonly opening: string;
   readonly caller: string;
   readonly version: number;
-  /** The number of the oldest pending call. The earlier ones have ended, and must not start any more. */
+  /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
   /** The revision that the caller had when it first sent that call. */
   readonly since: number;

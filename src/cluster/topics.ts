@@ -29,7 +29,7 @@ export class Topics {
     this.#listeners.set(topic, listener);
   }
 
-  /** `body` is JSON. `lossy`: a congested path drops the message. */
+  /** `body` is JSON. `lossy`: the message may wait for a slow path, or be dropped. */
   send(page: string, topic: string, body: unknown, lossy = false): void {
     this.transmit(page, { type: 'topic', topic, body, lossy });
   }

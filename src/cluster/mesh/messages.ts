@@ -21,7 +21,7 @@ export const MAX_KNOWN_PAGES = 500;
 /** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
 export const MAX_PAGES = 256;
 
-/** A message for another part of the page (`cluster/topics.ts`). `lossy`: a congested path drops it. */
+/** A message for another part of the page (`cluster/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
 const TopicSchema = v.object({
   type: v.literal('topic'),
   topic: v.string(),
@@ -34,7 +34,7 @@ export function isTopicMessage(message: object): message is TopicMessage {
   return 'type' in message && message.type === 'topic' && v.is(TopicSchema, message);
 }
 
-/** Whether a congested path may drop the message, or the one that it forwards. */
+/** Whether the message, or the one that it forwards, is lossy. */
 export function isLossy(message: object): boolean {
   const { lossy, message: forwarded } = message as { lossy?: unknown; message?: { lossy?: unknown } };
   return (lossy ?? forwarded?.lossy) === true;
