@@ -54,9 +54,10 @@ export class Identity {
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
     if (!clock.isSet) this.#reviewUnset(run, leaderPage);
+    // A page gets no question before it has greeted. A third page may name its member earlier than that.
     const asked = clock.isSet
       ? (leaderPage ?? '')
-      : topics.peers.map(({ page, memberId }) => `${page}${memberId}`).join();
+      : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
     if (asked !== this.#asked) clock.ask();
     this.#asked = asked;
   }
