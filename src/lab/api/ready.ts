@@ -24,14 +24,23 @@ export interface ReadyDeps {
  */
 export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<Status> {
   const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    await untilViewIsReady(deps, deadline, timeoutMs);
+    // The view may be seconds old on a busy page. The status comes from a new report, which also renews the view.
+    const status = await deps.status();
+    if (isReady(deps)) return status;
+  }
+}
+
+function untilViewIsReady(deps: ReadyDeps, deadline: number, timeoutMs: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const check = (): void => {
-      const view = deps.view();
-      if (!deps.isFounding() && isReady(view, deps.startedAt())) {
+      if (isReady(deps)) {
         finish();
-        resolve(deps.status());
+        resolve();
       } else if (performance.now() >= deadline) {
         finish();
+        const view = deps.view();
         const why = view.phaseDetail ?? `this node is ${view.phase}`;
         reject(new Error(`Not ready within ${timeoutMs} ms: ${why}.`));
       }
@@ -54,9 +63,10 @@ function willVote(members: Status['members'], targetVoters: number): boolean {
   return wanted > 0 && learners >= wanted;
 }
 
-function isReady({ phase, status, targetVoters }: PageView, startedAt: number): boolean {
-  if (phase !== 'ready' && phase !== 'alone') return false;
+function isReady(deps: ReadyDeps): boolean {
+  const { phase, status, targetVoters } = deps.view();
+  if (deps.isFounding() || (phase !== 'ready' && phase !== 'alone')) return false;
   if (status.role === 'learner' && willVote(status.members, targetVoters)) return false;
   const isSettling = status.peers.some((peer) => peer.state === 'connecting');
-  return !isSettling || performance.now() - startedAt > LINK_GRACE_MS;
+  return !isSettling || performance.now() - deps.startedAt() > LINK_GRACE_MS;
 }
