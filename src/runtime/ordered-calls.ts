@@ -6,7 +6,7 @@ import { LEASE_TTL_MS, type Lease } from './lease.ts';
 import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
-import { rejectTooNew } from './version-gate.ts';
+import { isUpgradeDue, rejectTooNew } from './version-gate.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { COORDINATION_VERSION } from '../core/cluster-version.ts';
 import { allMembers } from '../core/raft/configuration.ts';
@@ -94,9 +94,13 @@ export class OrderedCalls {
     return members.length === 1 && members[0]?.id === raft.id;
   }
 
-  /** A node that joins has the first cluster version in its log, whatever the tabs run. */
+  /**
+   * A node that joins has the first cluster version in its log, whatever the tabs run. The log also lags for a moment after
+   * the last older tab has reloaded.
+   */
   #knowsClusterVersion(): boolean {
-    const { clock, request } = this.deps;
+    const { clock, request, raft } = this.deps;
+    if (this.#clusterVersion === 'known' && isUpgradeDue(raft)) this.#clusterVersion = 'unknown';
     if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';
     this.#clusterVersion = 'requested';
     request({ kind: 'read' }, LEASE_TTL_MS, ({ outcome }) => {

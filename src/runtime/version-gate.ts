@@ -1,8 +1,9 @@
 import { checkTransaction } from '../core/kv/instruction.ts';
 import { withStringConditions } from '../core/kv/json-fallback.ts';
 import { CLUSTER_VERSION, NotYetError } from '../core/cluster-version.ts';
-import { versionInForce } from '../core/raft/cluster-versions.ts';
-import type { Raft } from '../core/raft/state.ts';
+import { versionInForce, versionOf } from '../core/raft/cluster-versions.ts';
+import { allMembers } from '../core/raft/configuration.ts';
+import { configurationInForce, type Raft } from '../core/raft/state.ts';
 import type { Failure } from './results.ts';
 
 /**
@@ -24,4 +25,11 @@ export function rejectTooNew(raft: Pick<Raft, 'versions'>, command: Uint8Array):
     return { outcome: 'failed', code: 'older-tabs', reason };
   }
   return null;
+}
+
+/** Whether all members have announced a version above the cluster's, so that the leader is about to raise it. */
+export function isUpgradeDue(raft: Raft): boolean {
+  return allMembers(configurationInForce(raft).configuration).every(
+    ({ id }) => (id === raft.id ? raft.options.level : versionOf(raft, id)) > versionInForce(raft),
+  );
 }

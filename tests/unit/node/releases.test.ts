@@ -68,6 +68,14 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     for (const name of 'ABC') expect(contents(cluster, name)).toEqual(written);
   });
 
+  it('grant a lock that is requested right after the last old tab has reloaded', async () => {
+    const cluster = await clusterOf('0.0.1', 2, 2);
+    expect(await cluster.lock('C')).toMatchObject({ failure: { code: 'older-tabs' } });
+    await cluster.open('A', 2);
+    expect(versionInForce(versionsOf(cluster.tab('C').raft))).toBe(1);
+    expect(await cluster.lock('C')).toMatchObject({ type: 'granted' });
+  });
+
   it('compress large values once all read them, and not before', async () => {
     const cluster = await clusterOf('0.0.1', 2, 3);
     const value = JSON.stringify(Array.from({ length: 1000 }, (_, id) => ({ id, isFree: true })));
