@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeFailure, playwrightFailures, vitestFailures } from './failures.mjs';
 import { build, ROOT, setUp } from './setup.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --unit | --e2e | --nemesis] [ARGUMENT...]
@@ -56,6 +57,7 @@ const SUITES = {
     env: {},
     report: 'logs/vitest.json',
     count: countVitest,
+    failures: vitestFailures,
   },
   e2e: {
     cli: 'node_modules/@playwright/test/cli.js',
@@ -63,6 +65,7 @@ const SUITES = {
     env: { PLAYWRIGHT_JSON_OUTPUT_FILE: join(ROOT, 'logs/playwright.json') },
     report: 'logs/playwright.json',
     count: countPlaywright,
+    failures: playwrightFailures,
   },
 };
 
@@ -116,7 +119,7 @@ async function main(suites, needsBrowser) {
  * failure.
  */
 async function runSuite(name, extraArgs) {
-  const { cli, args, env, report, count } = SUITES[name];
+  const { cli, args, env, report, count, failures } = SUITES[name];
   const reportFile = join(ROOT, report);
   rmSync(reportFile, { force: true });
   // The build sets NODE_ENV to production, in which Vitest cannot load the tests for jsdom. `--rest` has none of them.
@@ -126,7 +129,9 @@ async function runSuite(name, extraArgs) {
     console.error(`${cli} left no report (exit code ${code}, signal ${signal})`);
     return { passed: 0, failed: 1, skipped: 0 };
   }
-  const counts = count(JSON.parse(readFileSync(reportFile, 'utf8')));
+  const results = JSON.parse(readFileSync(reportFile, 'utf8'));
+  for (const failure of failures(results).slice(0, 5)) console.log(describeFailure(failure));
+  const counts = count(results);
   if (code === 0 || counts.failed > 0) return counts;
   console.error(`${cli} failed beside its tests (exit code ${code}, signal ${signal})`);
   return { ...counts, failed: 1 };
