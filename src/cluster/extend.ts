@@ -60,6 +60,16 @@ export type { Mirror } from './data/mirror.ts';
 export { SEAM, type Seam } from './seam.ts';
 export type { Topics } from './topics.ts';
 
+// Guests
+export {
+  ADDRESS_LENGTH,
+  type Door,
+  type GuestNetwork,
+  type Host,
+  type HostSearch,
+  type Wire,
+} from './guests/network/network.ts';
+
 // Invitations and connections between pages
 export {
   DAMAGED_LINK,

@@ -1,4 +1,5 @@
 import type { AppSetup } from './app-cluster.ts';
+import type { GuestNetwork } from './guests/network/network.ts';
 import type { Platform } from './platform.ts';
 
 /**
@@ -9,7 +10,11 @@ export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
 
 export interface TestHook {
   /** Replaces the browser. Relative URLs are resolved against `baseUrl`. */
-  readonly simulated?: { readonly platform: Platform; readonly baseUrl: string };
+  readonly simulated?: {
+    readonly platform: Platform;
+    readonly baseUrl: string;
+    readonly guestNetwork?: GuestNetwork;
+  };
   /** Returns the setup with which a cluster is opened. `options` are those of the app. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
 }

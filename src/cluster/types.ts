@@ -280,6 +280,46 @@ export interface StartAnewOptions {
   readonly successor?: 'join' | 'force' | 'ignore';
 }
 
+/** What a guest may do. Everything else is `forbidden`. */
+export interface Rights {
+  /** It may read and watch the keys that start with one of these. */
+  readonly read: readonly string[];
+  /** The names of the actions that it may run. */
+  readonly actions: readonly string[];
+  /** The names of the channels on which it may send and listen. */
+  readonly channels: readonly string[];
+  /** The names of the presences that it may see and join. */
+  readonly presence: readonly string[];
+}
+
+export interface InviteOptions extends Partial<Rights>, CallOptions {
+  /** For your own use. Actions and the guest see it. */
+  readonly label?: string | undefined;
+  /** By the cluster's `now()`. Absent: the invitation holds until it is revoked. */
+  readonly expiresAt?: number | undefined;
+}
+
+export interface InvitationTerms extends Rights {
+  /** It is no secret, and lets nobody in. */
+  readonly id: string;
+  readonly label: string | null;
+  readonly expiresAt: number | null;
+}
+
+export interface Invitation extends InvitationTerms {
+  /** What `invite` has returned. */
+  readonly link: string;
+  /** The guests that are connected now, as far as this tab has heard: their `self.id`, and how many tabs each has open. */
+  readonly guests: readonly { readonly id: string; readonly tabs: number }[];
+  /** The ids of the guests that were removed from this invitation. */
+  readonly removed: readonly string[];
+}
+
+export interface RevokeOptions extends CallOptions {
+  /** Removes only the guest with this `self.id`. The link keeps working for others. */
+  readonly guest?: string | undefined;
+}
+
 /** The events of a cluster. */
 export interface ClusterEventMap {
   /** `status` has changed. */

@@ -1,0 +1,71 @@
+import type { NetworkOptions } from '../../supervisor/node-handle.ts';
+import type { PathKind } from '../../mesh/path.ts';
+
+/** How guests reach members (docs/decisions/0064). The browser has one implementation, and the simulator another. */
+export interface GuestNetwork {
+  /** The first 128 bits of SHA-256, as 22 characters of base64url. */
+  digest(text: string): Promise<string>;
+  createDoor(): Promise<Door>;
+  /** Lets guests connect to this page. `onWire` gets each connection once its handshake is done. */
+  listen(door: Door, options: GuestNetworkOptions, onWire: (wire: Wire) => void): { close(): void };
+  /** Finds the pages that listen at a door. `onChange` is called after a change of `hosts` or `signaling`. */
+  search(address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch;
+}
+
+export interface GuestNetworkOptions extends Omit<NetworkOptions, 'channel'> {
+  /** The guests and members of different apps never meet. */
+  readonly app: string;
+}
+
+/** The keys by which guests find the members of a cluster, and know that they are members. */
+export interface Door {
+  /** It is in every guest's link: `ADDRESS_LENGTH` characters of base64url. */
+  readonly address: string;
+  /** Only members have it. */
+  readonly secret: string;
+}
+
+export const ADDRESS_LENGTH = 65;
+
+/** A wire may close for a longer text. */
+export const MAX_WIRE_CHARS = 10_000;
+
+/** A page that claims to listen. Only a handshake proves that. `isLocal`: it is in this browser. */
+export interface Host {
+  readonly id: string;
+  readonly isLocal: boolean;
+}
+
+export interface HostSearch {
+  readonly hosts: readonly Host[];
+  readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
+  /** Texts that are sent before the handshake is done wait for it. A failed handshake closes the wire. */
+  dial(host: Host): Wire;
+  /** Also closes the wires. */
+  close(): void;
+}
+
+/**
+ * A connection between a guest and a member. It is reliable and ordered until it closes. Nobody else can read or change
+ * its texts, and the guest knows that the other end has the door's secret. The member knows nothing about the guest.
+ *
+ * A wire has no flow control, and need not notice a silent peer: `Line` does both. The owner sets the handlers in the
+ * task in which it gets the wire.
+ */
+export interface Wire {
+  readonly path: PathKind;
+  onText: (text: string) => void;
+  /** `path` has changed. */
+  onPath: () => void;
+  /** Called once, unless this end has called `close`. */
+  onClose: () => void;
+  /** The text has no lone surrogate. */
+  send(text: string): void;
+  /**
+   * The member calls this once it has checked the guest's invitation. Only then does the wire look for a WebRTC path.
+   * Resolves with true as soon as both ends allow data on the wire's path. False: `relay` is off, and there is no other path.
+   */
+  admit(): Promise<boolean>;
+  /** Texts that were sent before still arrive, if the path works. */
+  close(): void;
+}
