@@ -65,8 +65,10 @@ export {
   ADDRESS_LENGTH,
   type Door,
   type GuestNetwork,
+  type GuestNetworkOptions,
   type Host,
   type HostSearch,
+  MAX_WIRE_CHARS,
   type Wire,
 } from './guests/network/network.ts';
 

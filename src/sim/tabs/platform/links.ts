@@ -1,5 +1,6 @@
 import { assert } from '../../../core/assert.ts';
 import type { LocalLinks } from '../../../node/platform.ts';
+import { SimGuestNetwork } from './guest-network.ts';
 import type { SimMesh } from './mesh.ts';
 import { Paths, rejectsDirect, type SimPath } from './paths.ts';
 import { Pipe, SimCarrier } from './pipe.ts';
@@ -36,6 +37,7 @@ function isInRoom(one: SimMesh, other: SimMesh): boolean {
 /** The connections between all pages. They are reliable and ordered until they close, as data channels are. */
 export class SimLinks {
   readonly paths = new Paths();
+  readonly guests: SimGuestNetwork;
   /** The extra delay of each copy of a goodbye. An empty list loses it. */
   goodbyeDelays: () => readonly number[] = () => [0];
   /** Called for each link that opens. `former`: the path of the link that it replaces. */
@@ -51,6 +53,7 @@ export class SimLinks {
     private readonly time: VirtualTime,
     private readonly delayMs: Span,
   ) {
+    this.guests = new SimGuestNetwork(time, this.paths, (path) => this.#delayOn(path));
     this.#review();
   }
 
@@ -64,6 +67,7 @@ export class SimLinks {
   reset(page: Thread, only?: SimPath): void {
     for (const link of this.#links)
       if (link.ends.some((end) => end.page === page) && link.path === (only ?? link.path)) this.#close(link);
+    this.guests.reset(page, only);
   }
 
   linksOf(worker: Thread): LocalLinks {

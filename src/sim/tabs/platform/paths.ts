@@ -5,12 +5,12 @@ import type { Thread } from './thread.ts';
 /** `local`: within one browser. `server`: a circuit through the signaling server. */
 export type SimPath = 'direct' | 'server' | 'local';
 
-/** The mesh of the page at one end of a path. */
-interface End {
+/** The page at one end of a path. */
+export interface End {
   readonly self: string;
   readonly page: Thread;
   readonly browser: SimBrowser;
-  readonly options: MeshOptions;
+  readonly options: Pick<MeshOptions, 'signalingUrl' | 'relay'>;
   readonly isClosed: boolean;
   readonly hasLeftRoom: boolean;
   isBlocked(page: string): boolean;

@@ -3,6 +3,7 @@ import {
   RELOAD,
   TEST_HOOK,
   type AppSetup,
+  type GuestNetwork,
   type NodeWorker,
   type PageEvent,
   type Platform,
@@ -89,6 +90,11 @@ export class SimTab {
     return this.#worker;
   }
 
+  /** The guests' network, as the current page sees it. */
+  get guestNetwork(): GuestNetwork {
+    return this.links.guests.of(this.page, this.browser);
+  }
+
   openCluster<V = string, S extends Schemas = NoSchemas>(
     options: ClusterOptions<V, S>,
   ): Promise<Cluster<V, S>> {
@@ -121,7 +127,7 @@ export class SimTab {
   /** Directs the library to the current page of this tab. */
   hook(): TestHook {
     return {
-      simulated: { platform: this.#platform(this.page), baseUrl: BASE_URL },
+      simulated: { platform: this.#platform(this.page), baseUrl: BASE_URL, guestNetwork: this.guestNetwork },
       adjust: (setup, options) => this.adjust(setup, options as ClusterOptions),
     };
   }

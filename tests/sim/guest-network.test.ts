@@ -1,0 +1,98 @@
+import { describe, expect, test } from 'vitest';
+import { MAX_WIRE_CHARS, type GuestNetworkOptions, type Wire } from '../../src/cluster/extend.ts';
+import { inTabs, type SimTabs } from '../support/sim-tabs.ts';
+
+const OPTIONS = { app: 'test', signalingUrl: 'wss://app.test/' } as GuestNetworkOptions;
+
+function heard(wire: Wire): string[] {
+  const events: string[] = [];
+  wire.onText = (text) => events.push(text);
+  wire.onClose = () => events.push('(closed)');
+  return events;
+}
+
+/** A guest's page has dialled a member's page. */
+async function connect(tabs: SimTabs, { isLocal = false, relay = true, secret = '' } = {}) {
+  const member = tabs.openTab();
+  const guest = tabs.openTab(isLocal ? member.browser : undefined);
+  const door = await member.guestNetwork.createDoor();
+  const accepted: { wire: Wire; events: string[] }[] = [];
+  member.guestNetwork.listen({ ...door, ...(secret && { secret }) }, { ...OPTIONS, relay }, (wire) =>
+    accepted.push({ wire, events: heard(wire) }),
+  );
+  const search = guest.guestNetwork.search(door.address, OPTIONS, () => undefined);
+  await tabs.until(() => search.hosts.length > 0);
+  const wire = search.dial(search.hosts[0]!);
+  const events = heard(wire);
+  wire.send('hello');
+  await tabs.sleep(200);
+  return { member, guest, search, wire, events, far: accepted[0]! };
+}
+
+describe('the simulated network of guests', () => {
+  test(
+    'a wire keeps the order across a cut and an upgrade, and delivers its last texts before it closes',
+    inTabs(async (tabs) => {
+      const { guest, wire, far } = await connect(tabs);
+      guest.browser.isOffline = true;
+      wire.send('1');
+      await tabs.sleep(1000);
+      expect([far.events, wire.path]).toEqual([['hello'], 'server']);
+      guest.browser.isOffline = false;
+      expect(await far.wire.admit()).toBe(true);
+      wire.send('2');
+      await tabs.until(() => wire.path === 'direct');
+      wire.send('3');
+      wire.close();
+      await tabs.sleep(200);
+      expect(far.events).toEqual(['hello', '1', '2', '3', '(closed)']);
+    }),
+  );
+
+  test(
+    'a crash is silent, but a reload is told',
+    inTabs(async (tabs) => {
+      const [crashed, reloaded] = [await connect(tabs), await connect(tabs)];
+      crashed.member.close();
+      reloaded.member.closeWithGoodbye();
+      await tabs.sleep(10_000);
+      expect([crashed.events, reloaded.events, crashed.search.hosts]).toEqual([[], ['(closed)'], []]);
+    }),
+  );
+
+  test(
+    'the loss of the server closes only the wires that cross it',
+    inTabs(async (tabs) => {
+      const all = [await connect(tabs), await connect(tabs), await connect(tabs, { isLocal: true })] as const;
+      await all[1].far.wire.admit();
+      await tabs.sleep(1000);
+      tabs.links.paths.isServerDown = true;
+      await tabs.sleep(1000);
+      expect(all.map(({ wire, events, search }) => [wire.path, events, search.hosts.length])).toEqual([
+        ['server', ['(closed)'], 0],
+        ['direct', [], 0],
+        ['local', [], 1],
+      ]);
+      expect(all[0].search.signaling).toBe('lost');
+    }),
+  );
+
+  test(
+    'without the relay, only a direct path admits a guest',
+    inTabs(async (tabs) => {
+      const [open, blocked] = [await connect(tabs, { relay: false }), await connect(tabs, { relay: false })];
+      tabs.links.paths.blockDirect(blocked.guest.browser);
+      expect(await Promise.all([open.far.wire.admit(), blocked.far.wire.admit()])).toEqual([true, false]);
+    }),
+  );
+
+  test(
+    'a wrong secret or a long text closes the wire',
+    inTabs(async (tabs) => {
+      const [forged, long] = [await connect(tabs, { secret: 'wrong' }), await connect(tabs)];
+      long.wire.send('x'.repeat(MAX_WIRE_CHARS + 1));
+      await tabs.sleep(200);
+      expect([forged.events, forged.far, long.events]).toEqual([['(closed)'], undefined, ['(closed)']]);
+    }),
+  );
+});
