@@ -1,3 +1,4 @@
+import { messageOf } from '../core/error-text.ts';
 import type { KnownPeer } from './mesh/control-router.ts';
 import type { TopicMessage } from './mesh/messages.ts';
 import type { PageMesh } from './platform.ts';
@@ -46,8 +47,9 @@ export class Topics {
   receive(page: string, { topic, body }: TopicMessage): void {
     try {
       this.#listeners.get(topic)?.(body as never, page);
-    } catch {
-      this.onRejected(`a message of ${page} does not parse`);
+    } catch (error) {
+      // The body may be damaged, or the listener may have a bug. Only the error tells which.
+      this.onRejected(`the listener of “${topic}” failed on a message of ${page}: ${messageOf(error)}`);
     }
   }
 }
