@@ -12,12 +12,6 @@ test.beforeAll(async ({ site }) => {
   await buildReleaseLibrary('0.2.0', join(site.folder, '0.2.0'));
 });
 
-async function untilDirectToAll(tab: AppTab): Promise<void> {
-  const { name: own, members } = await tab.status();
-  const others = members.filter(({ name }) => name !== own);
-  await tab.untilPaths(Object.fromEntries(others.map(({ name }) => [name, 'direct'])));
-}
-
 /** What the `current` tabs can do beside the `old` ones. No tab rejects a message, which it would report on its console. */
 async function expectMixedUse(current: AppTab<Page & Driven>[], old: AppTab<Page & Driven>[]): Promise<void> {
   const warnings: string[] = [];
@@ -52,10 +46,9 @@ for (const storage of ['indexeddb', 'opfs'] as const) {
       const { name } = await reloaded.status();
       await reloaded.page.reload();
       await reloaded.open({ storage });
-      // The phase does not cover the cluster's time, nor the link to the other follower. Channels need that link.
+      // The phase does not cover the cluster's time.
       await reloaded.page.evaluate(() => appCluster.ready());
       await reloaded.until({ phase: 'ready', name });
-      for (const tab of new Set([reloaded, ...tabs])) await untilDirectToAll(tab);
       for (const [at, tab] of tabs.entries()) {
         written.push(`round ${round}, tab ${at}`);
         await tab.put(`round ${round}, tab ${at}`);

@@ -47,24 +47,36 @@ export function run({ page }: AppTab, name: string, ...args: number[]): Promise<
   );
 }
 
-/** Each tab sends one value on a new channel, and gets that of each other tab. */
-export async function expectChannelAmong(tabs: readonly AppTab[]): Promise<void> {
+/** Opens a new channel in each tab. `heard` gives the senders of what has arrived in each tab, and `others` all but itself. */
+async function openChannel(tabs: readonly AppTab[]) {
   const name = crypto.randomUUID();
-  const ids: string[] = [];
-  for (const { page } of tabs)
-    ids.push(
-      await page.evaluate((channel) => {
-        globalThis.heardFrom = [];
-        appCluster.channel(channel).subscribe(({ from, value }) => value === from && heardFrom.push(from));
-        return appCluster.self.id;
-      }, name),
-    );
-  for (const { page } of tabs)
-    await page.evaluate((channel) => appCluster.channel(channel).send(appCluster.self.id), name);
-  for (const [at, { page }] of tabs.entries())
-    await expect
-      .poll(() => page.evaluate(() => heardFrom.toSorted(), null))
-      .toEqual(ids.toSpliced(at, 1).sort());
+  const inEach = <R>(script: (channel: string) => R) =>
+    Promise.all(tabs.map(({ page }) => page.evaluate(script, name)));
+  const ids = await inEach((channel) => {
+    const heard: string[] = (globalThis.heardFrom = []);
+    appCluster.channel(channel).subscribe(({ from, value }) => value === from && heard.push(from));
+    return appCluster.self.id;
+  });
+  return {
+    send: () => inEach((channel) => appCluster.channel(channel).send(appCluster.self.id)),
+    heard: () => inEach(() => heardFrom.toSorted()),
+    others: ids.map((_, at) => ids.toSpliced(at, 1).sort()),
+  };
+}
+
+/** Each tab sends one value on a new channel, and gets that of each other tab once. */
+export async function expectChannelAmong(tabs: readonly AppTab[]): Promise<void> {
+  // A value for a page that has not greeted yet is dropped, and no status shows the greeting.
+  const probe = await openChannel(tabs);
+  const reached = async (): Promise<string[][]> => {
+    await probe.send();
+    return (await probe.heard()).map((ids) => [...new Set(ids)]);
+  };
+  await expect.poll(reached, { intervals: [100] }).toEqual(probe.others);
+
+  const channel = await openChannel(tabs);
+  await channel.send();
+  await expect.poll(channel.heard).toEqual(channel.others);
 }
 
 /** How far the cluster's time is ahead of this machine's date. `new Date()` ignores `setDeviceClock`. */
