@@ -235,6 +235,6 @@ test.describe('with release 0.2.0', () => {
     await host.call('close');
     await ada.quit();
     await guest.expectToWrite();
-    expect(await guest.voters()).toBe('A');
+    await guest.untilVoters('A');
   });
 });
