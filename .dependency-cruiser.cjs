@@ -49,7 +49,11 @@ module.exports = {
       [CORE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
       'The library: it knows neither the lab nor the tools.',
     ),
-    only('actions', ['^src/cluster/(index|extend)\\.ts$'], 'An add-on uses the public entry and the seam.'),
+    only(
+      'actions',
+      ['^src/cluster/(index|guest|extend)\\.ts$'],
+      'An add-on uses the public entry and the seam.',
+    ),
     only(
       'instruments',
       [CORE, '^src/(faults|node|runtime|storage|trace)/'],
@@ -72,7 +76,7 @@ module.exports = {
     ),
     only(
       'bindings',
-      ['^src/(cluster|actions)/index\\.ts$', '^signaling/index\\.ts$'],
+      ['^src/(cluster|actions)/index\\.ts$', '^src/cluster/guest\\.ts$', '^signaling/index\\.ts$'],
       'Adapters use only what apps can use.',
     ),
     {
@@ -83,7 +87,7 @@ module.exports = {
         path: '^(src|bench|mutate|scripts)/',
         pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/(action-)?mutants\\.ts$'],
       },
-      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|extend)\\.ts$' },
+      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend)\\.ts$' },
     },
     {
       name: 'lab-imports',

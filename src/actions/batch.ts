@@ -1,6 +1,13 @@
-import type { Instruction, Layer, Write } from '../cluster/extend.ts';
+import {
+  keysOfGrant,
+  termsOf,
+  type Instruction,
+  type ItemView,
+  type Layer,
+  type Write,
+} from '../cluster/extend.ts';
 import { itemsUnder, setting, timeOf, valueOf, type Context } from './context.ts';
-import { invoke } from './invoke.ts';
+import { invoke, type Facts } from './invoke.ts';
 import {
   FAILURES_KEY,
   RECEIPTS,
@@ -94,7 +101,8 @@ export class Batch {
       if (timer === undefined || timer.at > now) continue;
       this.#write(setting(key, null));
       const id = key.slice(TIMERS.length);
-      const { error } = await this.#run(timer.run, timer.caller, now, id);
+      const { caller, invitation = null } = timer;
+      const { error } = await this.#run(timer.run, { caller, invitation, now, timer: id });
       if (error === undefined) continue;
       const failures = (valueOf(await this.#layer.item(FAILURES_KEY)) ?? []) as Failure[];
       const failure: Failure = [(failures.at(-1)?.[0] ?? 0) + 1, id, timer.run[0], error];
@@ -104,7 +112,10 @@ export class Batch {
 
   /** Runs one call of each queue in turn, after the timers that were due when it arrived. `collected` is that of the `ExecutorRecord`. */
   async serve(queues: readonly Queue[], collected: number): Promise<void> {
-    const stored = await Promise.all(queues.map(({ opening }) => this.#layer.item(RECEIPTS + opening)));
+    const [stored, grants] = await Promise.all([
+      Promise.all(queues.map(({ opening }) => this.#layer.item(RECEIPTS + opening))),
+      Promise.all(queues.map((queue) => this.#readGrant(queue))),
+    ]);
     const receipts = new Map<Queue, { -readonly [K in keyof Receipt]: Receipt[K] }>();
     for (const [at, queue] of queues.entries()) {
       const receipt = (valueOf(stored[at]) ?? { last: 0, at: 0, outcomes: {} }) as Receipt;
@@ -124,8 +135,11 @@ export class Batch {
       if (call === undefined) continue;
       if (this.#earliest <= call[1]) await this.fire(call[1]);
       if (this.#isFull) break;
-      receipt.at = timeOf(this.context);
-      const outcome = await this.#run(call[0], queue.caller, receipt.at, null);
+      const now = timeOf(this.context);
+      const invitation = this.invitationOf(queue, grants[queues.indexOf(queue)] ?? [], now);
+      if (invitation === undefined) continue;
+      receipt.at = now;
+      const outcome = await this.#run(call[0], { caller: queue.caller, invitation, now, timer: null });
       if (Object.keys(outcome).length > 0) {
         receipt.outcomes[number] = outcome;
         this.#chars += JSON.stringify(outcome).length;
@@ -139,12 +153,28 @@ export class Batch {
       this.#write(setting(RECEIPTS + queue.opening, receipts.get(queue)));
   }
 
-  async #run(invocation: Invocation, caller: string, now: number, timer: string | null): Promise<Outcome> {
+  /** Null: the caller is a member. Undefined: it is a guest that is not invited any more. */
+  invitationOf(
+    { grant }: Queue,
+    items: readonly (ItemView | undefined)[],
+    now: number,
+  ): Facts['invitation'] | undefined {
+    if (grant === undefined) return null;
+    const terms = termsOf(grant, (key) => items.find((item) => item?.key === key), now);
+    return terms === null ? undefined : { id: terms.id, label: terms.label };
+  }
+
+  /** These reads become conditions of the commit. So no action of a guest takes effect after its revocation. */
+  #readGrant({ grant }: Queue): Promise<(ItemView | undefined)[]> {
+    return Promise.all((grant ? keysOfGrant(grant) : []).map((key) => this.#layer.item(key)));
+  }
+
+  async #run(invocation: Invocation, facts: Omit<Facts, 'isPrediction'>): Promise<Outcome> {
     const { context } = this;
     const { writes, value, error } = await invoke(
       context,
       invocation,
-      { caller, now, timer, isPrediction: false },
+      { ...facts, isPrediction: false },
       {
         source: this.#layer,
         limitMs: context.options.deadlineMs ?? DEADLINE_MS,

@@ -1,9 +1,17 @@
-import type { Write } from '../cluster/extend.ts';
-import { ClusterError, type ErrorCode } from '../cluster/index.ts';
-import { executorOf, timeOf, valueOf, versionLead, type Context } from './context.ts';
+import { ClusterError, MAX_GUEST_CALLS, type Write } from '../cluster/extend.ts';
+import type { ErrorCode } from '../cluster/index.ts';
+import { executorOf, timeOf, valueOf, versionLead, type CallerContext } from './context.ts';
 import { failed, restoredError } from './errors.ts';
 import { invocationOf } from './invoke.ts';
-import { MAX_PENDING, RECEIPTS, type Invocation, type Receipt, type Request } from './protocol.ts';
+import {
+  MAX_PENDING,
+  RECEIPTS,
+  REQUEST,
+  VERSION_KEY,
+  type Invocation,
+  type Receipt,
+  type Request,
+} from './protocol.ts';
 
 const TIMEOUT_MS = 30_000;
 /** Later calls are not sent while the arguments of the sent ones are this long. */
@@ -12,8 +20,11 @@ const WINDOW_CHARS = 128 * 1024;
 const MAX_EXECUTORS = 4;
 
 const OUTDATED = 'This page runs an older version of the app. Reload it.';
+const OLDER_MEMBERS = 'The members run an older version of the app. One of them has to reload it.';
 
 export interface Call {
+  /** It does not change once the call is sent. */
+  number: number;
   readonly run: Invocation;
   readonly at: number;
   /** The mirror's revision when the call was first sent. Absent: it was not sent. */
@@ -25,12 +36,6 @@ export interface Call {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
   readonly cancel: () => void;
-}
-
-interface CallerDeps {
-  send(page: string, request: Request): void;
-  /** Pending calls were added, or removed. Resolves once the views show that. */
-  onChange(isAdded: boolean): Promise<void>;
 }
 
 /** This tab's calls. They are sent until their receipt is in the tab's own copy. */
@@ -46,10 +51,11 @@ export class Caller {
   #hasProgressed = false;
 
   constructor(
-    private readonly context: Context,
-    private readonly deps: CallerDeps,
+    private readonly context: CallerContext,
+    /** Pending calls were added, or removed. Resolves once the views show that. */
+    private readonly onChange: (isAdded: boolean) => Promise<void>,
   ) {
-    this.#opening = context.seam.createId();
+    this.#opening = context.seam.guest?.opening ?? context.seam.createId();
   }
 
   run(name: string, args: readonly unknown[]): Promise<unknown> {
@@ -57,21 +63,30 @@ export class Caller {
       const { context } = this;
       const { seam, options, cluster } = context;
       const run = invocationOf(context, name, args);
-      if (seam.data.calls.stop !== null) throw seam.data.deps.errorOf(seam.data.calls.stop);
+      const refusal = seam.data.failure ?? this.#refusalOf(name);
+      const most = seam.guest ? MAX_GUEST_CALLS : MAX_PENDING;
+      if (refusal !== null) throw refusal;
       if (versionLead(context) < 0) throw failed('outdated', OUTDATED);
-      if (this.pending.size >= MAX_PENDING)
-        throw failed('overloaded', `This tab has ${MAX_PENDING} pending actions.`);
-      const number = (this.#last += 1);
+      if (this.pending.size >= most) throw failed('overloaded', `This tab has ${most} pending actions.`);
       const cancel = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
         const { hasQuorum, message } = cluster.status;
         this.fail(
           hasQuorum ? 'timed-out' : 'no-leader',
           `The action got no answer in time. ${message ?? ''}`.trim(),
-          number,
+          call.number,
         );
       });
-      this.pending.set(number, { run, at: timeOf(context), executors: 0, resolve, reject, cancel });
-      void this.deps.onChange(true);
+      const call: Call = {
+        number: (this.#last += 1),
+        run,
+        at: timeOf(context),
+        executors: 0,
+        resolve,
+        reject,
+        cancel,
+      };
+      this.pending.set(call.number, call);
+      void this.onChange(true);
       if (this.#isSendPlanned) return;
       this.#isSendPlanned = true;
       seam.clock.soon(() => {
@@ -79,6 +94,30 @@ export class Caller {
         this.#send(false);
       });
     });
+  }
+
+  /** A member with a later version becomes the executor. A guest cannot. */
+  #refusalOf(action: string): ClusterError | null {
+    const { context } = this;
+    const { guest } = context.seam;
+    const isNewer = context.mirror.items.has(VERSION_KEY) && versionLead(context) > 0;
+    return guest && (guest.refusal({ action }) ?? (isNewer ? failed('older-tabs', OLDER_MEMBERS) : null));
+  }
+
+  /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */
+  #dropRefused(): void {
+    const calls = [...this.pending.values()];
+    this.#last -= calls.length;
+    this.pending.clear();
+    for (const call of calls) {
+      const refusal = this.#refusalOf(call.run[0]);
+      if (refusal === null) {
+        this.pending.set((call.number = this.#last += 1), call);
+      } else {
+        call.cancel();
+        call.reject(refusal);
+      }
+    }
   }
 
   /** Ends the calls up to `last`. One that an executor has got may still take effect, unless this tab is outdated. */
@@ -93,6 +132,7 @@ export class Caller {
   /** The mirror has changed. */
   review(): void {
     const { context } = this;
+    if (this.#executor === undefined) this.#dropRefused();
     const item = context.mirror.items.get(RECEIPTS + this.#opening);
     const { last = 0, outcomes = {} } = (valueOf(item) ?? {}) as Partial<Receipt>;
     const hasEnded = this.#end(
@@ -130,11 +170,17 @@ export class Caller {
     this.#send(true);
   }
 
+  /** The way to the executor has changed, so requests may be lost. */
+  resend(): void {
+    this.#sent = 0;
+    if (this.pending.size > 0) this.#send(false);
+  }
+
   #send(wantsResponse: boolean): void {
-    const { cluster, mirror, options } = this.context;
+    const { cluster, mirror, options, seam } = this.context;
     const calls: [number, Invocation][] = [];
     let chars = 0;
-    if (this.#executor === undefined) return;
+    if (this.#executor === undefined || seam.topics.page === null) return;
     for (const [number, call] of this.pending) {
       if (chars >= WINDOW_CHARS) break;
       chars += call.run[1].length;
@@ -146,7 +192,7 @@ export class Caller {
     }
     const [[first, { since = 0 }] = [this.#last + 1, {}]] = this.pending;
     const { version } = options;
-    this.deps.send(this.#executor, {
+    seam.topics.deliver(this.#executor, REQUEST, {
       opening: this.#opening,
       caller: cluster.self.id,
       version,
@@ -154,7 +200,7 @@ export class Caller {
       since,
       calls,
       wantsResponse,
-    });
+    } satisfies Request);
   }
 
   /** Settles the calls up to `last` once the views show their end. Returns whether there were any. */
@@ -167,11 +213,9 @@ export class Caller {
       ended.push([number, call]);
     }
     if (ended.length === 0) return false;
-    void Promise.all([this.deps.onChange(false), this.context.seam.data.untilShown([''], revision)]).then(
-      () => {
-        for (const [number, call] of ended) settle(call, number);
-      },
-    );
+    void Promise.all([this.onChange(false), this.context.seam.data.untilShown([''], revision)]).then(() => {
+      for (const [number, call] of ended) settle(call, number);
+    });
     return true;
   }
 }

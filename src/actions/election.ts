@@ -1,4 +1,4 @@
-import type { Instruction } from '../cluster/extend.ts';
+import { HIDES_KEYS, type Instruction } from '../cluster/extend.ts';
 import type { ClusterError } from '../cluster/index.ts';
 import { executorOf, itemsUnder, setting, timeOf, valueOf, versionLead, type Context } from './context.ts';
 import { isLasting } from './errors.ts';
@@ -11,9 +11,6 @@ const REPLACED_MS = 10_000;
 /** A receipt is stale after this time. A takeover deletes up to `MAX_STALE` of them. */
 const STALE_MS = 2 * 3_600_000;
 const MAX_STALE = 100;
-
-/** This condition always holds. It needs the cluster version that hides reserved keys. */
-const HIDES_KEYS: Instruction = { op: 'ASSERT_RANGE', key: '', from: '', to: '', count: 0, revision: 0 };
 
 /** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
 export class Election {

@@ -1,4 +1,5 @@
-import { ClusterError, type ErrorCode } from '../cluster/index.ts';
+import { ClusterError } from '../cluster/extend.ts';
+import type { ErrorCode } from '../cluster/index.ts';
 import type { StoredError } from './protocol.ts';
 
 const MAX_MESSAGE_LENGTH = 2000;
@@ -19,6 +20,23 @@ function textOf(field: unknown): string {
   const text =
     typeof field === 'string' || typeof field === 'number' ? String(field) : 'An action has failed.';
   return text.slice(0, MAX_MESSAGE_LENGTH);
+}
+
+/**
+ * The library and the JavaScript engine quote keys and values in their errors, which a guest may not be allowed to read.
+ * So a guest gets only the errors that the app has worded.
+ */
+export function errorForGuest(thrown: unknown, action: string): unknown {
+  if (
+    ![ClusterError, TypeError, RangeError, SyntaxError, ReferenceError].some((kind) => thrown instanceof kind)
+  )
+    return thrown;
+  // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
+  console.error(`tabraft: the action "${action}" of a guest has failed.`, thrown);
+  return {
+    ...storedError(thrown),
+    message: `The action "${action}" has failed. A member’s console says why.`,
+  };
 }
 
 export function restoredError(stored: StoredError): Error {

@@ -1,4 +1,11 @@
-import type { Claim, Instruction, ItemView, Write } from '../cluster/extend.ts';
+import {
+  ClusterError,
+  sleep,
+  type Claim,
+  type Instruction,
+  type ItemView,
+  type Write,
+} from '../cluster/extend.ts';
 import type { TransactionResult } from '../cluster/index.ts';
 import { Batch, type Queue } from './batch.ts';
 import { executorOf, isExecutor, itemsUnder, timeOf, valueOf, type Context } from './context.ts';
@@ -48,7 +55,7 @@ export class Executor {
 
   constructor(
     private readonly context: Context,
-    private readonly respond: (page: string, response: Response) => void,
+    private readonly respond: (queue: Queue, response: Omit<Response, 'opening'>) => void,
   ) {}
 
   onRequest({ calls, ...request }: Request, page: string): void {
@@ -67,7 +74,7 @@ export class Executor {
     for (const [number, run] of calls)
       if (number < queue.first + MAX_PENDING && !queue.calls.has(number)) queue.calls.set(number, [run, now]);
     this.#queues.set(request.opening, queue);
-    if (request.wantsResponse && cluster.status.hasQuorum) this.respond(page, {});
+    if (request.wantsResponse && cluster.status.hasQuorum) this.respond({ ...queue, page }, {});
     this.wake();
   }
 
@@ -109,7 +116,7 @@ export class Executor {
     const { clock, data } = this.context.seam;
     await Promise.all(this.#commits);
     const lost = this.#lost ?? [];
-    if (lost.length === 0) await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));
+    if (lost.length === 0) await sleep(clock, RETRY_MS);
     else if (isExecutor(this.context)) await (this.#claim ??= data.calls.claims.take()).turn(lost);
     for (const queue of this.#queues.values()) queue.next = 0;
     this.#lost = null;
@@ -129,8 +136,13 @@ export class Executor {
     try {
       await batch.serve(queues, collected);
       await batch.fire(timeOf(context));
-    } catch {
-      batch.isBroken = true; // The node has not responded to a read.
+    } catch (error) {
+      batch.isBroken = true;
+      // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
+      if (!(error instanceof ClusterError))
+        context.seam.clock.soon(() => {
+          throw error;
+        });
     }
     if (batch.isBroken) this.#lost ??= [];
     else if (batch.writes.size > 0)
@@ -151,7 +163,7 @@ export class Executor {
     const onError = (error: unknown): void => {
       this.#lost ??= [];
       if (isLasting(error))
-        for (const [{ page }, last] of served) this.respond(page, { last, error: storedError(error) });
+        for (const [queue, last] of served) this.respond(queue, { last, error: storedError(error) });
     };
     const commit = this.context.seam.data
       .commit(instructions, COMMIT_MS, this.#claim === null ? 'last' : 'first')

@@ -1,7 +1,9 @@
 /** `tabraft/actions`: docs/actions.md. */
 
 import { checkNames, SEAM } from '../cluster/extend.ts';
+import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
+import { GuestRuntime } from './guest-runtime.ts';
 import { Runtime } from './runtime.ts';
 import type { ActionMap, Actions, ActionsOptions } from './types.ts';
 
@@ -11,11 +13,11 @@ const MAX_MS = 3_600_000;
 const ACTIONS = Symbol.for('tabraft/actions');
 
 /**
- * Gives a cluster its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
+ * Gives a cluster or a guest its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
  * returns the same object. Throws a `TypeError` for invalid options.
  */
 export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
-  cluster: Cluster<V, S>,
+  cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A>,
 ): Actions<A, V, S>;
 export function withActions(cluster: object, options: Runtime['options']): unknown {
@@ -23,13 +25,17 @@ export function withActions(cluster: object, options: Runtime['options']): unkno
     SEAM in Object(cluster) ? problemOf(options) : 'expected an open cluster of the same release';
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
   if (Reflect.get(cluster, ACTIONS) === undefined)
-    Reflect.set(cluster, ACTIONS, start(new Runtime(cluster as Runtime['cluster'], options)));
+    Reflect.set(cluster, ACTIONS, start(cluster as Runtime['cluster'], options));
   const [runtime, actions] = Reflect.get(cluster, ACTIONS) as ReturnType<typeof start>;
   runtime.options = options;
   return actions;
 }
 
-function start(runtime: Runtime): [Runtime, Actions<ActionMap, unknown>] {
+function start(
+  cluster: Runtime['cluster'],
+  options: Runtime['options'],
+): [Runtime | GuestRuntime, Actions<ActionMap, unknown>] {
+  const runtime = new (cluster[SEAM].guest ? GuestRuntime : Runtime)(cluster, options);
   return [
     runtime,
     { run: (name, ...args) => runtime.caller.run(name, args), live: (scope) => runtime.views.open(scope) },

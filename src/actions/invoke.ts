@@ -1,11 +1,11 @@
-import { checkNames, type Source, type Write } from '../cluster/extend.ts';
+import { checkNames, RESERVED, type Source, type Write } from '../cluster/extend.ts';
 import type { Schema } from '../cluster/index.ts';
-import { setting, type Context } from './context.ts';
-import { failed, storedError } from './errors.ts';
+import { setting, type CallerContext } from './context.ts';
+import { errorForGuest, failed, storedError } from './errors.ts';
 import { TIMERS, type Invocation, type Outcome, type StoredTimer } from './protocol.ts';
 import type { ActionScope } from './types.ts';
 
-type Facts = Pick<ActionScope, 'caller' | 'now' | 'timer' | 'isPrediction'>;
+export type Facts = Pick<ActionScope, 'caller' | 'invitation' | 'now' | 'timer' | 'isPrediction'>;
 
 const MAX_ID_BYTES = 1000;
 
@@ -16,7 +16,7 @@ export interface Run extends Outcome {
 }
 
 /** Checks a call or a timer, and copies its arguments. */
-export function invocationOf(context: Context, name: string, args: readonly unknown[]): Invocation {
+export function invocationOf(context: CallerContext, name: string, args: readonly unknown[]): Invocation {
   actionOf(context, name);
   const given = [...args];
   // JSON would turn an omitted argument into null.
@@ -29,13 +29,13 @@ export function invocationOf(context: Context, name: string, args: readonly unkn
  * not returned yet.
  */
 export function invoke(
-  context: Context,
+  context: CallerContext,
   [name, args]: Invocation,
   facts: Facts,
   { source, limitMs, isWaiting }: { source: Source; limitMs: number; isWaiting?: () => boolean },
 ): Promise<Run> {
   const { seam } = context;
-  const { tx, writes, write, end } = seam.openScope(source);
+  const { tx, writes, write, end } = seam.openScope(withoutReserved(source));
   const setTimer = (id: unknown, timer: StoredTimer | null): void => {
     check(seam.checkText(id, MAX_ID_BYTES), 'The timer’s id');
     const change = setting(TIMERS + String(id), timer);
@@ -50,8 +50,9 @@ export function invoke(
         options[0] === undefined ? null : 'expected no options, because an action has no ephemeral keys',
         'put',
       );
-      tx.put(key, value);
+      tx.put(unreserved(key), value);
     },
+    delete: (key) => tx.delete(unreserved(key)),
     schedule: (id, timer) => {
       check(checkNames(timer, ['action', 'args', 'at']), 'The timer');
       const { action, args: given = [], at } = timer;
@@ -64,19 +65,29 @@ export function invoke(
         run: invocationOf(context, action, given),
         at: Math.max(at, facts.now),
         caller: facts.caller,
+        invitation: facts.invitation ?? undefined,
       });
     },
     cancel: (id) => setTimer(id, null),
   };
-  const call = async (): Promise<Run> => {
-    const action = actionOf(context, name);
-    const value = await action(scope, ...(await validated(context, name, JSON.parse(args) as unknown[])));
+  const execute = async (action: ReturnType<typeof actionOf>, given: unknown[]): Promise<Run> => {
+    const value = await action(scope, ...given);
     const most = seam.limits.transactionInstructions;
     check(writes.size > most ? `expected at most ${most} changes` : null, `The action "${name}"`);
     if (value === undefined) return { writes: [...writes.values()] };
     const copy: unknown =
       value === null ? null : JSON.parse(jsonOf(context, `The result of "${name}"`, value));
     return { value: copy, writes: [...writes.values()] };
+  };
+  const call = async (): Promise<Run> => {
+    const running = execute(
+      actionOf(context, name),
+      await validated(context, name, JSON.parse(args) as unknown[]),
+    );
+    if (facts.invitation === null || facts.timer !== null || facts.isPrediction) return running;
+    return running.catch((error: unknown) => {
+      throw errorForGuest(error, name);
+    });
   };
   return new Promise((resolve) => {
     const finish = (run: Run): void => {
@@ -94,13 +105,29 @@ export function invoke(
   });
 }
 
-function actionOf({ options: { actions } }: Context, name: string): (typeof actions)[string] {
+/** A guest may choose the keys that an action uses. The library's own keys hold the secrets of invitations. */
+function unreserved(key: string): string {
+  check(
+    typeof key === 'string' && key.startsWith(RESERVED) ? 'expected a key that is not reserved' : null,
+    'key',
+  );
+  return key;
+}
+
+function withoutReserved(source: Source): Source {
+  return {
+    item: (key) => source.item(unreserved(key)),
+    range: (range) => source.range({ ...range, from: unreserved(range.from) }),
+  };
+}
+
+function actionOf({ options: { actions } }: CallerContext, name: string): (typeof actions)[string] {
   const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
   if (action === undefined) throw failed('invalid', `There is no action "${name}".`);
   return action.bind(actions);
 }
 
-async function validated({ options }: Context, name: string, args: unknown[]): Promise<unknown[]> {
+async function validated({ options }: CallerContext, name: string, args: unknown[]): Promise<unknown[]> {
   const all: Readonly<Record<string, readonly Schema[] | undefined>> = options.args ?? {};
   const schemas = Object.hasOwn(all, name) ? all[name] : undefined;
   if (schemas === undefined) return args;
@@ -117,7 +144,7 @@ async function validated({ options }: Context, name: string, args: unknown[]): P
   return values;
 }
 
-function jsonOf({ seam }: Context, what: string, value: unknown): string {
+function jsonOf({ seam }: CallerContext, what: string, value: unknown): string {
   try {
     const json = seam.toJson(value);
     const problem = seam.checkText(json);

@@ -7,6 +7,8 @@ import { restoredError } from './errors.ts';
 import { dueTimers, Executor } from './executor.ts';
 import {
   FAILURES_KEY,
+  GUEST_RESPONSE,
+  GUESTS_WAIT,
   KEPT,
   PASSING,
   REQUEST,
@@ -17,19 +19,25 @@ import {
 } from './protocol.ts';
 import { Views } from './views.ts';
 
-const TICK_MS = 1000;
+export const TICK_MS = 1000;
+/** A member whose guests wait says so each second. */
+const GUESTS_WAIT_MS = 2500;
+const FIXED = [{ prefix: KEPT }];
 
-/** The actions of one opening. It connects their parts with the mirror, the other pages and the time. */
+/** The actions of one member's opening. It connects their parts with the mirror, the other pages and the time. */
 export class Runtime implements Context {
   readonly seam: Seam<unknown>;
   readonly mirror: Context['mirror'];
   readonly caller: Caller;
-  readonly views = new Views(this, () => this.caller.pending.values());
-  readonly #executor = new Executor(this, (page, response) => this.#send(page, RESPONSE, response));
+  readonly views = new Views(this, () => this.caller.pending.values(), FIXED);
+  readonly #executor = new Executor(this, ({ page, opening, grant }, response) =>
+    this.seam.topics.deliver(page, grant ? GUEST_RESPONSE : RESPONSE, { ...response, opening }),
+  );
   readonly #election = new Election(this, (error) => this.caller.fail(error.code, error.message));
   #executorPage: string | undefined;
   /** The number of the last failure of a timer that this tab has reported, or that came before it. */
   #reported: number | undefined;
+  #guestsWaitUntil = -Infinity;
   #cancelTick: () => void;
 
   constructor(
@@ -38,14 +46,11 @@ export class Runtime implements Context {
   ) {
     const seam = (this.seam = cluster[SEAM]);
     const onStatus = (): void => this.#election.review();
-    this.caller = new Caller(this, {
-      send: (page, request) => this.#send(page, REQUEST, request),
-      onChange: (isAdded) => this.views.refresh(isAdded),
-    });
+    this.caller = new Caller(this, (isAdded) => this.views.refresh(isAdded));
     this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     seam.listeners.add(onStatus);
     this.mirror = seam.mirror(
-      { prefix: PASSING, also: [{ prefix: KEPT }] },
+      { prefix: PASSING, also: FIXED },
       {
         onMessage: (hasChanged) => this.#onMessage(hasChanged),
         onEnd: (error) => {
@@ -57,16 +62,11 @@ export class Runtime implements Context {
       },
     );
     seam.topics.on(REQUEST, (request: Request, page) => this.#executor.onRequest(request, page));
+    seam.topics.on(GUESTS_WAIT, () => (this.#guestsWaitUntil = seam.clock.now() + GUESTS_WAIT_MS));
     seam.topics.on(RESPONSE, ({ last, error }: Response, page) => {
       if (page === this.#executorPage) this.#election.silentSeconds = 0;
       if (error) this.caller.fail(error.code as ClusterError['code'], error.message, last);
     });
-  }
-
-  #send(page: string, topic: string, body: Request | Response): void {
-    const { topics } = this.seam;
-    if (page === topics.page) topics.receive(page, { type: 'topic', topic, body, lossy: false });
-    else topics.send(page, topic, body);
   }
 
   #onMessage(hasChanged: boolean): Promise<void> | undefined {
@@ -85,7 +85,8 @@ export class Runtime implements Context {
 
   /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
   #tick(): void {
-    const isWaiting = versionLead(this) >= 0 && (this.caller.pending.size > 0 || dueTimers(this).length > 0);
+    const hasCalls = this.caller.pending.size > 0 || this.seam.clock.now() < this.#guestsWaitUntil;
+    const isWaiting = versionLead(this) >= 0 && (hasCalls || dueTimers(this).length > 0);
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.#election.silentSeconds =
       isWaiting && this.cluster.status.hasQuorum ? this.#election.silentSeconds + 1 : 0;

@@ -32,6 +32,8 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   cancel(id: string): void;
   /** The `self.id` of the browser that has called the action, or whose action has set the timer. */
   readonly caller: string;
+  /** The invitation with which that browser came. Null: it is a member. */
+  readonly invitation: { readonly id: string; readonly label: string | null } | null;
   /** The cluster's time when this run began. */
   readonly now: number;
   /** The id of the timer that runs the action. Null: a tab has called it. */

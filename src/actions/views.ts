@@ -1,5 +1,6 @@
 import {
   boundsOfPrefix,
+  contains,
   covers,
   inRangeOrder,
   isWithin,
@@ -7,23 +8,27 @@ import {
   type ItemView,
   type KeyRange,
   type KeyScope,
-  type Seam,
+  type CallerSeam,
   type Source,
   type Write,
 } from '../cluster/extend.ts';
 import type { ClusterError, LiveScope } from '../cluster/index.ts';
 import type { Call } from './caller.ts';
-import type { Context } from './context.ts';
+import type { CallerContext } from './context.ts';
+import { failed } from './errors.ts';
 import { invoke } from './invoke.ts';
-import { KEPT } from './protocol.ts';
 import type { ActionSnapshot, ActionView } from './types.ts';
 
 /** The mirror keeps this many of the scopes that predictions have read outside the views. */
 const MAX_READ_SCOPES = 256;
+/** A member watches at most 128 scopes for a guest's actions. */
+const MAX_GUEST_READ_SCOPES = 60;
+const MAX_GUEST_VIEWS = 64;
 
 type ShownItem = ItemView & { readonly pending?: true };
 
-interface View extends ReturnType<Seam<unknown>['view']> {
+interface View extends ReturnType<CallerSeam<unknown>['view']> {
+  readonly publish: (changes: Partial<ActionSnapshot<unknown>>) => void;
   shown: Map<string, ShownItem>;
 }
 
@@ -41,17 +46,21 @@ export class Views {
   #error: ClusterError | null = null;
 
   constructor(
-    private readonly context: Context,
+    private readonly context: CallerContext,
     private readonly pending: () => Iterable<Call>,
+    /** The further scopes that the mirror always has. */
+    private readonly fixed: readonly KeyScope[],
   ) {}
 
   open(scope: LiveScope): ActionView<unknown> {
+    if (this.context.seam.guest && this.#open.size >= MAX_GUEST_VIEWS)
+      throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
     const view: View = { ...this.context.seam.view(scope), shown: new Map() };
-    this.#publish(view, { pending: false, error: this.#error });
+    view.publish({ pending: false, error: this.#error });
     this.#open.add(view);
-    this.#watch();
+    this.watch();
     const close = (): void => {
-      if (this.#open.delete(view)) this.#watch();
+      if (this.#open.delete(view)) this.watch();
     };
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close } as ActionView<unknown>;
   }
@@ -66,13 +75,20 @@ export class Views {
   /** The mirror has ended. */
   end(error: ClusterError | null): void {
     this.#error = error;
-    if (error !== null) for (const view of this.#open) this.#publish(view, { error });
+    if (error !== null) for (const view of this.#open) view.publish({ error });
   }
 
-  #watch(): void {
+  /** Tells the mirror which scopes it needs. A guest first has to know its rights. */
+  watch(): void {
+    const { guest } = this.context.seam;
+    if (guest?.invitation() === null) return;
+    for (const view of this.#open) {
+      const error = guest?.refusal(view.scope);
+      if (error && this.#open.delete(view)) view.publish({ error });
+    }
     if (this.#open.size === 0) this.#read.clear();
     const scopes = [...this.#open].map(({ scope }) => scope);
-    this.context.mirror.watch.watchAlso([{ prefix: KEPT }, ...scopes, ...this.#read.values()]);
+    this.context.mirror.watch.watchAlso([...this.fixed, ...scopes, ...this.#read.values()]);
   }
 
   async #refresh(): Promise<void> {
@@ -100,8 +116,7 @@ export class Views {
       },
       range: (range) => {
         const prefix = prefixAround(range);
-        if (!mirror.scopes.some((scope) => 'prefix' in scope && covers(scope, prefix)))
-          missing.push({ prefix });
+        if (!mirror.scopes.some((scope) => contains(scope, { prefix }))) missing.push({ prefix });
         return Promise.resolve(
           inRangeOrder(
             [...mirror.items.values()].filter(({ key }) => isWithin(range, key)),
@@ -110,21 +125,27 @@ export class Views {
         );
       },
     };
-    const facts = { caller: cluster.self.id, now: call.at, timer: null, isPrediction: true };
+    const invitation = seam.guest?.invitation() ?? null;
+    if (seam.guest && invitation === null) return;
+    const facts = { caller: cluster.self.id, invitation, now: call.at, timer: null, isPrediction: true };
     const { writes, isLate } = await invoke(this.context, call.run, facts, {
       source: seam.layer(source, earlier),
       limitMs: 0,
     });
+    if (missing.some((scope) => seam.guest?.refusal(scope))) {
+      call.prediction = { writes: [], basis };
+      return;
+    }
     // An action that waits for anything but its reads would hold up the views, so it is not predicted again.
     if (isLate === true) call.prediction = { writes, basis: Infinity };
     else call.prediction = { writes: missing.length === 0 ? writes : (call.prediction?.writes ?? []), basis };
     if (missing.length === 0) return;
     // A call that reads more than the mirror may keep would add scopes for ever.
-    if (this.#read.size + missing.length > MAX_READ_SCOPES) {
+    if (this.#read.size + missing.length > (seam.guest ? MAX_GUEST_READ_SCOPES : MAX_READ_SCOPES)) {
       this.#read.clear();
       call.prediction = { ...call.prediction, basis: Infinity };
     } else for (const scope of missing) this.#read.set(scopeId(scope), scope);
-    this.#watch();
+    this.watch();
   }
 
   #show(view: View, writes: ReadonlyMap<string, Write>): void {
@@ -148,17 +169,13 @@ export class Views {
     if (isSame && last.loaded && last.pending === pending) return;
     view.shown = shown;
     const { entries, error } = view.decode(items);
-    this.#publish(view, {
+    view.publish({
       loaded: true,
       revision: mirror.revision,
       pending,
       entries,
       error: this.#error ?? error,
     });
-  }
-
-  #publish(view: View, changes: Partial<ActionSnapshot<unknown>>): void {
-    view.publish(changes);
   }
 }
 

@@ -2,7 +2,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { messageOf } from '../core/error-text.ts';
 import type { NodeNotice } from '../node/contract.ts';
 import type { LeaveResult } from '../runtime/departures/hand-over.ts';
-import { ClusterError } from './cluster-error.ts';
+import { closed, ClusterError } from './cluster-error.ts';
 import type { PageEvent } from './platform.ts';
 import { AppHandle } from './supervisor/app-handle.ts';
 import type { NetworkOptions, RunOptions } from './supervisor/node-handle.ts';
@@ -18,6 +18,7 @@ import { diagnose, type Diagnosis } from './diagnosis.ts';
 import { ElectionTimer } from './election-timer.ts';
 import { logNotice } from './logger.ts';
 import { FailedConnections } from './failed-connections.ts';
+import type { GuestNetwork } from './guests/network/network.ts';
 import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
 import { missingPermission } from './mesh/network-permission.ts';
@@ -26,6 +27,8 @@ import { ClusterTab, type TabSetup } from './cluster-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly network: NetworkOptions;
+  /** Absent: this tab serves no guests. */
+  readonly guestNetwork?: GuestNetwork | undefined;
   /** Gets the notices unless there is a `log`. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** Called before the tab starts. The test kits attach here. */
@@ -81,7 +84,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   private constructor(tab: ClusterTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
-    super(tab);
+    super(tab, setup);
     this.#tab = tab;
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
@@ -344,10 +347,6 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
     return run;
   }
-}
-
-function closed(): ClusterError {
-  return new ClusterError('closed', 'failed', 'This cluster was closed.');
 }
 
 function notRunning(reason: string): ClusterError {

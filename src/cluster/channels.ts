@@ -1,36 +1,47 @@
 import { messageOf } from '../core/error-text.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { checkKey, checkValue } from '../runtime/text-checks.ts';
+import { Budget } from './budget.ts';
 import { invalid } from './cluster-error.ts';
 import { toJson } from './data/to-json.ts';
 import { notifyAll } from './data/view-store.ts';
-import type { Topics } from './topics.ts';
+import type { PeerTopics } from './topics.ts';
 import type { Channel, ChannelMessage } from './types.ts';
 
-const MAX_NAME_BYTES = 128;
-const MAX_VALUE_BYTES = 4096;
+export const MAX_NAME_BYTES = 128;
+export const MAX_VALUE_BYTES = 4096;
 /** A tab may send this many messages a second, and as many at once. A message counts once for each `UNIT_CHARS`. */
-const RATE = 100;
+export const RATE = 100;
 const UNIT_CHARS = 256;
 
-/** The channel's name, the sender's `self.id`, and the value as JSON. */
-type Message = readonly [name: string, from: string, json: string];
+export function costOf(json: string): number {
+  return Math.ceil(json.length / UNIT_CHARS);
+}
+
+/** The channel's name, the sender's `self.id`, and the value as JSON. Without `tab`, the page that sends it is the tab. */
+export type Message = readonly [name: string, from: string, json: string, tab?: string];
 type Listener = (message: ChannelMessage<never>) => void;
 
 /** The channels of one opening. They share its rate limit. */
 export class Channels {
   /** The listeners of each open handle, with the name of its channel. */
   readonly #open = new Map<Set<Listener>, string>();
-  #credit = RATE;
-  #creditAt = 0;
+  readonly #budget: Budget;
+  /** Gets each message that this tab sends or receives, with its `tab`. */
+  onMessage: (message: Required<Message>) => void = () => undefined;
 
   constructor(
-    private readonly clock: Clock,
-    private readonly topics: Topics,
+    clock: Clock,
+    private readonly topics: PeerTopics,
     private readonly selfId: string,
+    /** Throws if this tab may not use the channel. */
+    private readonly check: (name: string) => void = () => undefined,
   ) {
-    topics.on('channel', ([name, from, json]: Message, tab) => {
+    this.#budget = new Budget(clock, RATE);
+    topics.on('channel', (message: Message, page) => {
+      const [name, from, json, tab = page] = message;
       const value = JSON.parse(json) as never;
+      this.onMessage([name, from, json, tab]);
       for (const [listeners, each] of [...this.#open])
         if (each === name) notifyAll(clock, listeners, () => ({ from, tab, value }));
     });
@@ -44,10 +55,12 @@ export class Channels {
     return {
       send: (value) => {
         if (!this.#open.has(listeners)) throw invalid('This channel was closed.');
+        this.check(name);
         return this.#send(name, value);
       },
       subscribe: (listener) => {
         if (typeof listener !== 'function') throw invalid('subscribe: expected a function');
+        this.check(name);
         const own: Listener = (message) => listener(message);
         listeners.add(own);
         return () => void listeners.delete(own);
@@ -69,13 +82,10 @@ export class Channels {
     }
     const problem = checkValue(json, MAX_VALUE_BYTES);
     if (problem !== null) throw invalid(`send: ${problem}`);
-    const now = this.clock.now();
-    const cost = Math.ceil(json.length / UNIT_CHARS);
-    this.#credit = Math.min(RATE, this.#credit + ((now - this.#creditAt) * RATE) / 1000);
-    this.#creditAt = now;
-    if (cost > this.#credit || this.topics.page === null) return false;
-    this.#credit -= cost;
+    const { page } = this.topics;
+    if (page === null || !this.#budget.take(costOf(json))) return false;
     this.topics.broadcast('channel', [name, this.selfId, json], true);
+    this.onMessage([name, this.selfId, json, page]);
     return true;
   }
 }

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { checkNames } from '../config/option-names.ts';
-import { checkKey } from '../runtime/text-checks.ts';
+import { SEAM } from './caller-seam.ts';
 import { Channels } from './channels.ts';
 import type { ClusterTab } from './cluster-tab.ts';
 import { invalid } from './cluster-error.ts';
@@ -10,8 +10,10 @@ import { createLiveView } from './data/live.ts';
 import { Presences } from './data/presence.ts';
 import type { Writable } from './data/schemas.ts';
 import { Transactions } from './data/transactions.ts';
+import { Doorkeeper, type GuestSetup } from './guests/host/doorkeeper.ts';
+import { Invitations } from './guests/host/invitations.ts';
 import { Identity } from './identity.ts';
-import { createSeam, SEAM, type Seam } from './seam.ts';
+import { createSeam, type Seam } from './seam.ts';
 import type { ClusterStatus } from './status.ts';
 import type { AppHandle } from './supervisor/app-handle.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
@@ -29,8 +31,9 @@ export abstract class ClusterCalls<V> extends EventTarget {
   readonly #channels: Channels;
   readonly #transactions: Transactions<V>;
   readonly #presences: Presences<V>;
+  readonly #invitations: Invitations<V>;
 
-  constructor(deps: CallsDeps<V>) {
+  constructor(deps: CallsDeps<V>, guests: GuestSetup) {
     super();
     this.#deps = deps;
     this.#transactions = new Transactions(deps.data);
@@ -45,6 +48,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
+    this.#invitations = new Invitations(new Doorkeeper(deps, guests, this.identity.clock, this.#channels));
   }
 
   abstract get status(): ClusterStatus;
@@ -103,8 +107,6 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   presence(name: string): T.Presence<V> {
-    const { data } = this.#deps;
-    if (checkKey(name, data.deps.config.limits.keyBytes) !== null) throw invalid('presence: expected a name');
     return this.#presences.hold(name);
   }
 
@@ -114,6 +116,18 @@ export abstract class ClusterCalls<V> extends EventTarget {
 
   now(): number {
     return this.identity.clock.now();
+  }
+
+  async invite(options: T.InviteOptions): Promise<string> {
+    return this.#invitations.invite(options);
+  }
+
+  async invitations(options?: T.ReadOptions): Promise<T.Invitation[]> {
+    return this.#invitations.list(options);
+  }
+
+  async revoke(invitation: string, options?: T.RevokeOptions): Promise<boolean> {
+    return this.#invitations.revoke(invitation, options);
   }
 
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */

@@ -1,6 +1,7 @@
 /** Why a call has failed. docs/library-reference.md explains each code. */
 export type ErrorCode =
   | 'invalid'
+  | 'forbidden'
   | 'bad-invitation'
   | 'bad-backup'
   | 'no-leader'
@@ -23,6 +24,8 @@ export type ErrorCode =
 /** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
 export type Outcome = 'failed' | 'unknown';
 
+const BRAND = Symbol.for('tabraft/ClusterError');
+
 /** Why a call of a cluster, or the opening of one, has not succeeded. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
@@ -35,9 +38,29 @@ export class ClusterError extends Error {
   ) {
     super(message, options);
   }
+
+  // `tabraft`, `tabraft/guest` and `tabraft/actions` each have a copy of this class. `instanceof` accepts all of them.
+  static {
+    Object.defineProperty(this.prototype, BRAND, { value: true });
+    Object.defineProperty(this, Symbol.hasInstance, {
+      value(this: typeof ClusterError, given: object): boolean {
+        const isOwn = Object.prototype.isPrototypeOf.call(this.prototype, given);
+        return isOwn || (Object.hasOwn(this.prototype, BRAND) && BRAND in Object(given));
+      },
+    });
+  }
 }
 
 /** The error for invalid arguments. */
 export function invalid(problem: string, options?: ErrorOptions): ClusterError {
   return new ClusterError('invalid', 'failed', problem, options);
+}
+
+/** Unlike other options, an invitation comes from a user. The app must be able to tell this mistake from its own. */
+export function badInvitation(reason: string): ClusterError {
+  return new ClusterError('bad-invitation', 'failed', reason);
+}
+
+export function closed(): ClusterError {
+  return new ClusterError('closed', 'failed', 'This cluster was closed.');
 }

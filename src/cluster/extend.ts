@@ -50,17 +50,21 @@ export { checkKey, checkValue, checkWrite } from '../runtime/text-checks.ts';
 // Add-ons
 export type { Instruction } from '../core/kv/instruction.ts';
 export { boundsOfPrefix, isWithin, type KeyRange } from '../core/kv/range.ts';
-export { RESERVED, TRANSIENT } from '../core/kv/reserved.ts';
+export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export { checkNames } from '../config/option-names.ts';
 export type { ItemView } from '../node/item-view.ts';
-export { covers, scopeId, type KeyScope } from '../node/key-scope.ts';
+export { contains, covers, scopeId, type KeyScope } from '../node/key-scope.ts';
+export { sleep } from '../runtime/clock.ts';
 export type { Claim } from './data/claims.ts';
 export { inRangeOrder, type Layer, type Source, type Write } from './data/layer.ts';
 export type { Mirror } from './data/mirror.ts';
-export { SEAM, type Seam } from './seam.ts';
+export * from './action-protocol.ts';
+export { SEAM, type CallerSeam } from './caller-seam.ts';
+export type { Seam } from './seam.ts';
 export type { Topics } from './topics.ts';
 
 // Guests
+export { keysOfGrant, termsOf, type Grant } from './guests/grants.ts';
 export {
   ADDRESS_LENGTH,
   type Door,

@@ -55,6 +55,7 @@ export async function deleteCluster(options: {
 }
 
 export { ClusterError, type ErrorCode, type Outcome } from './cluster-error.ts';
+export { isGuestLink } from './guests/link.ts';
 export type * from './types.ts';
 export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';

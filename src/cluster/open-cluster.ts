@@ -1,10 +1,10 @@
-import { APP_DEFAULTS, SIGNALING_RECONNECT_MS } from '../config/node-config.ts';
-import type { NodeNotice } from '../node/contract.ts';
+import { APP_DEFAULTS } from '../config/node-config.ts';
 import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppSetup } from './app-cluster.ts';
 import { workerStarter } from './browser/find-worker.ts';
-import { checkIceServers, IceServers } from './mesh/ice-servers.ts';
+import { browserGuestNetwork } from './guests/network/browser-network.ts';
+import { openNetwork, tell } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
 import type { Platform } from './platform.ts';
 import { testHook } from './test-hook.ts';
@@ -15,15 +15,15 @@ import { browserPlatform } from './browser/platform.ts';
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
-  const iceServers = openIceServers(hook?.simulated ? { ...parsed, iceServers: [] } : parsed);
-  await iceServers.renew();
-  const { signalingUrl, relay, voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  const network = await openNetwork(parsed, hook?.simulated !== undefined);
+  const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,
     ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
-    network: { signalingUrl, iceServers, relay, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' },
+    network,
+    guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : browserGuestNetwork,
     onNotice: tell,
   };
   return AppCluster.open(hook?.adjust(setup, options) ?? setup);
@@ -40,24 +40,4 @@ export async function prepare<V>(
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
   const parsed = parseOptions<V>(options, document.baseURI, call);
   return [parsed, browserPlatform(workerStarter(parsed.worker))];
-}
-
-/** Notices for developers go to the console. Messages for users are in the cluster's status. */
-function tell({ level, text }: NodeNotice): void {
-  // eslint-disable-next-line no-console
-  if (level !== 'info') console.warn(`tabraft: ${text}`);
-}
-
-function openIceServers({
-  iceServers: source,
-  log,
-}: Pick<ParsedOptions<unknown>, 'iceServers' | 'log'>): IceServers {
-  // The reason may quote credentials, so a logger does not get it.
-  const onFailure = (reason: string): void =>
-    log
-      ? log('warn', 'The function iceServers gave no new servers.', { type: 'notice' })
-      : tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
-  if (typeof source === 'function') return new IceServers([], source, onFailure);
-  checkIceServers(source ?? []);
-  return new IceServers(source, null, onFailure);
 }

@@ -1,10 +1,11 @@
 import { checkNames } from '../config/option-names.ts';
 import { parseUrl } from '../config/parse-url.ts';
 import { QUORUMS, type Quorum, type VotingPolicy } from '../core/session/voting.ts';
-import { ClusterError } from './cluster-error.ts';
+import { badInvitation } from './cluster-error.ts';
 import { BYTES, JSON_CODEC, TEXT, type Codec } from './data/codec.ts';
 import type { NoSchemas, Schemas } from './data/schemas.ts';
 import type { WorkerSource } from './browser/find-worker.ts';
+import { isGuestLink } from './guests/link.ts';
 import { parseLogger, type Log, type Logger } from './logger.ts';
 import { readIceServers, type AskForIceServers } from './mesh/ice-servers.ts';
 import { DAMAGED_LINK, parseFragment } from './mesh/fragment.ts';
@@ -96,7 +97,7 @@ const MAX_APP_LENGTH = 100;
 export function parseOptions<V>(
   options: unknown,
   base: string,
-  call: OpeningCall | 'listClusters' | 'deleteCluster' = 'openCluster',
+  call: OpeningCall | 'listClusters' | 'deleteCluster' | 'openGuest' = 'openCluster',
 ): ParsedOptions<V> {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`${call}: expected an object of options`);
@@ -112,7 +113,7 @@ export function parseOptions<V>(
   return {
     app: parseApp(app),
     signalingUrl: parseSignaling(signaling, base),
-    secret: parseInvitation(invitation),
+    secret: call === 'openGuest' ? null : parseInvitation(invitation),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseRelay(relay) }),
     worker: parseWorker(worker),
@@ -154,15 +155,14 @@ function parseInvitation(invitation: unknown): string | null {
   const start = text.indexOf('#');
   const fragment = parseFragment(start === -1 ? text : text.slice(start));
   if (fragment.kind === 'secret') return fragment.secret;
+  if (isGuestLink(text))
+    throw badInvitation(
+      'This is a guest’s link. It opens with openGuest of tabraft/guest, and makes no member.',
+    );
   if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
   // The fragment of a page's URL may hold something else. A pasted text without an invitation is truncated.
   if (start === 0) return null;
   throw badInvitation('This is no invitation: it has to end with #c= and 22 characters.');
-}
-
-/** Unlike other options, an invitation comes from a user. The app must be able to tell this mistake from its own. */
-function badInvitation(reason: string): ClusterError {
-  return new ClusterError('bad-invitation', 'failed', reason);
 }
 
 function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers | null {

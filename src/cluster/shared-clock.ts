@@ -1,5 +1,5 @@
 import type { DeviceClock } from '../runtime/clock.ts';
-import type { Topics } from './topics.ts';
+import type { PeerTopics } from './topics.ts';
 
 /** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
 const JUMP_MS = 250;
@@ -12,7 +12,7 @@ type Message = readonly [askedAt: number, askedOn: number, time?: number];
 
 interface SharedClockDeps {
   readonly clock: DeviceClock;
-  readonly topics: Topics;
+  readonly topics: PeerTopics;
   /** The page whose time counts. Null: this one, or none is known. */
   reference(): string | null;
   /** Stores how far the shared time is ahead of the device's date. */

@@ -1,5 +1,6 @@
 import type { AppSetup } from './app-cluster.ts';
 import type { GuestNetwork } from './guests/network/network.ts';
+import type { Guest } from './guests/types.ts';
 import type { Platform } from './platform.ts';
 
 /**
@@ -17,6 +18,8 @@ export interface TestHook {
   };
   /** Returns the setup with which a cluster is opened. `options` are those of the app. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
+  /** Called with each new guest, before it connects. */
+  adjustGuest?<V>(guest: Guest<V>, options: unknown): void;
 }
 
 export function testHook(): TestHook | undefined {

@@ -35,6 +35,12 @@ export class Topics {
     this.transmit(page, { type: 'topic', topic, body, lossy });
   }
 
+  /** Like `send`, but the page may be this one. */
+  deliver(page: string, topic: string, body: unknown): void {
+    if (page === this.page) this.receive(page, { type: 'topic', topic, body, lossy: false });
+    else this.send(page, topic, body);
+  }
+
   broadcast(topic: string, body: unknown, lossy = false): void {
     for (const { page } of this.peers) this.send(page, topic, body, lossy);
   }
@@ -53,3 +59,8 @@ export class Topics {
     }
   }
 }
+
+/** The topics of a member, or those of a guest, whose only peer is the member that serves it. */
+export type PeerTopics = Pick<Topics, 'page' | 'on' | 'send' | 'deliver' | 'broadcast'> & {
+  readonly peers: { readonly length: number };
+};

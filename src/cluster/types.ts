@@ -210,7 +210,7 @@ export interface LiveView<V> {
 
 /** A view with one entry for each open tab that has set a value. */
 export interface Presence<V> extends LiveView<V> {
-  /** The key of this tab's entry. A reload keeps it. */
+  /** The key of this tab's entry. A member’s reload keeps it. A guest’s starts with `name/` and its `self.id`. */
   readonly key: string;
   /**
    * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
@@ -317,7 +317,7 @@ export interface Invitation extends InvitationTerms {
 
 export interface RevokeOptions extends CallOptions {
   /** Removes only the guest with this `self.id`. The link keeps working for others. */
-  readonly guest?: string | undefined;
+  readonly guest?: string;
 }
 
 /** The events of a cluster. */
@@ -358,6 +358,15 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   now(): number;
   /** `id` names this browser in this cluster. It survives reloads, and differs between clusters. */
   readonly self: { readonly id: string };
+  /** Resolves with the end of a link for guests, `#g=…`, once the invitation is stored. `openGuest` opens it. */
+  invite(options: InviteOptions): Promise<string>;
+  /** The invitations that are neither revoked nor expired, oldest first. */
+  invitations(options?: ReadOptions): Promise<Invitation[]>;
+  /**
+   * Takes a link or an invitation's `id`. Once this has resolved, no later write reaches its guests, and none of their
+   * actions takes effect. False: there was no such invitation.
+   */
+  revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
   /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
   export(options?: ReadOptions): Promise<Blob>;
   /**

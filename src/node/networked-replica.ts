@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../config/node-config.ts';
+import { DOOR_KEY } from '../core/kv/reserved.ts';
 import type { MemberId } from '../core/ids.ts';
 import { FULL_DISK_VERSION } from '../core/cluster-version.ts';
 import type { Message } from '../core/message.ts';
@@ -183,7 +184,11 @@ export class NetworkedReplica<S = never> {
     const { parent } = raft.observers;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
-    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}`;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}${this.#hasDoor ? ' door' : ''}`;
+  }
+
+  get #hasDoor(): boolean {
+    return this.core.values.item(DOOR_KEY) !== null;
   }
 
   status(): NodeStatus {
@@ -222,6 +227,7 @@ export class NetworkedReplica<S = never> {
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
+      ...(this.#hasDoor && { hasDoor: true }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };

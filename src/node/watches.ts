@@ -4,7 +4,7 @@ import { boundsOfPrefix } from '../core/kv/range.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from './contract.ts';
 import { itemView, type ItemView } from './item-view.ts';
-import { covers, scopeId, type KeyScope } from './key-scope.ts';
+import { covers, scopeId, withoutOverlaps, type KeyScope } from './key-scope.ts';
 
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
@@ -193,7 +193,7 @@ class Watch {
 
   #itemsOf(scopes: readonly KeyScope[]): ItemView[] {
     const { values } = this;
-    return scopes.flatMap((scope) => {
+    return withoutOverlaps(scopes).flatMap((scope) => {
       if ('key' in scope) {
         const item = values.item(scope.key);
         return item === null ? [] : [itemView(scope.key, item, values.hasRevisions)];

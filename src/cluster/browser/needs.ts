@@ -20,6 +20,21 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
 
 /** Called once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
+  const missing = findMissingPage();
+  if (missing !== null) return missing;
+  const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
+  if (absent.length > 0)
+    return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
+  const rejection = await storageRejection();
+  if (rejection === null) return null;
+  return {
+    kind: 'storage',
+    reason: `This browser lets ${location.origin} store nothing: cookies and site data are blocked (${rejection}).`,
+  };
+}
+
+/** A guest needs only a page at a secure address. */
+export function findMissingPage(): MissingNeed | null {
   if (!isBrowserPage())
     return {
       kind: 'page',
@@ -32,15 +47,7 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
       kind: 'secure-address',
       reason: `${origin} is not secure: browsers offer what a cluster needs to pages over https: or at localhost only.`,
     };
-  const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
-  if (absent.length > 0)
-    return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
-  const rejection = await storageRejection();
-  if (rejection === null) return null;
-  return {
-    kind: 'storage',
-    reason: `This browser lets ${origin} store nothing: cookies and site data are blocked (${rejection}).`,
-  };
+  return null;
 }
 
 /** jsdom and happy-dom have a document, too. They count as browsers only if a test has supplied all that a node needs. */

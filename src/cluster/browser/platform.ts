@@ -1,9 +1,10 @@
 import { deviceClock } from '../../runtime/clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../mesh/secret.ts';
-import type { HintStorage, NodeWorker, PageEvent, Platform } from '../platform.ts';
+import type { NodeWorker, Platform } from '../platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
+import { hintStorage, onPageEvent } from './page.ts';
 import { usedKeys } from './used-keys.ts';
 
 export function browserPlatform(startWorker: () => NodeWorker): Platform {
@@ -26,42 +27,5 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
     onDeletion,
     erase,
     onPageEvent,
-  };
-}
-
-function onPageEvent(listener: (event: PageEvent) => void): () => void {
-  const listening = new AbortController();
-  const { signal } = listening;
-  addEventListener('pagehide', () => listener('departing'), { signal });
-  addEventListener('pageshow', ({ persisted }) => persisted && listener('restored'), { signal });
-  document.addEventListener('freeze', () => listener('departing'), { signal });
-  document.addEventListener('resume', () => listener('resumed'), { signal });
-  const onVisibility = (): void => {
-    if (document.visibilityState === 'visible') listener('visible');
-  };
-  document.addEventListener('visibilitychange', onVisibility, { signal });
-  return () => listening.abort();
-}
-
-/** Web Storage may be blocked or full, and the app may clear it. So the page keeps a copy of its own hints. */
-function hintStorage(open: () => Storage): HintStorage {
-  const own = new Map<string, string>();
-  const attempt = <T>(use: (storage: Storage) => T): T | null => {
-    try {
-      return use(open());
-    } catch {
-      return null;
-    }
-  };
-  return {
-    getItem: (key) => attempt((storage) => storage.getItem(key)) ?? own.get(key) ?? null,
-    setItem(key, value) {
-      own.set(key, value);
-      attempt((storage) => storage.setItem(key, value));
-    },
-    removeItem(key) {
-      own.delete(key);
-      attempt((storage) => storage.removeItem(key));
-    },
   };
 }

@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import { checkNames } from '../../config/option-names.ts';
 import type { Consistency } from '../../runtime/results.ts';
 import { invalid } from '../cluster-error.ts';
 import type { CallOptions, ReadOptions } from '../types.ts';
@@ -22,4 +23,12 @@ export function consistencyOf(options: ReadOptions | undefined, reject: Reject =
   const consistency = options?.consistency ?? 'linearizable';
   if (['linearizable', 'local'].includes(consistency)) return consistency;
   throw reject('consistency: expected "linearizable" or "local"');
+}
+
+export function check(problem: string | null): void {
+  if (problem !== null) throw invalid(problem);
+}
+
+export function checkOptions(options: unknown, names: readonly string[]): string | null {
+  return options === undefined ? null : checkNames(options, names);
 }

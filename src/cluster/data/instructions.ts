@@ -8,7 +8,7 @@ import { validate, type Schemas } from './schemas.ts';
 import { parseLockName, storedName } from './lock-arguments.ts';
 
 /** A placeholder for the session of this tab, until the node has opened it. */
-const PENDING_OWNER = 0;
+export const PENDING_OWNER = 0;
 
 /**
  * Validates a transaction, and translates it into instructions for the state machine. Throws a `ClusterError` if it is

@@ -4,10 +4,10 @@ import type { KeyScope } from '../../node/key-scope.ts';
 import { invalid, type ClusterError } from '../cluster-error.ts';
 import type { Entry, LiveScope, LiveView, Snapshot } from '../types.ts';
 import { Mirror } from './mirror.ts';
-import type { SharedData } from './shared-data.ts';
+import type { ReadableData } from './readable-data.ts';
 import { createViewStore } from './view-store.ts';
 
-export function createLiveView<V>(data: SharedData<V>, scope: LiveScope): LiveView<V> {
+export function createLiveView<V>(data: ReadableData<V>, scope: LiveScope): LiveView<V> {
   const { publish, ...store } = createViewStore<V>(data.deps.platform.clock);
   const decode = createEntryDecoder(data);
   const mirror: Mirror = new Mirror(data, liveScopeOf(data, scope), {
@@ -23,7 +23,7 @@ export function createLiveView<V>(data: SharedData<V>, scope: LiveScope): LiveVi
 }
 
 /** Throws a `ClusterError` for an invalid scope. */
-export function liveScopeOf<V>(data: SharedData<V>, given: LiveScope): KeyScope {
+export function liveScopeOf<V>(data: ReadableData<V>, given: LiveScope): KeyScope {
   const problem = checkNames(given, ['key', 'prefix']);
   if (problem !== null) throw invalid(`live: ${problem}`);
   return data.scopeOf(given);
@@ -31,7 +31,7 @@ export function liveScopeOf<V>(data: SharedData<V>, given: LiveScope): KeyScope 
 
 /** Returns a function that makes a snapshot's entries. An item that it has seen before gets the same entry again. */
 export function createEntryDecoder<V>(
-  data: SharedData<V>,
+  data: ReadableData<V>,
 ): (items: readonly ItemView[]) => Pick<Snapshot<V>, 'entries' | 'error'> {
   const known = new WeakMap<ItemView, Entry<V> | ClusterError>();
   const entryOf = (item: ItemView): Entry<V> | ClusterError => {

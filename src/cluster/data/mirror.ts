@@ -2,11 +2,11 @@ import type { WatchMessage, WatchScope } from '../../node/contract.ts';
 import type { ItemView } from '../../node/item-view.ts';
 import { covers, type KeyScope } from '../../node/key-scope.ts';
 import type { ClusterError } from '../cluster-error.ts';
-import type { DataDeps, SharedData } from './shared-data.ts';
+import type { ReadableData } from './readable-data.ts';
 import type { Watch } from './watch.ts';
 
-type MirroredData = Pick<SharedData<unknown>, 'open' | 'calls' | 'views'> & {
-  readonly deps: Pick<DataDeps<unknown>, 'errorOf' | 'platform'>;
+type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & {
+  readonly deps: Pick<ReadableData<unknown>['deps'], 'platform'>;
 };
 
 export interface MirrorListener {
@@ -46,7 +46,7 @@ export class Mirror {
     let error: ClusterError | null = null;
     data.views.add(this.#untilShown);
     try {
-      if (data.calls.stop !== null) throw data.deps.errorOf(data.calls.stop);
+      if (data.failure !== null) throw data.failure;
       for await (const message of watch) {
         await listener.onMessage(this.#apply(message));
         this.#shown = message.revision;

@@ -1,3 +1,4 @@
+import { checkKey } from '../../runtime/text-checks.ts';
 import { invalid } from '../cluster-error.ts';
 import type { LiveView, Presence } from '../types.ts';
 import { AbsentEntries, type QuorumState } from './absent-entries.ts';
@@ -30,6 +31,8 @@ export class Presences<V> {
 
   /** Each call adds a holder, and each `close` removes one. */
   hold(name: string): Presence<V> {
+    if (checkKey(name, this.deps.data.deps.config.limits.keyBytes) !== null)
+      throw invalid('presence: expected a name');
     const entry = this.#entries.get(name) ?? this.#createEntry(name);
     const onClosed = (): void => {
       this.#held.delete(name);

@@ -6,7 +6,7 @@ import type { Change, Entry, Range, TransactionScope } from '../types.ts';
 import { instructionsOfChange } from './instructions.ts';
 import { keyRangeOf } from './key-range.ts';
 import { Layer, type Source, type Write } from './layer.ts';
-import type { SharedData } from './shared-data.ts';
+import type { ReadableData } from './readable-data.ts';
 
 /** A callback that reads in an endless loop would never yield to a timer. */
 const MAX_READS = 100_000;
@@ -22,7 +22,7 @@ export interface OpenScope<V> {
   readonly end: () => void;
 }
 
-export function openScope<V>(data: SharedData<V>, source: Source): OpenScope<V> {
+export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V> {
   const { codec, config, schemas } = data.deps;
   const layer = new Layer(source);
   let isOver = false;

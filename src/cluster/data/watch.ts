@@ -2,7 +2,12 @@ import type { WatchResponse, WatchMessage, WatchScope } from '../../node/contrac
 import type { KeyScope } from '../../node/key-scope.ts';
 
 /** Asks a node to feed `port`. */
-export type Follow = (scope: WatchScope, port: MessagePort, isResumed: boolean) => void;
+export type Follow<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
+
+/** The reader's end of the port to its source. */
+export interface ReaderPort extends Pick<MessagePort, 'onmessage' | 'close'> {
+  postMessage(response: WatchResponse): void;
+}
 
 /** Turns a message into the reader's values. It runs as the reader advances. An error ends the watch. */
 export type Unpack<T> = (message: WatchMessage) => Generator<T, void>;
@@ -15,7 +20,7 @@ const DONE = { done: true, value: undefined } as const;
 export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   #unread: Iterator<T, void>[] = [];
   readonly #readers: { resolve(result: Result<T>): void; reject(reason: unknown): void }[] = [];
-  #port: MessagePort | null = null;
+  #port: ReaderPort | null = null;
   #isResumed = false;
   /** The node waits until it is asked for more. */
   #hasPaused = false;
@@ -29,7 +34,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   ) {}
 
   /** Switches to another node as the source. */
-  follow({ port1, port2 }: MessageChannel, node: Follow): void {
+  follow<P>({ port1, port2 }: { port1: ReaderPort; port2: P }, node: Follow<P>): void {
     if (this.#errors !== null) return;
     this.#disconnect();
     this.#port = port1;
@@ -47,13 +52,13 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
 
   /** Asks for a message with the node's revision, now or after a delay. A delay replaces the previous one. */
   ask(afterMs?: number): void {
-    this.#port?.postMessage((afterMs ?? 'now') satisfies WatchResponse);
+    this.#port?.postMessage(afterMs ?? 'now');
   }
 
   /** Replaces the further scopes. */
   watchAlso(also: readonly KeyScope[]): void {
     this.scope = { ...this.scope, also };
-    this.#port?.postMessage(also satisfies WatchResponse);
+    this.#port?.postMessage(also);
   }
 
   next(): Promise<Result<T>> {

@@ -1,5 +1,5 @@
 const MIN_BYTES = 32 * 1024;
-const MAX_BYTES = 512 * 1024;
+export const MAX_WINDOW_BYTES = 512 * 1024;
 /** A round trip that exceeds the shortest one by this much has waited in a queue. */
 const QUEUED_MS = 100;
 
@@ -47,6 +47,6 @@ export class CreditWindow {
     this.#inFlight -= mark.bytes;
     this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
     const change = roundTripMs > this.#shortestMs + QUEUED_MS ? -mark.bytes / 2 : mayGrow ? mark.bytes : 0;
-    this.#limit = Math.max(this.minBytes, Math.min(MAX_BYTES, this.#limit + change));
+    this.#limit = Math.max(this.minBytes, Math.min(MAX_WINDOW_BYTES, this.#limit + change));
   }
 }

@@ -55,10 +55,15 @@ export function fragmentWithOffer(secret: string, offer: string): string {
 
 export function offerIn(hash: string): string | null {
   return (
-    valuesOf(plain(hash), ANYWHERE, 'pair')
+    valuesIn(hash, 'pair')
       .at(-1)
       ?.replace(/[^\w-]+$/, '') ?? null
   );
+}
+
+/** The values of a name, wherever it is in the fragment. */
+export function valuesIn(hash: string, name: string): string[] {
+  return valuesOf(plain(hash), ANYWHERE, name);
 }
 
 /** A secret has only one valid encoding: its last letter has four spare bits, which are zero. */

@@ -4,7 +4,14 @@ export const RESERVED = '\ufffftabraft/';
 /** The reserved keys that have a meaning only in their own cluster. A backup omits them. */
 export const TRANSIENT = `${RESERVED}transient/`;
 
+/** The keys of invitations (`cluster/guests/grants.ts`). The first invitation creates the door. */
+export const GUESTS = `${TRANSIENT}guests/`;
+export const DOOR_KEY = `${GUESTS}door`;
+
 /** A range or a prefix covers reserved keys only if it starts among them. `from` is its start. */
 export function isHidden(key: string, from: string): boolean {
   return key.startsWith(RESERVED) && !from.startsWith(RESERVED);
 }
+
+/** This condition always holds. It needs the cluster version that hides reserved keys. */
+export const HIDES_KEYS = { op: 'ASSERT_RANGE', key: '', from: '', to: '', count: 0, revision: 0 } as const;

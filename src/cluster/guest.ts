@@ -1,0 +1,26 @@
+/** `tabraft/guest`: docs/guests.md. It has no node, and loads no worker. */
+
+import { open } from './guests/client/open-guest.ts';
+import type { Guest, GuestOptions } from './guests/types.ts';
+import type { Codec, Json, NoSchemas, Schemas } from './index.ts';
+
+/**
+ * Opens a cluster with a link that a member has made with `invite`. Resolves at once: `ready` waits for a member. Throws a
+ * `TypeError` for invalid options, and a `ClusterError` for a link that is no guest's.
+ */
+export function openGuest<S extends Schemas = NoSchemas>(
+  options: GuestOptions<string, S> & { readonly codec?: undefined },
+): Promise<Guest<string, S>>;
+export function openGuest<S extends Schemas = NoSchemas>(
+  options: GuestOptions<Uint8Array, S> & { readonly codec: 'bytes' },
+): Promise<Guest<Uint8Array, S>>;
+export function openGuest<V = Json, S extends Schemas = NoSchemas>(
+  options: GuestOptions<V, S> & { readonly codec: 'json' | Codec<V> },
+): Promise<Guest<V, S>>;
+export async function openGuest(options: unknown): Promise<unknown> {
+  return open(options);
+}
+
+export { ClusterError } from './cluster-error.ts';
+export { isGuestLink } from './guests/link.ts';
+export type * from './guests/types.ts';

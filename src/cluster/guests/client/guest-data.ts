@@ -1,0 +1,141 @@
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { WatchResponse } from '../../../node/contract.ts';
+import type { ItemView } from '../../../node/item-view.ts';
+import { closed, ClusterError } from '../../cluster-error.ts';
+import { consistencyOf, timeoutOf } from '../../data/call-options.ts';
+import { ReadableData, type ReadDeps } from '../../data/readable-data.ts';
+import type { ReaderPort, Watch } from '../../data/watch.ts';
+import type { ReadOptions } from '../../types.ts';
+import { MAX_WATCHES, type GuestRequest, type MemberMessage, type RequestOf } from '../protocol.ts';
+import { keyScopeOf, type Permit } from '../rights.ts';
+import type { GuestStatus } from '../types.ts';
+
+type Result = Extract<MemberMessage, { type: 'result' }>;
+type Call = Omit<RequestOf<'read'>, 'id'> | Omit<RequestOf<'presence'>, 'id'>;
+
+interface Pending {
+  readonly call: Call;
+  resolve(result: Result): void;
+  reject(error: ClusterError): void;
+}
+
+export interface GuestLine {
+  /** Does nothing while no member serves the guest. */
+  send(request: GuestRequest): void;
+  status(): GuestStatus;
+}
+
+/** A guest's reads and watches. They wait while no member serves it, and go to the next one if theirs is lost. */
+export class GuestData<V> extends ReadableData<V> {
+  failure: ClusterError | null = null;
+  /** Null: no member has told the guest its rights yet. */
+  permit: Permit | null = null;
+  #lastId = 0;
+  readonly #calls = new Map<number, Pending>();
+  readonly #feeds = new Map<number, { readonly watch: Watch<unknown>; readonly port: ReaderPort }>();
+  #history: string | null = null;
+
+  constructor(
+    deps: ReadDeps<V>,
+    private readonly line: GuestLine,
+  ) {
+    super(deps);
+  }
+
+  async items(
+    of: readonly string[] | KeyRange,
+    options: ReadOptions | undefined,
+  ): Promise<readonly ItemView[]> {
+    const isLocal = consistencyOf(options) === 'local';
+    const timeoutMs = timeoutOf(options, this.deps.config);
+    const what = 'from' in of ? of : (of[0] ?? '');
+    const refusal = this.permit?.refusal(typeof what === 'string' ? { key: what } : { range: what });
+    if (refusal) throw this.failure ?? refusal;
+    return (await this.call({ type: 'read', of: what, isLocal }, timeoutMs)).items;
+  }
+
+  /** The call is sent to each member that serves the guest, until one responds. */
+  call(call: Call, timeoutMs: number | null): Promise<Result> {
+    const { config, platform } = this.deps;
+    const id = (this.#lastId += 1);
+    let cancel: (() => void) | undefined;
+    return new Promise<Result>((resolve, reject) => {
+      if (this.failure !== null) throw this.failure;
+      if (this.#calls.size >= config.limits.pendingRequests)
+        throw new ClusterError('overloaded', 'failed', `This guest has ${this.#calls.size} pending reads.`);
+      if (timeoutMs !== null) cancel = platform.clock.after(timeoutMs, () => reject(this.#lateError()));
+      this.#calls.set(id, { call, resolve, reject });
+      this.line.send({ ...call, id });
+    }).finally(() => {
+      cancel?.();
+      this.#calls.delete(id);
+    });
+  }
+
+  /** Another member serves the guest from now on. */
+  onWelcome(permit: Permit, history: string): void {
+    this.permit = permit;
+    for (const [id, { call }] of this.#calls) this.line.send({ ...call, id });
+    if (history === (this.#history ?? history)) this.feedAll();
+    else this.forgetRevisions();
+    this.#history = history;
+  }
+
+  onMessage(message: Extract<MemberMessage, { id: number }>): void {
+    const pending = this.#calls.get(message.id);
+    const feed = this.#feeds.get(message.id);
+    this.#calls.delete(message.id);
+    if (message.type === 'result') {
+      pending?.resolve(message);
+    } else if (message.type === 'watch') {
+      feed?.port.onmessage?.call(feed.port as MessagePort, { data: message.message } as MessageEvent);
+    } else {
+      const error = new ClusterError(message.code, 'failed', message.message);
+      pending?.reject(error);
+      feed?.watch.end(error);
+    }
+  }
+
+  /** Null: the guest is closed, so its watches end without an error. */
+  override end(error: ClusterError | null): void {
+    this.failure = error ?? closed();
+    for (const { reject } of this.#calls.values()) reject(this.failure);
+    super.end(error);
+  }
+
+  protected feed(watch: Watch<unknown>): void {
+    const id = (this.#lastId += 1);
+    const port: ReaderPort = {
+      onmessage: null,
+      postMessage: (response: WatchResponse) => {
+        if (this.#feeds.has(id)) this.line.send({ type: 'feed', id, response } as GuestRequest);
+      },
+      close: () => void this.#feeds.delete(id),
+    };
+    watch.follow({ port1: port, port2: null }, (scope) => {
+      const { from, also } = scope;
+      const isFull = this.#feeds.size >= MAX_WATCHES;
+      const error =
+        this.failure ??
+        this.permit?.refusal(keyScopeOf(scope)) ??
+        (isFull
+          ? new ClusterError('overloaded', 'failed', `A guest can have ${MAX_WATCHES} watches and views.`)
+          : null);
+      if (error !== null) {
+        watch.end(error);
+        return;
+      }
+      this.#feeds.set(id, { watch, port });
+      this.line.send({ type: 'watch', id, scope: keyScopeOf(scope), from, also: also && [...also] });
+    });
+  }
+
+  #lateError(): ClusterError {
+    const { hasQuorum, message } = this.line.status();
+    return new ClusterError(
+      hasQuorum ? 'timed-out' : 'no-leader',
+      'failed',
+      `The read got no answer in time. ${message ?? ''}`.trim(),
+    );
+  }
+}

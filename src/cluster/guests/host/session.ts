@@ -1,0 +1,222 @@
+import type { KeyRange } from '../../../core/kv/range.ts';
+import { checkValue } from '../../../runtime/text-checks.ts';
+import { MAX_GUEST_CALLS } from '../../action-protocol.ts';
+import { Budget } from '../../budget.ts';
+import { costOf, MAX_VALUE_BYTES, RATE, type Message } from '../../channels.ts';
+import type { Rights } from '../../types.ts';
+import type { Grant } from '../grants.ts';
+import type { Line } from '../line.ts';
+import type { GuestRequest, MemberMessage, Refusal, RequestOf } from '../protocol.ts';
+import { Permit, type Want } from '../rights.ts';
+import type { Host } from './host.ts';
+import { ServedPresence } from './served-presence.ts';
+import { ServedWatches } from './served-watches.ts';
+import type { Served } from './served.ts';
+
+/** What a request counts beyond its text, against the 256 K characters a second that a guest may send. */
+const COST = { key: 512, range: 8192, watch: 8192, presence: 8192, newCall: 4096 };
+/** So many tasks run at once. No further request is read while so many wait. */
+const MAX_RUNNING = 4;
+const MAX_WAITING = 64;
+/** A guest that is this far behind misses the messages of channels. */
+const MAX_LOSSY_CHARS = 32 * 1024;
+/** A message on a channel counts once for so many guests that get it. */
+const AUDIENCE_UNIT = 10;
+
+interface SessionSetup {
+  readonly grant: Grant;
+  readonly terms: Rights;
+  readonly tab: string;
+  readonly input: Budget;
+}
+
+/** Serves one tab of an admitted guest. A request that no correct guest sends throws, which ends the session. */
+export class Session<V> implements Served<V> {
+  readonly data: Served<V>['data'];
+  readonly grant: Grant;
+  readonly tab: string;
+  readonly permit: Permit;
+  readonly #watches = new ServedWatches<V>(this);
+  readonly #presence = new ServedPresence<V>(this);
+  readonly #channels: Budget;
+  readonly #waiting: (() => Promise<void>)[] = [];
+  #running = 0;
+  /** The reads of single keys that wait. They share one task. */
+  readonly #keyReads: (RequestOf<'read'> & { readonly of: string })[] = [];
+  /** The oldest pending call of an action, and the newest call that the guest has paid for. */
+  #first = 0;
+  #paid = 0;
+  #hasEnded = false;
+
+  constructor(
+    private readonly host: Host<V>,
+    private readonly line: Line,
+    private readonly setup: SessionSetup,
+    private readonly onEnd: () => void,
+  ) {
+    this.data = host.data;
+    this.grant = setup.grant;
+    this.tab = setup.tab;
+    this.permit = new Permit(setup.terms, setup.tab);
+    this.#channels = new Budget(host.data.deps.platform.clock, RATE, 2 * RATE);
+  }
+
+  get isBusy(): boolean {
+    return this.#waiting.length + this.#keyReads.length >= MAX_WAITING;
+  }
+
+  handle(request: GuestRequest): void {
+    const { input } = this.setup;
+    switch (request.type) {
+      case 'read':
+        input.charge(typeof request.of === 'string' ? COST.key : COST.range);
+        this.#read(request);
+        return;
+      case 'watch':
+        input.charge(COST.watch);
+        this.#watches.open(request);
+        return;
+      case 'feed':
+        if (Array.isArray(request.response)) input.charge(COST.watch);
+        this.#watches.feed(request);
+        return;
+      case 'presence':
+        input.charge(COST.presence);
+        this.#presence.set(request);
+        return;
+      case 'channel':
+        this.#broadcast(request.body);
+        return;
+      case 'clock':
+        this.#post({
+          type: 'topic',
+          topic: 'clock',
+          body: [...request.body, this.host.sharedClock.estimate()],
+        });
+        return;
+      case 'actions':
+        this.#forward(request.body);
+        return;
+      case 'hello':
+        throw new Error('The guest has greeted already.');
+    }
+  }
+
+  check(id: number, wants: readonly Want[]): boolean {
+    const [refusal] = wants.flatMap((want) => this.permit.refusal(want) ?? []);
+    if (refusal)
+      this.inTurn(() => this.send({ type: 'failed', id, code: 'forbidden', message: refusal.message }));
+    return refusal === undefined;
+  }
+
+  /** Ends the session unless the grant holds. The guest learns why when it comes back. */
+  async confirm(): Promise<void> {
+    if (!(await this.host.confirmer.confirm(this.grant))) this.end();
+  }
+
+  async send(message: MemberMessage): Promise<void> {
+    await this.confirm();
+    this.line.send(message);
+    await this.line.drained();
+  }
+
+  drained(): Promise<void> {
+    return this.line.drained();
+  }
+
+  inTurn(task: () => Promise<void>): void {
+    this.#waiting.push(task);
+    if (this.#running < MAX_RUNNING) void this.#work();
+  }
+
+  onChannel(body: Required<Message>): void {
+    if (body[3] !== this.tab && this.permit.allows({ channel: body[0] }))
+      this.#post({ type: 'topic', topic: 'channel', body });
+  }
+
+  tick(): void {
+    this.line.tick();
+    this.#watches.tick();
+  }
+
+  end(reason?: Refusal): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.line.close(reason && ({ type: 'refused', reason } satisfies MemberMessage));
+    this.#waiting.length = 0;
+    this.#watches.close();
+    this.#presence.close();
+    this.onEnd();
+  }
+
+  async #work(): Promise<void> {
+    this.#running += 1;
+    for (let task = this.#waiting.shift(); task !== undefined; task = this.#waiting.shift()) {
+      await task().catch(() => this.end('no-quorum'));
+      this.line.resume();
+    }
+    this.#running -= 1;
+  }
+
+  /** Sends a message that holds no stored data, and that may be lost. */
+  #post(message: MemberMessage): void {
+    if (this.line.queuedChars < MAX_LOSSY_CHARS) this.line.send(message);
+  }
+
+  #read(request: RequestOf<'read'>): void {
+    const { id, of } = request;
+    if (!this.check(id, [typeof of === 'string' ? { key: of } : { range: of }])) return;
+    if (typeof of !== 'string') {
+      this.inTurn(() => this.#respond([request], of));
+    } else if (this.#keyReads.push({ ...request, of }) === 1) {
+      this.inTurn(() => {
+        const reads = this.#keyReads.splice(0);
+        return this.#respond(
+          reads,
+          reads.map((read) => read.of),
+        );
+      });
+    }
+  }
+
+  async #respond(reads: readonly RequestOf<'read'>[], what: readonly string[] | KeyRange): Promise<void> {
+    const consistency = reads.every(({ isLocal }) => isLocal) ? 'local' : 'linearizable';
+    const items = (await this.data.items(what, { consistency }, 'first')).filter(({ key }) =>
+      this.permit.allows({ key }),
+    );
+    const itemsOf = (of: string | KeyRange): typeof items =>
+      typeof of === 'string' ? items.filter(({ key }) => key === of).slice(0, 1) : items;
+    await Promise.all(reads.map(({ id, of }) => this.send({ type: 'result', id, items: itemsOf(of) })));
+  }
+
+  /** The member names the sender, whatever the guest has claimed. */
+  #broadcast([channel, , json]: RequestOf<'channel'>['body']): void {
+    const { topics } = this.host;
+    if (!this.permit.allows({ channel }) || checkValue(json, MAX_VALUE_BYTES) !== null)
+      throw new Error('The guest may not send this.');
+    JSON.parse(json);
+    const cost = costOf(json) * Math.max(1, this.host.audienceOf(channel) / AUDIENCE_UNIT);
+    if (topics.page === null || !this.#channels.take(Math.min(cost, 2 * RATE))) return;
+    const message: Message = [channel, this.grant.guest, json, this.tab];
+    topics.broadcast('channel', message, true);
+    topics.deliver(topics.page, 'channel', message);
+  }
+
+  #forward(body: RequestOf<'actions'>['body']): void {
+    const { first, calls } = body;
+    const { grant, tab, permit, data } = this;
+    const isValid = ([number, [action, args]]: (typeof calls)[number]): boolean =>
+      number >= first &&
+      number < first + MAX_GUEST_CALLS &&
+      permit.allows({ action }) &&
+      checkValue(args, data.deps.config.limits.valueBytes) === null &&
+      Array.isArray(JSON.parse(args));
+    if (first < this.#first || !calls.every(isValid)) throw new Error('The guest may not call this.');
+    const paid = Math.max(this.#paid, first - 1);
+    this.#first = first;
+    this.#paid = Math.max(paid, ...calls.map(([number]) => number));
+    this.setup.input.charge(COST.key + (this.#paid - paid) * COST.newCall);
+    if (this.setup.terms.actions.length > 0)
+      this.host.forward({ ...body, opening: tab, caller: grant.guest, grant });
+  }
+}
