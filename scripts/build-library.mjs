@@ -1,6 +1,5 @@
-// Builds the part of the package that runs in browsers: lib/index.js, lib/worker.js and lib/worker-opfs.js. Each file
-// is complete, so that a page can load it from any server without a bundler. lib/actions.js and lib/react.js
-// import the first one.
+// Builds the part of the package that runs in browsers. Each file is complete, so that a page can load it from any
+// server without a bundler. Only lib/react.js imports others.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -12,8 +11,16 @@ import { slimPeer } from './slim-peer.mjs';
 /** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
 const WORKER = { source: '../../node/worker.ts', built: './worker.js' };
 
+/** How other folders of `src` import the package's entries. */
+const ENTRIES = {
+  tabraft: '../cluster/index.ts',
+  'tabraft/guest': '../cluster/guest.ts',
+  'tabraft/actions': '../actions/index.ts',
+};
+
 const FILES = [
   { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
+  { file: 'guest.js', source: 'src/cluster/guest.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
   { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
@@ -21,7 +28,7 @@ const FILES = [
 ];
 
 /**
- * `minifyAll`: also minifies `index.js`, as an app's bundler does. `alsoBuiltIn`: the source files of the other modules
+ * `minifyAll`: also minifies the modules that an app imports, as an app's bundler does. `alsoBuiltIn`: the source files of the other modules
  * in `outDir`, for the list of licences.
  */
 export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = [] } = {}) {
@@ -48,7 +55,6 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   const actions = await rolldown({
     input: join(ROOT, 'src/actions/index.ts'),
     checks: { pluginTimings: false },
-    plugins: [builtLibrary()],
     // The add-on takes a few helpers from the seam, and must not get the library's other modules with them.
     treeshake: { moduleSideEffects: false },
   });
@@ -79,8 +85,8 @@ export function builtLibrary() {
     resolveId: {
       order: 'pre',
       handler(source) {
-        if (source.endsWith('../cluster/index.ts')) return { id: 'tabraft', external: true };
-        return source.endsWith('../actions/index.ts') ? { id: 'tabraft/actions', external: true } : null;
+        const [id] = Object.entries(ENTRIES).find(([, path]) => source.endsWith(path)) ?? [];
+        return id === undefined ? null : { id, external: true };
       },
     },
   };

@@ -26,9 +26,10 @@ const COMPACT = {
   comments: { legal: false, jsdoc: false, annotation: true },
   minify: { compress: { keepNames }, mangle: { keepNames }, codegen: { removeWhitespace: false } },
 };
-/** The modules that programs import get types. Those of the library stand alone, and those of React and the kits import them. */
+/** The modules that programs import get types. The library and guests share theirs, and the others import them. */
 const TYPED = {
   index: 'src/cluster/index.ts',
+  guest: 'src/cluster/guest.ts',
   actions: 'src/actions/index.ts',
   react: 'src/bindings/react.ts',
   signaling: MODULES.signaling,
@@ -86,7 +87,7 @@ async function buildModules() {
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
   await write(TYPED, [builtLibrary(), types]);
   await buildKits(outDir, external, COMPACT);
-  const library = join(outDir, 'index.d.ts');
-  await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
+  for (const file of ['index.d.ts', 'guest.d.ts'].map((name) => join(outDir, name)))
+    await writeFile(file, DISPOSABLE + (await readFile(file, 'utf8')));
   await buildLibrary(outDir, { alsoBuiltIn: builtIn });
 }

@@ -16,14 +16,16 @@ const KB = 1024;
  * same commit.
  */
 const USUAL_KB = {
-  page: 105.4,
-  worker: 93.4,
-  both: 198.8,
-  library: 63.9,
-  'library worker': 75.6,
+  page: 109.9,
+  worker: 97.3,
+  both: 207.2,
+  library: 72.3,
+  'library worker': 78.2,
   'OPFS on demand': 11.1,
-  actions: 6.8,
+  actions: 8.0,
 };
+/** A guest's page is often opened on a phone, from a QR code. This limit does not move. */
+const MAX_GUEST_KB = 25;
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
 
@@ -32,8 +34,8 @@ const HELP = `Usage: npm run size [-- --json]
 Measures the size of the lab's page and of the library, minified and compressed with gzip. The page counts
 with everything that it loads at first: its scripts, their static imports and its node's worker. The library
 counts with the module that an app imports and the worker of its node. That worker loads one more file for
-a member in OPFS, which is listed apart, and so is the add-on for actions. Fails if a part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit
-was set.
+a member in OPFS, which is listed apart, and so are the add-on for actions and tabraft/guest. Fails if a
+part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit was set, or if tabraft/guest has more than ${MAX_GUEST_KB} KB.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
   --help   print this text`;
@@ -84,7 +86,7 @@ function measure(outDir) {
 }
 
 function measureLibrary(outDir) {
-  return ['index.js', 'worker.js', 'worker-opfs.js', 'actions.js'].map((file) =>
+  return ['index.js', 'worker.js', 'worker-opfs.js', 'actions.js', 'guest.js'].map((file) =>
     sizeOf(`lib/${file}`, readFileSync(join(outDir, file))),
   );
 }
@@ -116,7 +118,7 @@ function report(pageFiles, libraryFiles) {
   const sum = (list) => list.reduce((total, { gzip }) => total + gzip, 0);
   const worker = sum(pageFiles.filter(({ file }) => isWorker(file)));
   const both = sum(pageFiles);
-  const [library, libraryWorker, opfs, actions] = libraryFiles.map(({ gzip }) => gzip);
+  const [library, libraryWorker, opfs, actions, guest] = libraryFiles.map(({ gzip }) => gzip);
   const sizes = {
     page: both - worker,
     worker,
@@ -131,6 +133,7 @@ function report(pageFiles, libraryFiles) {
     gzip: sizes[part],
     limit: Number((usual * ROOM).toFixed(1)) * KB,
   }));
+  parts.push({ part: 'guest', gzip: guest, limit: MAX_GUEST_KB * KB });
   const files = [...pageFiles, ...libraryFiles];
   if (options.json) {
     console.log(JSON.stringify({ parts, files }, null, 2));

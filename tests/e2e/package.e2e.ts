@@ -81,7 +81,7 @@ test('an installation holds no development package', async () => {
   }
 });
 
-test('only an app that imports tabraft/actions ships the add-on, and it has one copy of the library', async () => {
+test('only an app that imports tabraft/actions ships the add-on, and neither the add-on nor a guest imports the library', async () => {
   const filesOf = async (entry: string) => {
     const stdin = { contents: `export * from '${entry}';`, resolveDir: installed.fromTarball };
     const options = { stdin, bundle: true, write: false, format: 'esm' } as const;
@@ -91,10 +91,12 @@ test('only an app that imports tabraft/actions ships the add-on, and it has one 
       hasAddOn: outputFiles.some(({ text }) => text.includes('function withActions(')),
     };
   };
-  expect(await Promise.all(['tabraft', 'tabraft/react', 'tabraft/actions'].map(filesOf))).toEqual([
+  const entries = ['tabraft', 'tabraft/react', 'tabraft/actions', 'tabraft/guest'];
+  expect(await Promise.all(entries.map(filesOf))).toEqual([
     { files: ['index.js'], hasAddOn: false },
     { files: ['index.js', 'react.js'], hasAddOn: false },
-    { files: ['index.js', 'actions.js'], hasAddOn: true },
+    { files: ['actions.js'], hasAddOn: true },
+    { files: ['guest.js'], hasAddOn: false },
   ]);
 });
 
@@ -279,10 +281,29 @@ const { run } = withActions(seats, { version: 1, actions: { guestOf: async (tx, 
 const guest: string | undefined = await run('guestOf', 'seat/1');
 // @ts-expect-error A seat is no number.
 await run('guestOf', guest?.length);
+import type { Entry } from 'tabraft';
+import { openGuest, ClusterError as GuestError } from 'tabraft/guest';
+const visitor = await openGuest<{ guest: string }>({ app: 'seats', codec: 'json', invitation: '' });
+const entry: Entry<{ guest: string }> | null = await visitor.get('seat/1');
+const error: ClusterError = new GuestError('forbidden', 'failed', entry?.key ?? '');
+const count: number = await withActions(visitor, { version: 1, actions: { count: () => error.code.length } }).run('count');
+// @ts-expect-error A guest cannot write.
+await visitor.put('count', count);
+`,
+  );
+  await writeFile(
+    join(folder, 'guest.mts'),
+    `import { openGuest } from 'tabraft/guest';
+await using guest = await openGuest({ app: 'texts', invitation: '' });
+const text: string | undefined = (await guest.get('a'))?.value;
 `,
   );
   const compilerOptions = { noEmit: true, strict: true, module: 'nodenext', target: 'es2022', types: [] };
-  await writeFile(join(folder, 'library.json'), JSON.stringify({ compilerOptions, files: ['library.mts'] }));
+  for (const name of ['library', 'guest'])
+    await writeFile(
+      join(folder, `${name}.json`),
+      JSON.stringify({ compilerOptions, files: [`${name}.mts`] }),
+    );
   const packages = join(ROOT, 'node_modules');
   const types = ['--types', 'node', '--typeRoots', join(packages, '@types')];
   const checks = [
@@ -292,6 +313,7 @@ await run('guestOf', guest?.length);
     ['typescript/bin/tsc', '--noEmit', '--strict', '--module', 'nodenext', ...types, 'types.mts'],
     // As an app has it: without the types of Node, and with those of the package checked.
     ['typescript/bin/tsc', '--project', 'library.json'],
+    ['typescript/bin/tsc', '--project', 'guest.json'],
   ] as const;
   const complaints = await Promise.all(
     checks.map(([cli, ...args]) =>
@@ -304,5 +326,5 @@ await run('guestOf', guest?.length);
       ),
     ),
   );
-  expect(complaints).toEqual([null, null, null, null]);
+  expect(complaints).toEqual(checks.map(() => null));
 });
