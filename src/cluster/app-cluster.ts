@@ -19,6 +19,7 @@ import { ElectionTimer } from './election-timer.ts';
 import { logNotice } from './logger.ts';
 import { FailedConnections } from './failed-connections.ts';
 import type { GuestNetwork } from './guests/network/network.ts';
+import { nextChange } from './next-change.ts';
 import { othersOf } from './outage.ts';
 import { fragmentOf } from './mesh/fragment.ts';
 import { missingPermission } from './mesh/network-permission.ts';
@@ -154,13 +155,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (phase === 'stopped') throw notRunning(message ?? '');
       const { clock, hasTime } = this.identity;
       if (phase === 'ready' && clock.isSet) return;
-      const waiting = new AbortController();
-      await new Promise((resolve) => {
-        this.addEventListener('change', resolve, { signal: waiting.signal });
-        signal?.addEventListener('abort', resolve, { signal: waiting.signal });
-        if (!clock.isSet) void hasTime.then(resolve);
-      });
-      waiting.abort();
+      await nextChange(this, signal, clock.isSet ? undefined : hasTime);
     }
   }
 

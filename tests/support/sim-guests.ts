@@ -1,5 +1,9 @@
 import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
 import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
+import { IceServers, type Host, type Platform } from '../../src/cluster/extend.ts';
+import { Line } from '../../src/cluster/guests/line.ts';
+import { parseGuestLink } from '../../src/cluster/guests/link.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol.ts';
 import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
@@ -27,3 +31,31 @@ export async function visitWith<A extends ActionMap<unknown>>(
 }
 
 export const FORBIDDEN = { code: 'forbidden', outcome: 'failed' };
+
+/** A guest that sends whatever a test likes. `hello` overrides fields of its greeting. Null: it does not greet. */
+export async function rawGuest(tabs: SimTabs, link: string, hello: object | null = {}) {
+  const tab = tabs.openTab();
+  const { address, token } = parseGuestLink(link);
+  const iceServers = new IceServers([], null, () => undefined);
+  const options = {
+    app: 'test',
+    signalingUrl: 'wss://app.test/signaling',
+    reconnectMs: [1, 1],
+    iceServers,
+  } as const;
+  const search = tab.guestNetwork.search(address, options, () => undefined);
+  await tabs.until(() => search.hosts.length > 0);
+  const received: MemberMessage[] = [];
+  const wire = search.dial(search.hosts[0] as Host);
+  const { clock } = tab.hook().simulated?.platform as Platform;
+  const line = new Line(wire, clock, {
+    onMessage: (message) => received.push(message as MemberMessage),
+    onEnd: () => undefined,
+  });
+  const ids = { secret: tabs.time.createId(), tab: tabs.time.createId() };
+  if (hello !== null) {
+    line.send({ type: 'hello', version: GUEST_PROTOCOL, token, ...ids, ...hello });
+    await tabs.until(() => received.length > 0 || line.isClosed);
+  }
+  return { line, wire, received };
+}

@@ -25,7 +25,7 @@ export interface LineOwner {
 
 export interface LineLimits {
   /** The longest message that the peer may send. */
-  readonly messageChars: number;
+  messageChars: number;
   /** Messages wait while these are in debt. The line charges both for characters, and the owner may charge more. */
   readonly input: Budget;
   readonly output: Budget;
@@ -136,8 +136,13 @@ export class Line {
     try {
       while (this.#inbox.length > 0 && this.owner.isBusy?.() !== true && this.#canAfford(this.limits?.input))
         this.#handle(this.#inbox.shift() ?? '');
-    } catch {
+    } catch (error) {
       this.#end();
+      // With a trusted peer, this is a bug, which the page reports.
+      if (this.limits === undefined)
+        this.clock.soon(() => {
+          throw error;
+        });
     }
     this.#isReading = false;
   }

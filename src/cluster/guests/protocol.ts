@@ -21,7 +21,7 @@ export const MAX_REQUEST_CHARS = 512 * 1024;
 export function createRequestSchema() {
   const Id = v.pipe(v.string(), v.regex(/^[\w-]{16,32}$/));
   const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-  const Text = v.pipe(v.string(), v.maxLength(2048));
+  const Text = v.string();
   const Scope = v.union([v.strictObject({ key: Text }), v.strictObject({ prefix: Text })]);
   const Also = v.pipe(v.array(Scope), v.maxLength(MAX_ALSO));
   const Range = v.object({

@@ -5,6 +5,9 @@ import { EXECUTOR_KEY, RECEIPTS, VERSION_KEY } from '../action-protocol.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { Rights } from '../types.ts';
 
+/** No key is this long. A member would have to keep longer prefixes for nothing. */
+const MAX_BOUND_CHARS = 2048;
+
 /** Something that a guest wants to read or use. */
 export type Want =
   | KeyScope
@@ -30,6 +33,7 @@ export class Permit {
     if ('channel' in want) return channels.includes(want.channel);
     if ('presence' in want) return presence.includes(want.presence);
     const start = 'range' in want ? want.range.from : 'key' in want ? want.key : want.prefix;
+    if (start.length > MAX_BOUND_CHARS) return false;
     if (start.startsWith(RESERVED))
       return 'key' in want && [EXECUTOR_KEY, VERSION_KEY, RECEIPTS + this.tab].includes(start);
     if ('range' in want) return read.some((prefix) => isInside(want.range, boundsOfPrefix(prefix)));

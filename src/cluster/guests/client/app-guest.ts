@@ -3,6 +3,7 @@ import { Channels } from '../../channels.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { createLiveView } from '../../data/live.ts';
 import type { ReadDeps } from '../../data/readable-data.ts';
+import { nextChange } from '../../next-change.ts';
 import type { Platform } from '../../platform.ts';
 import { SharedClock } from '../../shared-clock.ts';
 import type { PeerTopics } from '../../topics.ts';
@@ -106,12 +107,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       signal?.throwIfAborted();
       if (this.#data.failure !== null) throw this.#data.failure;
       if (this.#status.phase === 'ready') return;
-      const waiting = new AbortController();
-      await new Promise((resolve) => {
-        this.addEventListener('change', resolve, { signal: waiting.signal });
-        signal?.addEventListener('abort', resolve, { signal: waiting.signal });
-      });
-      waiting.abort();
+      await nextChange(this, signal);
     }
   }
 

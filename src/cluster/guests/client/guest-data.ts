@@ -15,8 +15,8 @@ type Call = Omit<RequestOf<'read'>, 'id'> | Omit<RequestOf<'presence'>, 'id'>;
 
 interface Pending {
   readonly call: Call;
-  resolve(result: Result): void;
-  reject(error: ClusterError): void;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: ClusterError) => void;
 }
 
 export interface GuestLine {
@@ -49,8 +49,6 @@ export class GuestData<V> extends ReadableData<V> {
     const isLocal = consistencyOf(options) === 'local';
     const timeoutMs = timeoutOf(options, this.deps.config);
     const what = 'from' in of ? of : (of[0] ?? '');
-    const refusal = this.permit?.refusal(typeof what === 'string' ? { key: what } : { range: what });
-    if (refusal) throw this.failure ?? refusal;
     return (await this.call({ type: 'read', of: what, isLocal }, timeoutMs)).items;
   }
 
@@ -64,8 +62,9 @@ export class GuestData<V> extends ReadableData<V> {
       if (this.#calls.size >= config.limits.pendingRequests)
         throw new ClusterError('overloaded', 'failed', `This guest has ${this.#calls.size} pending reads.`);
       if (timeoutMs !== null) cancel = platform.clock.after(timeoutMs, () => reject(this.#lateError()));
-      this.#calls.set(id, { call, resolve, reject });
-      this.line.send({ ...call, id });
+      const pending = { call, resolve, reject };
+      this.#calls.set(id, pending);
+      this.#send(id, pending);
     }).finally(() => {
       cancel?.();
       this.#calls.delete(id);
@@ -75,7 +74,7 @@ export class GuestData<V> extends ReadableData<V> {
   /** Another member serves the guest from now on. */
   onWelcome(permit: Permit, history: string): void {
     this.permit = permit;
-    for (const [id, { call }] of this.#calls) this.line.send({ ...call, id });
+    for (const [id, pending] of this.#calls) this.#send(id, pending);
     if (history === (this.#history ?? history)) this.feedAll();
     else this.forgetRevisions();
     this.#history = history;
@@ -128,6 +127,18 @@ export class GuestData<V> extends ReadableData<V> {
       this.#feeds.set(id, { watch, port });
       this.line.send({ type: 'watch', id, scope: keyScopeOf(scope), from, also: also && [...also] });
     });
+  }
+
+  #send(id: number, { call, reject }: Pending): void {
+    const want =
+      'name' in call
+        ? { presence: call.name }
+        : typeof call.of === 'string'
+          ? { key: call.of }
+          : { range: call.of };
+    const refusal = this.permit?.refusal(want);
+    if (refusal) reject(refusal);
+    else this.line.send({ ...call, id });
   }
 
   #lateError(): ClusterError {

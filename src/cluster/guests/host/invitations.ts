@@ -37,6 +37,8 @@ export class Invitations<V> {
     // Of two first invitations, one creates the door, and the other starts over.
     for (;;) {
       const [stored] = await data.items([DOOR_KEY], timeLeft());
+      // A browser that is new to the cluster has learned the time meanwhile.
+      checkExpiry(terms.expiresAt, sharedClock.estimate());
       const door = stored ? doorIn(stored) : await network.createDoor();
       const instructions: Instruction[] = [
         HIDES_KEYS,
@@ -117,8 +119,7 @@ function parseTerms(options: InviteOptions, now: number): Omit<InvitationTerms, 
   const { label = null, expiresAt = null } = options;
   if (checkValue(label, MAX_LABEL_BYTES) !== null)
     throw invalid(`label: expected a text of at most ${MAX_LABEL_BYTES} bytes`);
-  if (expiresAt !== null && !(Number.isFinite(expiresAt) && expiresAt > now))
-    throw invalid('expiresAt: expected a time in the future, in milliseconds, as now() gives it');
+  checkExpiry(expiresAt, now);
   return {
     read: parseNames('read', 1024, options.read),
     actions: parseNames('actions', 1024, options.actions),
@@ -127,6 +128,11 @@ function parseTerms(options: InviteOptions, now: number): Omit<InvitationTerms, 
     label,
     expiresAt,
   };
+}
+
+function checkExpiry(expiresAt: number | null, now: number): void {
+  if (expiresAt !== null && !(Number.isFinite(expiresAt) && expiresAt > now))
+    throw invalid('expiresAt: expected a time in the future, in milliseconds, as now() gives it');
 }
 
 function parseNames(right: string, maxBytes: number, given: unknown = []): string[] {

@@ -22,6 +22,7 @@ const MAX_TABS = 8;
 const MAX_VISITORS = 256;
 /** A connection may wait this long. It may have to find a WebRTC path first. */
 const VISIT_TICKS = 30;
+const MAX_HELLO_CHARS = 1024;
 /** Characters a second, and at once, from and to each guest. A request counts as more than its text (`session.ts`). */
 const INPUT = [256 * 1024, 1024 * 1024] as const;
 const OUTPUT = [1024 * 1024, 4 * 1024 * 1024] as const;
@@ -55,7 +56,7 @@ export class Lobby<V> {
   onWire(wire: Wire): void {
     const { clock } = this.host.data.deps.platform;
     const limits = {
-      messageChars: MAX_REQUEST_CHARS,
+      messageChars: MAX_HELLO_CHARS,
       input: new Budget(clock, ...INPUT),
       output: new Budget(clock, ...OUTPUT),
     };
@@ -167,6 +168,7 @@ export class Lobby<V> {
     this.#visitors.delete(line);
     this.sessions.set(tab, session);
     onSession(session);
+    limits.messageChars = MAX_REQUEST_CHARS;
     line.send({
       type: 'welcome',
       terms,

@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import type { Guest } from '../../../../src/cluster/guest.ts';
+import { visit } from '../../../support/sim-guests.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
+
+/** For how many of its guests each member's page has sent something in the next five seconds. */
+async function loads(tabs: SimTabs): Promise<number[]> {
+  const served = new Map<unknown, Set<unknown>>();
+  tabs.links.guests.onText = (_text, from, to) => {
+    if (from.role === 'member')
+      served.set(from.party.page, (served.get(from.party.page) ?? new Set()).add(to));
+  };
+  await tabs.sleep(5000);
+  return [...served.values()].map(({ size }) => size);
+}
+
+function phasesOf(guest: Guest<unknown>): string[] {
+  const phases: string[] = [guest.status.phase];
+  guest.addEventListener('change', ({ status: { phase } }) => phases.at(-1) === phase || phases.push(phase));
+  return phases;
+}
+
+describe('guests', () => {
+  it(
+    'spread over members that open later, without a gap',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const link = await cluster.invite({ presence: ['people'] });
+      const all = await Promise.all(Array.from({ length: 45 }, () => visit(tabs, link)));
+      const phases = all.map(({ guest }) => phasesOf(guest));
+      await Promise.all(all.map(({ guest }) => guest.presence('people').set(1)));
+      expect(await loads(tabs)).toEqual([45]);
+      await tabs.gather('bc');
+      await tabs.sleep(11_000);
+      const counts = await loads(tabs);
+      expect(counts.map((count) => count >= 7)).toEqual([true, true, true]);
+      expect(counts.reduce((sum, count) => sum + count)).toBe(45);
+      expect(new Set(phases.map(String))).toEqual(new Set(['joining,ready']));
+      expect(await cluster.entries({ prefix: 'people/' })).toHaveLength(45);
+    }),
+  );
+
+  it.each([
+    ['closes', 500],
+    ['is unloaded', 500],
+    ['crashes', 8000],
+    ['loses its worker', 500],
+  ])('move when their member %s, and a watch misses nothing', (fault, withinMs) =>
+    inTabs(async (tabs) => {
+      const [a, , c] = await tabs.openThree();
+      const { guest } = await visit(
+        tabs,
+        await a.cluster.invite({ read: ['n'] }),
+        tabs.openTab(c.tab.browser),
+      );
+      const watch = guest.watch({ key: 'n' });
+      await watch.next();
+      await tabs.sleep(11_000);
+      expect(guest.status.path).toBe('local');
+      if (fault === 'closes') void c.cluster.close();
+      else if (fault === 'is unloaded') c.tab.dispatch('departing');
+      else if (fault === 'crashes') c.tab.close();
+      else c.tab.worker?.crash();
+      const start = tabs.time.now;
+      for (const value of [1, 2, 3]) await a.cluster.put('n', String(value));
+      for (const value of [1, 2, 3]) expect((await watch.next()).value).toMatchObject({ value });
+      expect(tabs.time.now - start).toBeLessThan(withinMs);
+    })(),
+  );
+
+  it(
+    'leave a member that is cut off, and say why they wait',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await tabs.openThree();
+      const link = await a.cluster.invite({ read: [''] });
+      const { guest, tab } = await visit(tabs, link);
+      for (const other of [a, b]) tab.browser.blocked.add(other.tab.browser);
+      await guest.ready();
+      const phases = phasesOf(guest);
+      for (const other of [a, b]) c.tab.browser.blocked.add(other.tab.browser);
+      await tabs.sleep(40_000);
+      expect(phases).toEqual(['ready', 'joining', 'no-quorum']);
+      tab.browser.blocked.add(c.tab.browser);
+      await tabs.until(() => guest.status.message === 'No host responds. Waiting for one.');
+      tabs.links.paths.isServerDown = true;
+      await tabs.until(() => guest.status.message === 'The signaling server cannot be reached.');
+      await expect(guest.ready({ signal: AbortSignal.abort('enough') })).rejects.toBe('enough');
+      tabs.links.paths.isServerDown = false;
+      tab.browser.blocked.delete(a.tab.browser);
+      expect(await guest.get('n', { timeoutMs: 30_000 })).toBeNull();
+      tab.browser.blocked.clear();
+
+      const direct = await visit(tabs, link, undefined, { relay: false });
+      tabs.links.paths.blockDirect(direct.tab.browser);
+      c.tab.close();
+      await tabs.until(() => direct.guest.status.message?.includes('the relay is switched off') === true);
+    }),
+  );
+});
