@@ -12,14 +12,14 @@ const MAX_DEBT_MS = 60_000;
  * proportionally shorter. The debt therefore settles at one frame for each heavy sender. Heavy senders share the rate
  * equally. A light sender hardly waits.
  */
-export class ByteRate {
+export class ByteRate<Key = string> {
   /** The time at which a key's bucket is full again. A key with a full bucket needs no entry. */
-  readonly #fullAtMs = new Map<string, number>();
+  readonly #fullAtMs = new Map<Key, number>();
 
   constructor(readonly bytesPerSecond: number) {}
 
   /** Counts the bytes. Returns how many milliseconds their sender must wait for them. */
-  take(key: string, bytes: number, nowMs: number): number {
+  take(key: Key, bytes: number, nowMs: number): number {
     const usedMs = Math.max(0, (this.#fullAtMs.get(key) ?? nowMs) - nowMs);
     const debtMs = Math.min(usedMs + (1000 * bytes) / this.bytesPerSecond - BURST_MS, MAX_DEBT_MS);
     this.#fullAtMs.set(key, nowMs + debtMs + BURST_MS);

@@ -23,6 +23,8 @@ export class Connection {
   place: PeerPlace | null = null;
   /** The cost of the relay's frames that wait for this page. Only `RelayQueues` sets it. */
   relayQueueBytes = 0;
+  /** The part of that cost that each sender has caused, in a room for guests. */
+  readonly relayQueueShares = new Map<string, number>();
   readonly throttle: Throttle;
   /** When the page last got the ICE servers, by the clock that their credentials use. Infinity: never. */
   iceAtMs = Infinity;

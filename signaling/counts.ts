@@ -5,7 +5,7 @@ import { type ClientMessage, REJECTION_CODES, type RefusalCode } from './protoco
 export interface SignalingHealth {
   /** Open WebSocket connections. */
   connections: number;
-  /** Rooms with at least one peer. Each cluster has one room. */
+  /** Rooms with at least one peer. Each cluster has one room, and a second one if it has guests. */
   rooms: number;
   /** Pages in all rooms together. */
   peers: number;

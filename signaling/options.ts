@@ -56,13 +56,19 @@ export interface SignalingOptions {
 export interface SignalingLimits {
   /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
-  /** The number of clusters at the same time. One address can open `connectionsPerAddress` of them. Default: 10000. */
+  /** The number of rooms. A cluster has one, and a second one for guests. One address can open `connectionsPerAddress` of them. Default: 10000. */
   rooms: number;
   /** The number of tabs in one cluster. No page accepts a list of more than 1024. Default: 500. */
   peersPerRoom: number;
+  /** The number of guests of one cluster. They do not count for `peersPerRoom`. Default: 500. */
+  guestsPerRoom: number;
+  /** The byte rate at which the server reads one guest. A message counts 512 bytes more than its length. Default: 262144. */
+  guestBytesPerSecond: number;
+  /** The byte rate at which the server reads all guests of one cluster. Default: 4194304. */
+  roomGuestsBytesPerSecond: number;
   /**
    * The number of connections from one address. All tabs of a machine share an address, and so do all machines behind
-   * one router or proxy, such as a school. Default: 1000.
+   * one router or proxy, such as a school. Guests may join while a quarter is free. Default: 1000.
    */
   connectionsPerAddress: number;
   /** The rate at which each connection's token bucket refills, up to `messagesBurst`. Default: 50. */
@@ -119,6 +125,9 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
   frameBytes: MAX_FRAME_BYTES,
   rooms: 10_000,
   peersPerRoom: 500,
+  guestsPerRoom: 500,
+  guestBytesPerSecond: 256 * 1024,
+  roomGuestsBytesPerSecond: 4 * 1024 * 1024,
   connectionsPerAddress: 1000,
   messagesPerSecond: 50,
   messagesBurst: 500,

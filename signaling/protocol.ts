@@ -11,6 +11,10 @@ import * as v from 'valibot';
 
 export const SIGNALING_PATH = '/signaling';
 
+/** The start of the name of a room for guests, and of the id of a member in such a room (`guests.ts`). */
+export const GUEST_ROOM_PREFIX = 'guests-';
+export const HOST_PREFIX = 'host-';
+
 /**
  * The largest frame. A larger one is rejected and its connection is closed. The largest payload fits in, with its
  * envelope.
@@ -75,8 +79,14 @@ export const Payload = v.pipe(
 );
 
 const ClientMessageSchema = v.variant('type', [
-  /** `circuits`: the page sends and reads binary frames. No other page ever gets one. */
-  v.object({ type: v.literal('join'), room: Id, peer: Id, circuits: v.exactOptional(v.boolean()) }),
+  /** `circuits`: the page sends and reads binary frames. No other page ever gets one. `key`: that of a room for guests. */
+  v.object({
+    type: v.literal('join'),
+    room: Id,
+    peer: Id,
+    circuits: v.exactOptional(v.boolean()),
+    key: v.optional(Id),
+  }),
   v.object({ type: v.literal('relay'), to: Id, payload: Payload }),
   v.object({ type: v.literal('leave') }),
   v.object({ type: v.literal('ping') }),

@@ -5,8 +5,9 @@ import type { Connection } from './connection.ts';
 import type { RelayCounts, RelayRate } from './counts.ts';
 import type { Fleet, OwnRelay } from './fleet.ts';
 import type { DropReason, PeerPlace, Route } from './fleet-messages.ts';
+import { reaches } from './guests.ts';
 import type { SignalingLimits } from './options.ts';
-import { FRAME_COST_BYTES, RelayQueues } from './relay-queues.ts';
+import { FRAME_COST_BYTES, type RelayQueues } from './relay-queues.ts';
 import type { Rooms } from './rooms.ts';
 
 const TOO_LARGE: Rejection = {
@@ -20,17 +21,15 @@ const TOO_LARGE: Rejection = {
  */
 export class Relay implements OwnRelay {
   readonly #rates: Readonly<Record<RelayRate, ByteRate>>;
-  readonly #queues: RelayQueues;
   /** The cost of the frames that Redis has not confirmed yet. */
   #redisBytes = 0;
 
   constructor(
     private readonly limits: Readonly<SignalingLimits>,
     private readonly rooms: Rooms,
-    connections: ReadonlySet<Connection>,
+    private readonly queues: RelayQueues,
     private readonly counts: RelayCounts,
   ) {
-    this.#queues = new RelayQueues(limits, connections, counts);
     this.#rates = {
       room: new ByteRate(limits.relayRoomBytesPerSecond),
       address: new ByteRate(limits.relayAddressBytesPerSecond),
@@ -58,10 +57,10 @@ export class Relay implements OwnRelay {
     return null;
   }
 
-  deliver({ room, to }: Route, frame: Buffer): DropReason | null {
+  deliver({ room, sender, to }: Route, frame: Buffer): DropReason | null {
     const receiver = this.rooms.find(room, to);
-    if (receiver?.hasCircuits !== true) return this.#drop(frame, 'absent');
-    return this.#queues.send(receiver, frame) ? null : this.#drop(frame, 'busy');
+    if (receiver?.hasCircuits !== true || !reaches(room, sender, to)) return this.#drop(frame, 'absent');
+    return this.queues.send(receiver, sender, frame) ? null : this.#drop(frame, 'busy');
   }
 
   onDropped({ room, sender, to }: Route, reason: DropReason): void {

@@ -2,8 +2,10 @@ import type { Rejection } from './admission.ts';
 import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from './fleet.ts';
 import type { PeerPlace } from './fleet-messages.ts';
+import { reaches, roleOf, type Role } from './guests.ts';
 import type { SignalingLimits } from './options.ts';
 import type { Ice, ServerMessage } from './protocol.ts';
+import type { RelayQueues } from './relay-queues.ts';
 
 type Room = Map<string, Connection>;
 
@@ -24,7 +26,10 @@ export class Rooms implements OwnRooms {
   /** Invariants: no room is empty. `get(place.room).get(place.peer)` is the connection that has this place. */
   readonly #rooms = new Map<string, Room>();
 
-  constructor(private readonly limits: Readonly<SignalingLimits>) {}
+  constructor(
+    private readonly limits: Readonly<SignalingLimits>,
+    private readonly queues: RelayQueues,
+  ) {}
 
   get size(): number {
     return this.#rooms.size;
@@ -40,15 +45,16 @@ export class Rooms implements OwnRooms {
 
   /** `offer`: the other fields of the response to the join. */
   join(connection: Connection, name: string, peer: string, offer: Offer): Rejection | null {
-    const { rooms, peersPerRoom } = this.limits;
+    const { rooms } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
     const room: Room = this.#rooms.get(name) ?? new Map<string, Connection>();
     const older = room.get(peer);
-    const peers = this.#peersIn(name);
+    const role = roleOf(name, peer);
+    const peers = this.#peersIn(name, role);
     if (room.size === 0 && this.#rooms.size >= rooms) {
       return { code: 'too-many-rooms', reason: `this server has at most ${rooms} rooms` };
     }
-    if (!peers.includes(peer) && peers.length >= peersPerRoom) return this.#roomFull;
+    if (!peers.includes(peer) && peers.length >= this.#limitOf(role)) return this.#roomFull(role);
     connection.settle();
     if (older !== undefined) {
       // The peer is still in the room, so it must not be reported as gone when its old socket closes.
@@ -59,7 +65,10 @@ export class Rooms implements OwnRooms {
     this.#rooms.set(name, room);
     const { circuits = false } = offer;
     connection.place = { room: name, peer, joinedAt: this.fleet?.now() ?? 0, circuits };
-    connection.send({ type: 'joined', peers: peers.filter((id) => id !== peer), ...offer });
+    const shown = { member: peers, guest: role === 'guest' ? this.#peersIn(name, 'host') : [], host: [] }[
+      role
+    ];
+    connection.send({ type: 'joined', peers: shown.filter((id) => id !== peer), ...offer });
     this.#tell(name, peer, { type: 'peer-joined', peer });
     this.fleet?.tellJoined(connection.place);
     return null;
@@ -108,7 +117,7 @@ export class Rooms implements OwnRooms {
       older.dismiss(REPLACED);
     }
     this.#tell(room, peer, { type: 'peer-joined', peer });
-    this.#holdLimit(room);
+    this.#holdLimit(room, roleOf(room, peer));
   }
 
   onLeftElsewhere(room: string, peer: string): void {
@@ -117,12 +126,12 @@ export class Rooms implements OwnRooms {
 
   deliver(room: string, from: string, to: string, payload: string): Rejection | null {
     const receiver = this.#rooms.get(room)?.get(to);
-    if (receiver === undefined) return { code: 'no-such-peer', reason: `${to} is not in the room` };
-    if (!receiver.hasRoomFor(payload.length)) {
-      return { code: 'peer-busy', reason: `${to} does not read its messages` };
+    if (receiver === undefined || !reaches(room, from, to)) {
+      return { code: 'no-such-peer', reason: `${to} is not in the room` };
     }
-    receiver.send({ type: 'relayed', from, payload });
-    return null;
+    const fits = roleOf(room, from) === 'guest' || receiver.hasRoomFor(payload.length);
+    if (fits && this.#pass(room, from, receiver, { type: 'relayed', from, payload })) return null;
+    return { code: 'peer-busy', reason: `${to} does not read its messages` };
   }
 
   onUndelivered(room: string, peer: string, rejection: Rejection): void {
@@ -133,31 +142,40 @@ export class Rooms implements OwnRooms {
    * Two servers may give the last place away at the same time. All servers then see the same order, and remove the
    * newest peers.
    */
-  #holdLimit(name: string): void {
+  #holdLimit(name: string, role: Role): void {
     if (!this.#rooms.has(name)) return;
-    for (const peer of this.#peersIn(name).slice(this.limits.peersPerRoom)) {
+    for (const peer of this.#peersIn(name, role).slice(this.#limitOf(role))) {
       const connection = this.#rooms.get(name)?.get(peer);
       if (connection === undefined) continue;
       this.vacate(connection);
-      connection.dismiss(this.#roomFull);
+      connection.dismiss(this.#roomFull(role));
     }
   }
 
   /**
-   * The peers of all servers, in the order in which they joined. Pages connect to a limited number of others, and the
+   * The peers of all servers that have a role, in the order in which they joined. Pages connect to a limited number of others, and the
    * oldest ones are most likely to vote.
    */
-  #peersIn(name: string): string[] {
+  #peersIn(name: string, role: Role): string[] {
+    const hasRole = (peer: string): boolean => roleOf(name, peer) === role;
     const own = this.#rooms.get(name) ?? new Map<string, Connection>();
     const elsewhere = this.fleet?.peersOf(name) ?? new Map<string, number>();
-    if (elsewhere.size === 0) return [...own.keys()];
+    if (elsewhere.size === 0) return [...own.keys()].filter(hasRole);
     const times = new Map(elsewhere);
     for (const [peer, { place }] of own) times.set(peer, place?.joinedAt ?? 0);
-    return [...times].sort(([a, atA], [b, atB]) => atA - atB || (a < b ? -1 : 1)).map(([peer]) => peer);
+    return [...times]
+      .sort(([a, atA], [b, atB]) => atA - atB || (a < b ? -1 : 1))
+      .map(([peer]) => peer)
+      .filter(hasRole);
   }
 
-  get #roomFull(): Rejection {
-    return { code: 'room-full', reason: `a room has at most ${this.limits.peersPerRoom} peers` };
+  #limitOf(role: Role): number {
+    return role === 'guest' ? this.limits.guestsPerRoom : this.limits.peersPerRoom;
+  }
+
+  #roomFull(role: Role): Rejection {
+    const reason = `a room has at most ${this.#limitOf(role)} ${role === 'guest' ? 'guests' : 'peers'}`;
+    return { code: 'room-full', reason };
   }
 
   #remove({ room: name, peer }: PeerPlace): void {
@@ -167,9 +185,20 @@ export class Rooms implements OwnRooms {
     this.fleet?.tellLeft(name, peer);
   }
 
-  /** Notifies this server's peers in the room, except the peer that the message is about. */
+  /** Notifies this server's peers that reach the peer that the message is about. Hosts hear only that a guest has left. */
   #tell(room: string, about: string, message: ServerMessage): void {
+    if (message.type === 'peer-joined' && roleOf(room, about) === 'guest') return;
     for (const [peer, connection] of this.#rooms.get(room) ?? [])
-      if (peer !== about) connection.send(message);
+      if (peer !== about && reaches(room, about, peer)) this.#pass(room, about, connection, message);
+  }
+
+  /**
+   * What a guest causes waits in the relay's queue, which drops what does not fit. The other queue would close the host's
+   * connection. Returns false if the message is dropped.
+   */
+  #pass(room: string, from: string, receiver: Connection, message: ServerMessage): boolean {
+    if (roleOf(room, from) === 'guest') return this.queues.send(receiver, from, JSON.stringify(message));
+    receiver.send(message);
+    return true;
   }
 }

@@ -6,6 +6,8 @@ import { MAX_CIRCUIT_FRAME_BYTES } from './circuit-frames.ts';
 import { Connection } from './connection.ts';
 import { Counts, type SignalingHealth } from './counts.ts';
 import { Fleet } from './fleet.ts';
+import { GuestRates } from './guest-rates.ts';
+import { judgeKey, roleOf } from './guests.ts';
 import { iceField, type IceSettings } from './ice.ts';
 import { type Log, textLog } from './log.ts';
 import {
@@ -18,6 +20,7 @@ import {
 import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from './protocol.ts';
 import { openRedis } from './redis.ts';
 import { Relay } from './relay.ts';
+import { RelayQueues } from './relay-queues.ts';
 import { Rooms } from './rooms.ts';
 import { StunResponder } from './stun.ts';
 import { type HttpServer, offerUpgrades } from './upgrades.ts';
@@ -35,6 +38,9 @@ const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
 
 /** Credentials for TURN last a day, so a page always has some that last for most of one. */
 const ICE_RENEWAL_MS = 60 * 60 * 1000;
+
+/** Guests may fill this part of the connections of an address. The rest stays for members behind the same router. */
+const GUESTS_SHARE = 3 / 4;
 
 const SHUTTING_DOWN: Rejection = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
 
@@ -94,6 +100,7 @@ export class Server implements SignalingServer {
   readonly #rooms: Rooms;
   /** Null: it is off. */
   readonly #relay: Relay | null;
+  readonly #guestRates: GuestRates;
   readonly #sockets: WebSocketServer;
   readonly #connections = new Set<Connection>();
   readonly #perAddress = new Map<string, number>();
@@ -108,8 +115,10 @@ export class Server implements SignalingServer {
   ) {
     this.#paths = paths;
     this.#limits = limits;
-    this.#rooms = new Rooms(limits);
-    this.#relay = relay ? new Relay(limits, this.#rooms, this.#connections, this.counts.relay) : null;
+    const queues = new RelayQueues(limits, this.#connections, this.counts.relay);
+    this.#rooms = new Rooms(limits, queues);
+    this.#guestRates = new GuestRates(limits);
+    this.#relay = relay ? new Relay(limits, this.#rooms, queues, this.counts.relay) : null;
     this.stun = new StunResponder(limits, this.counts.stun);
     if (redis !== null) {
       this.#rooms.fleet = new Fleet(
@@ -126,6 +135,7 @@ export class Server implements SignalingServer {
     this.#heartbeat = setInterval(() => {
       for (const connection of this.#connections) connection.ping();
       this.#relay?.sweep();
+      this.#guestRates.sweep();
     }, limits.heartbeatMs);
     // Only connections keep the process alive, not this timer.
     this.#heartbeat.unref();
@@ -229,7 +239,7 @@ export class Server implements SignalingServer {
     connection.hear();
     const rejection = this.#read(connection, data, isBinary);
     if (rejection === null) return;
-    if (rejection.code === 'too-large') {
+    if (rejection.code === 'too-large' || rejection.code === 'too-many-connections') {
       this.#dismiss(connection, rejection);
       return;
     }
@@ -243,6 +253,9 @@ export class Server implements SignalingServer {
 
   #read(connection: Connection, data: RawData, isBinary: boolean): Rejection | null {
     const { place } = connection;
+    if (place !== null && roleOf(place.room, place.peer) === 'guest' && Buffer.isBuffer(data)) {
+      this.#guestRates.hold(connection, place.room, data.length);
+    }
     // The relay has byte rates in place of the rate of messages.
     if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
       return this.#relay.forward(connection, place, data);
@@ -269,9 +282,13 @@ export class Server implements SignalingServer {
         return null;
       }
       case 'join': {
+        const { room, peer, key } = message;
+        const rejection =
+          roleOf(room, peer) === 'guest' ? this.#judgeGuest(connection) : judgeKey(room, peer, key);
+        if (rejection !== null) return rejection;
         const hasCircuits = message.circuits === true && this.#relay !== null;
         const offer = { ...(hasCircuits && { circuits: true as const }), ...this.#iceFor(connection) };
-        return this.#rooms.join(connection, message.room, message.peer, offer);
+        return this.#rooms.join(connection, room, peer, offer);
       }
       case 'relay':
         return this.#rooms.relay(connection, message.to, message.payload);
@@ -280,6 +297,15 @@ export class Server implements SignalingServer {
         connection.expectJoin();
         return null;
     }
+  }
+
+  #judgeGuest({ address }: Connection): Rejection | null {
+    const limit = Math.ceil(this.#limits.connectionsPerAddress * GUESTS_SHARE);
+    if ((this.#perAddress.get(address ?? '') ?? 0) <= limit) return null;
+    return {
+      code: 'too-many-connections',
+      reason: `guests join up to ${limit} connections from one address`,
+    };
   }
 
   #iceFor(connection: Connection): { ice?: Ice } {

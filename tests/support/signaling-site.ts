@@ -23,6 +23,7 @@ export async function startSite(options: SignalingOptions = {}): Promise<Signali
 interface JoinOptions extends WebSocket.ClientOptions {
   readonly path?: string;
   readonly room?: string;
+  readonly key?: string;
   /** False: a page of a release without the relay. */
   readonly circuits?: boolean;
 }
@@ -31,12 +32,12 @@ interface JoinOptions extends WebSocket.ClientOptions {
 export async function sendJoin(
   { port }: { readonly port: number },
   peer: string,
-  { path, room = ROOM, circuits = true, ...options }: JoinOptions = {},
+  { path, room = ROOM, key, circuits = true, ...options }: JoinOptions = {},
 ): Promise<SignalingPeer> {
   const client = new SignalingPeer(port, options, path);
   onTestFinished(() => client.socket.terminate());
   await once(client.socket, 'open');
-  client.send({ type: 'join', room, peer, ...(circuits && { circuits }) });
+  client.send({ type: 'join', room, peer, key, ...(circuits && { circuits }) });
   return client;
 }
 

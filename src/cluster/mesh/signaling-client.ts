@@ -16,6 +16,8 @@ export interface SignalingOptions {
   readonly reconnectMs: readonly [number, number];
   /** This page takes part in circuits. */
   readonly relay: boolean;
+  /** Proves that this page may be a host in a room for guests. */
+  readonly key?: string | undefined;
 }
 
 export type SignalingState =
@@ -63,6 +65,8 @@ export class SignalingClient {
   /** The server has rejected the join. */
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
+  /** Something has arrived since the last ping. The pong may wait behind the frames of many guests. */
+  #hasHeard = false;
   readonly #dialNow = (): void => this.#dialAtOnce();
 
   constructor(
@@ -83,6 +87,11 @@ export class SignalingClient {
   sendCircuit(to: string, payload: Uint8Array): void {
     if (this.#isJoined && this.#socket?.readyState === WebSocket.OPEN)
       this.#socket.send(writeCircuitFrame(to, payload));
+  }
+
+  /** The bytes that the socket has not sent yet. */
+  get bufferedBytes(): number {
+    return this.#socket?.bufferedAmount ?? 0;
   }
 
   /** Finds out soon whether the socket still works, because the network may have changed. */
@@ -125,8 +134,8 @@ export class SignalingClient {
     this.#rejection = null;
     this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
     socket.addEventListener('open', () => {
-      const { room, peer, relay } = this.options;
-      this.#send({ type: 'join', room, peer, ...(relay && { circuits: true }) });
+      const { room, peer, relay, key } = this.options;
+      this.#send({ type: 'join', room, peer, key, ...(relay && { circuits: true }) });
     });
     socket.addEventListener('message', ({ data }) => {
       if (socket === this.#socket) this.#onFrame(data);
@@ -157,6 +166,7 @@ export class SignalingClient {
   }
 
   #onFrame(data: unknown): void {
+    this.#hasHeard = true;
     if (data instanceof ArrayBuffer && this.options.relay) {
       const { peer, payload } = readCircuitFrame(new Uint8Array(data));
       this.handlers.onCircuit(peer, payload);
@@ -227,7 +237,12 @@ export class SignalingClient {
 
   #ping(timeoutMs: number): void {
     this.#send({ type: 'ping' });
+    this.#hasHeard = false;
     this.#setTimer(timeoutMs, () => {
+      if (this.#hasHeard) {
+        this.#ping(timeoutMs);
+        return;
+      }
       this.#lastRejection = 'the server has stopped answering';
       this.#abandon();
     });

@@ -6,10 +6,11 @@ import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } 
 import { MAX_PAYLOAD_CHARS } from '../../../signaling/protocol.ts';
 import type { SignalingLimits } from '../../../signaling/options.ts';
 import { createSignalingServer, type SignalingServer } from '../../../signaling/server.ts';
+import { GUEST, guestRoom, HOST, OTHER_GUEST } from '../../support/guest-room.ts';
 import { startRedisCluster } from '../../support/redis-cluster.ts';
 import { REDIS_SERVER, RedisServer } from '../../support/redis-server.ts';
 import { type Received, SignalingPeer } from '../../support/signaling-peer.ts';
-import { flood, joinRoom } from '../../support/signaling-site.ts';
+import { flood, joinRoom, sendJoin } from '../../support/signaling-site.ts';
 
 const ROOM = 'room-0123456789abcdef';
 const ALICE = 'alice-0123456789abcdef';
@@ -121,6 +122,24 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await bob.next()).toEqual({ type: 'peer-left', peer: ALICE });
     bob.send(relay(ALICE));
     expect(await bob.refusal()).toBe('no-such-peer');
+  });
+
+  test('keep the rules of a room for guests', async () => {
+    const [north, south] = await startTwo({ guestsPerRoom: 2, peersPerRoom: 1 });
+    const at = ({ http }: Running) => http.address() as AddressInfo;
+    const other = await joinRoom(at(north), OTHER_GUEST, guestRoom.asGuest);
+    const guest = await joinRoom(at(south), GUEST, guestRoom.asGuest);
+    const host = await joinRoom(at(north), HOST, guestRoom.asHost);
+    expect(await guest.next()).toEqual({ type: 'peer-joined', peer: HOST });
+    guest.send(relay(OTHER_GUEST));
+    expect(await guest.refusal()).toBe('no-such-peer');
+    guest.sendFrame(OTHER_GUEST, 'sealed');
+    expect(await guest.next()).toEqual({ type: 'frame', peer: OTHER_GUEST, payload: '' });
+    expect(await (await sendJoin(at(south), `${GUEST}3`, guestRoom.asGuest)).refusal()).toBe('room-full');
+    guest.send(relay(HOST), { type: 'leave' });
+    expect(await host.next()).toEqual(relayed(GUEST));
+    expect(await host.next()).toEqual({ type: 'peer-left', peer: GUEST });
+    expect(await other.drain()).toEqual([{ type: 'peer-joined', peer: HOST }]);
   });
 
   test('relay between the nodes of a Redis Cluster, and report no failure', async () => {

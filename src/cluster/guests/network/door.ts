@@ -1,6 +1,8 @@
-import { toBase64Url } from '../../../runtime/base64url.ts';
+import { GUEST_ROOM_PREFIX } from '../../../../signaling/protocol.ts';
+import { fromBase64Url, toBase64Url } from '../../../runtime/base64url.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { Door } from './network.ts';
+import type { Bytes, KeyPair } from './noise.ts';
 
 /**
  * A door's secret is an X25519 private key. Its address is the hash of the room's key, followed by the public key. The
@@ -16,25 +18,43 @@ export async function digest(text: string): Promise<string> {
 }
 
 export async function createDoor(): Promise<Door> {
-  const { privateKey } = await createKeyPair();
-  const { d: secret = '', x: publicKey = '' } = await crypto.subtle.exportKey('jwk', privateKey);
-  return { address: (await digest(await roomKeyOf(secret))) + publicKey, secret };
+  const { privateKey, publicKey } = await createKeyPair();
+  const { d: secret = '' } = await crypto.subtle.exportKey('jwk', privateKey);
+  return { address: (await digest(await roomKeyOf(secret))) + toBase64Url(publicKey), secret };
 }
 
 export async function roomKeyOf(secret: string): Promise<string> {
   return digest(`tabraft 1 room key ${secret}`);
 }
 
-export function splitAddress(address: string): [roomHash: string, publicKey: string] {
-  return [address.slice(0, DIGEST_CHARS), address.slice(DIGEST_CHARS)];
+export function roomOf(address: string): string {
+  return GUEST_ROOM_PREFIX + address.slice(0, DIGEST_CHARS);
+}
+
+/** No handshake succeeds with the key of a corrupt address. */
+export function publicKeyOf(address: string): Bytes {
+  return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
+}
+
+export async function keyPairOf({ address, secret }: Door): Promise<KeyPair> {
+  const key = { kty: 'OKP', crv: 'X25519', x: address.slice(DIGEST_CHARS), d: secret };
+  const privateKey = await crypto.subtle.importKey('jwk', key, 'X25519', false, ['deriveBits']);
+  return { privateKey, publicKey: publicKeyOf(address) };
+}
+
+/** A handshake succeeds only if both ends have the same prologue. */
+export function prologueOf(app: string): Bytes {
+  return new TextEncoder().encode(`tabraft 1 guests of app ${app}`);
 }
 
 /** Rejects with `not-running` in a browser that lacks X25519. */
-export async function createKeyPair(): Promise<CryptoKeyPair> {
+export async function createKeyPair(): Promise<KeyPair> {
   try {
-    return (await crypto.subtle.generateKey('X25519', true, ['deriveBits'])) as CryptoKeyPair;
+    const pair = (await crypto.subtle.generateKey('X25519', true, ['deriveBits'])) as CryptoKeyPair;
+    return { ...pair, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };
   } catch (cause) {
-    const problem = 'Guests need X25519 in crypto.subtle, which this browser lacks: it may be too old.';
+    const problem =
+      'Guests need X25519 in crypto.subtle. This browser is too old, or the page is neither at https: nor at localhost.';
     throw new ClusterError('not-running', 'failed', problem, { cause });
   }
 }

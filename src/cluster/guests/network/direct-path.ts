@@ -1,0 +1,136 @@
+import { usesTurn } from '../../mesh/ice-report.ts';
+import type { IceServers } from '../../mesh/ice-servers.ts';
+import { MAX_WAITING_BYTES } from './carrier.ts';
+
+/** One description, and the candidates of a device with many interfaces. Each makes the browser send packets. */
+const MAX_SIGNALS = 50;
+const CONNECT_TIMEOUT_MS = 15_000;
+/** How long the texts before a goodbye may take. */
+const GOODBYE_MS = 5000;
+
+export interface DirectHandlers {
+  onSignal(signal: string): void;
+  /** The channel has opened, or ICE has chosen other candidates. */
+  onOpen(kind: 'direct' | 'turn'): void;
+  onText(text: string): void;
+  /** Called once, unless this end has called `close`. */
+  onClose(): void;
+}
+
+/**
+ * A WebRTC connection with one data channel. DTLS protects its texts, because the fingerprints in the signals travel
+ * inside the wire. A binary message is a goodbye.
+ */
+export class DirectPath {
+  #connection: RTCPeerConnection | undefined;
+  #channel: RTCDataChannel | undefined;
+  /** Keeps the signals in order. */
+  #steps: Promise<RTCPeerConnection>;
+  #signals = 0;
+  #timer: ReturnType<typeof setTimeout>;
+  #isClosed = false;
+
+  constructor(
+    private readonly isOfferer: boolean,
+    iceServers: IceServers,
+    private readonly handlers: DirectHandlers,
+  ) {
+    this.#timer = setTimeout(this.#fail, CONNECT_TIMEOUT_MS);
+    this.#steps = iceServers.renew().then(() => this.#connect(iceServers.list));
+    this.#step(async (connection) => isOfferer && this.#describe(connection));
+  }
+
+  /** Takes a signal of the other end. The description comes first, and an invalid one ends the attempt. */
+  signal(signal: string): void {
+    this.#signals += 1;
+    if (this.#signals === 1) {
+      this.#step(async (connection) => {
+        // Candidates count only as signals of their own.
+        const sdp = signal.replace(/^a=candidate.*\r?\n?/gim, '');
+        await connection.setRemoteDescription({ type: this.isOfferer ? 'answer' : 'offer', sdp });
+        if (!this.isOfferer) await this.#describe(connection);
+      });
+    } else if (this.#signals <= MAX_SIGNALS) {
+      // A browser may reject a kind of candidate that another one makes.
+      const candidate = { candidate: signal, sdpMLineIndex: 0 };
+      this.#step(async (connection) => connection.addIceCandidate(candidate).catch(() => undefined));
+    }
+  }
+
+  /** False: the text is lost. */
+  send(text: string | Uint8Array<ArrayBuffer>): boolean {
+    const channel = this.#channel;
+    if (channel?.readyState !== 'open' || channel.bufferedAmount > MAX_WAITING_BYTES) return false;
+    try {
+      channel.send(text as string);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** The other end closes the connection when it gets the goodbye, so the texts before it arrive. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    if (this.send(new Uint8Array(1))) this.#timer = setTimeout(this.#fail, GOODBYE_MS);
+    else this.#fail();
+  }
+
+  readonly #fail = (): void => {
+    clearTimeout(this.#timer);
+    this.#connection?.close();
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.handlers.onClose();
+  };
+
+  #step(work: (connection: RTCPeerConnection) => unknown): void {
+    this.#steps = this.#steps.then(async (connection) => {
+      await work(connection);
+      return connection;
+    });
+    this.#steps.catch(this.#fail);
+  }
+
+  #connect(iceServers: RTCIceServer[]): RTCPeerConnection {
+    if (this.#isClosed) throw new Error('the path is closed');
+    const connection = (this.#connection = new RTCPeerConnection({ iceServers }));
+    const channel = (this.#channel = connection.createDataChannel('guest', { negotiated: true, id: 0 }));
+    connection.onicecandidate = ({ candidate }) => {
+      const text = candidate?.candidate;
+      if (text) this.#step(() => this.#emit(text));
+    };
+    connection.onconnectionstatechange = () => {
+      if (connection.connectionState === 'failed') this.#fail();
+    };
+    // A correct peer opens no other channel.
+    connection.ondatachannel = channel.onclose = this.#fail;
+    channel.onmessage = ({ data }) => {
+      if (typeof data !== 'string') this.#fail();
+      else if (!this.#isClosed) this.handlers.onText(data);
+    };
+    const report = (): void =>
+      this.#step(async () => {
+        const kind = usesTurn(await connection.getStats()) ? 'turn' : 'direct';
+        if (!this.#isClosed) this.handlers.onOpen(kind);
+      });
+    channel.onopen = () => {
+      clearTimeout(this.#timer);
+      const ice = connection.sctp?.transport.iceTransport;
+      if (ice) ice.onselectedcandidatepairchange = report;
+      report();
+    };
+    return connection;
+  }
+
+  async #describe(connection: RTCPeerConnection): Promise<void> {
+    await connection.setLocalDescription();
+    this.#emit(connection.localDescription?.sdp ?? '');
+  }
+
+  #emit(signal: string): void {
+    if (!this.#isClosed) this.handlers.onSignal(signal);
+  }
+}

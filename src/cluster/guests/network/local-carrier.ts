@@ -1,0 +1,100 @@
+import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
+import type { Carrier, CarrierHandlers } from './carrier.ts';
+import type { Bytes } from './noise.ts';
+
+/** A page keeps its lock for this long after it has closed the carrier, so that its last payloads arrive first. */
+const LINGER_MS = 1000;
+const MAX_PEERS = 1024;
+
+/**
+ * Carries payloads between the pages of one browser. Each page reads a channel of its own. On the room's channel, guests
+ * ask `who`, and hosts say `here` and `bye`.
+ *
+ * Each page holds a Web Lock named after itself. Another page that is granted this lock knows that the page is gone, even
+ * after a crash. A browser that offers no locks has no local path.
+ */
+export class LocalCarrier implements Carrier {
+  readonly kind = 'local';
+  readonly allowsData = true;
+  readonly hosts = new Set<string>();
+  /** The channels of the pages whose locks this page waits for. */
+  readonly #peers = new Map<string, BroadcastChannel>();
+  readonly #closing = new AbortController();
+
+  constructor(
+    private readonly room: string,
+    private readonly self: string,
+    private readonly handlers: CarrierHandlers,
+  ) {
+    void this.#withLock(self, async () => this.#run());
+  }
+
+  send(peer: string, payload: Bytes): boolean {
+    const channel = this.#peers.get(peer);
+    channel?.postMessage([this.self, payload]);
+    return channel !== undefined;
+  }
+
+  close(): void {
+    this.#closing.abort();
+    for (const channel of this.#peers.values()) channel.close();
+    this.#peers.clear();
+  }
+
+  /** Runs while this page holds its lock. No other page hears of it before. */
+  async #run(): Promise<void> {
+    const { signal } = this.#closing;
+    if (signal.aborted) return;
+    const isHost = this.self.startsWith(HOST_PREFIX);
+    const all = new BroadcastChannel(this.#nameOf(''));
+    const own = new BroadcastChannel(this.#nameOf(this.self));
+    const say = (word: string): void => all.postMessage([this.self, word]);
+    all.onmessage = own.onmessage = ({ data }) => {
+      const [peer, content] = Array.isArray(data) ? (data as unknown[]) : [];
+      if (typeof peer !== 'string' || peer.startsWith(HOST_PREFIX) === isHost) return;
+      if (content instanceof Uint8Array) {
+        if (this.#watch(peer)) this.handlers.onPayload(this, peer, content.slice());
+      } else if (isHost) say('here');
+      else this.#setHost(peer, content === 'here' && this.#watch(peer));
+    };
+    say(isHost ? 'here' : 'who');
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    if (isHost) say('bye');
+    all.close();
+    own.close();
+    await new Promise((resolve) => setTimeout(resolve, LINGER_MS));
+  }
+
+  /** False: there are too many peers, or the carrier is closed. */
+  #watch(peer: string): boolean {
+    if (this.#peers.has(peer)) return true;
+    if (this.#peers.size >= MAX_PEERS || this.#closing.signal.aborted) return false;
+    const channel = new BroadcastChannel(this.#nameOf(peer));
+    this.#peers.set(peer, channel);
+    void this.#withLock(peer, () => undefined).then(() => {
+      channel.close();
+      if (!this.#peers.delete(peer)) return;
+      this.#setHost(peer, false);
+      this.handlers.onLost(this, peer);
+    });
+    return true;
+  }
+
+  #setHost(peer: string, isHere: boolean): void {
+    if (this.hosts.has(peer) === isHere) return;
+    this.hosts[isHere ? 'add' : 'delete'](peer);
+    this.handlers.onChange();
+  }
+
+  async #withLock(peer: string, use: () => unknown): Promise<void> {
+    try {
+      await navigator.locks.request(this.#nameOf(peer), { signal: this.#closing.signal }, use);
+    } catch {
+      // The carrier is closed, or the browser blocks locks together with site data.
+    }
+  }
+
+  #nameOf(peer: string): string {
+    return `tabraft/${this.room}/${peer}`;
+  }
+}

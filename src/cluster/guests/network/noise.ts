@@ -1,0 +1,131 @@
+import { concatenate } from '../../../core/bytes.ts';
+
+/**
+ * Noise_NK_25519_AESGCM_SHA256 (The Noise Protocol Framework, revision 34) on WebCrypto. The initiator knows the
+ * responder's public key. The handshake is `-> e, es` and `<- e, ee`. A forged or corrupt message rejects the promise.
+ */
+
+export type Bytes = Uint8Array<ArrayBuffer>;
+
+export interface KeyPair {
+  readonly privateKey: CryptoKey;
+  readonly publicKey: Bytes;
+}
+
+/** The result of a handshake. `payload` came with the other end's message. */
+export interface Session {
+  readonly sending: Cipher;
+  readonly receiving: Cipher;
+  readonly payload: Bytes;
+}
+
+const PROTOCOL = 'Noise_NK_25519_AESGCM_SHA256';
+const KEY_BYTES = 32;
+
+/** CipherState (section 5.1). Each call takes the next nonce, so only the next message can be decrypted. */
+export class Cipher {
+  #nonce = 0n;
+
+  constructor(private readonly key: CryptoKey) {}
+
+  async run(use: 'encrypt' | 'decrypt', bytes: Bytes, additionalData = new Uint8Array()): Promise<Bytes> {
+    const iv = new DataView(new ArrayBuffer(12));
+    iv.setBigUint64(4, this.#nonce++);
+    return new Uint8Array(await crypto.subtle[use]({ name: 'AES-GCM', iv, additionalData }, this.key, bytes));
+  }
+}
+
+/** `exchange` sends the first message, and resolves with the second. */
+export async function initiate(
+  prologue: Bytes,
+  responder: Bytes,
+  ephemeral: KeyPair,
+  payload: Bytes,
+  exchange: (message: Bytes) => Promise<Bytes>,
+): Promise<Session> {
+  const state = await Handshake.start(prologue, responder);
+  const answer = await exchange(await state.write(ephemeral, responder, payload));
+  const received = await state.read(ephemeral, answer);
+  const [sending, receiving] = await state.split();
+  return { sending, receiving, payload: received };
+}
+
+/** Reads the first message. The caller sends `answer`. */
+export async function respond(
+  prologue: Bytes,
+  own: KeyPair,
+  ephemeral: KeyPair,
+  payload: Bytes,
+  message: Bytes,
+): Promise<Session & { readonly answer: Bytes }> {
+  const state = await Handshake.start(prologue, own.publicKey);
+  const received = await state.read(own, message);
+  const answer = await state.write(ephemeral, message.subarray(0, KEY_BYTES), payload);
+  const [receiving, sending] = await state.split();
+  return { sending, receiving, payload: received, answer };
+}
+
+/** SymmetricState (section 5.2). Both messages of NK have one form: an ephemeral key, one DH and a payload. */
+class Handshake {
+  #hash = new Uint8Array(KEY_BYTES);
+  #chainingKey = this.#hash;
+
+  static async start(prologue: Bytes, responder: Bytes): Promise<Handshake> {
+    const state = new Handshake();
+    state.#hash.set(new TextEncoder().encode(PROTOCOL));
+    await state.#mixHash(prologue);
+    await state.#mixHash(responder);
+    return state;
+  }
+
+  async write(ephemeral: KeyPair, other: Bytes, payload: Bytes): Promise<Bytes> {
+    await this.#mixHash(ephemeral.publicKey);
+    const sealed = await (await this.#mixKey(ephemeral, other)).run('encrypt', payload, this.#hash);
+    await this.#mixHash(sealed);
+    return concatenate([ephemeral.publicKey, sealed]);
+  }
+
+  async read(own: KeyPair, message: Bytes): Promise<Bytes> {
+    const other = message.subarray(0, KEY_BYTES);
+    const sealed = message.subarray(KEY_BYTES);
+    await this.#mixHash(other);
+    const payload = await (await this.#mixKey(own, other)).run('decrypt', sealed, this.#hash);
+    await this.#mixHash(sealed);
+    return payload;
+  }
+
+  async split(): Promise<[Cipher, Cipher]> {
+    const [first, second] = await hkdf(this.#chainingKey, new Uint8Array());
+    return Promise.all([cipherOf(first), cipherOf(second)]);
+  }
+
+  async #mixHash(bytes: Bytes): Promise<void> {
+    this.#hash = new Uint8Array(await crypto.subtle.digest('SHA-256', concatenate([this.#hash, bytes])));
+  }
+
+  async #mixKey({ privateKey }: KeyPair, other: Bytes): Promise<Cipher> {
+    const key = await crypto.subtle.importKey('raw', other, 'X25519', true, []);
+    const shared = await crypto.subtle.deriveBits({ name: 'X25519', public: key }, privateKey, 8 * KEY_BYTES);
+    const [chainingKey, cipherKey] = await hkdf(this.#chainingKey, new Uint8Array(shared));
+    this.#chainingKey = chainingKey;
+    return cipherOf(cipherKey);
+  }
+}
+
+async function cipherOf(key: Bytes): Promise<Cipher> {
+  return new Cipher(await crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']));
+}
+
+/** Section 4.3. It uses HMAC, because `split` has empty key material, which WebCrypto's HKDF would have to import. */
+async function hkdf(chainingKey: Bytes, material: Bytes): Promise<[Bytes, Bytes]> {
+  const key = await hmac(chainingKey, material);
+  const first = await hmac(key, Uint8Array.of(1));
+  return [first, await hmac(key, Uint8Array.of(...first, 2))];
+}
+
+async function hmac(secret: Bytes, bytes: Bytes): Promise<Bytes> {
+  const key = await crypto.subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, [
+    'sign',
+  ]);
+  return new Uint8Array(await crypto.subtle.sign('HMAC', key, bytes));
+}

@@ -1,0 +1,46 @@
+/** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
+export class Turns {
+  readonly #waiting = new Set<() => void>();
+  readonly #running = new Set<() => void>();
+  #tokens: number;
+  #tokensAtMs = performance.now();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
+    this.#tokens = limits.burst;
+  }
+
+  /** The job may start within this call. It counts as running until `end`. */
+  add(job: () => void): void {
+    this.#waiting.add(job);
+    this.#advance();
+  }
+
+  /** Also removes a job that still waits. */
+  end(job: () => void): void {
+    this.#waiting.delete(job);
+    this.#running.delete(job);
+    this.#advance();
+  }
+
+  #advance(): void {
+    const { atOnce, perSecond, burst } = this.limits;
+    const nowMs = performance.now();
+    this.#tokens = Math.min(burst, this.#tokens + ((nowMs - this.#tokensAtMs) * perSecond) / 1000);
+    this.#tokensAtMs = nowMs;
+    for (const job of this.#waiting) {
+      if (this.#running.size >= atOnce) return;
+      if (this.#tokens < 1) {
+        this.#timer ??= setTimeout(() => {
+          this.#timer = undefined;
+          this.#advance();
+        }, 1000 / perSecond);
+        return;
+      }
+      this.#tokens -= 1;
+      this.#waiting.delete(job);
+      this.#running.add(job);
+      job();
+    }
+  }
+}

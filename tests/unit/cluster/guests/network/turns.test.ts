@@ -1,0 +1,18 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Turns } from '../../../../../src/cluster/guests/network/turns.ts';
+
+test('jobs start in order, within the number at once and the rate', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const turns = new Turns({ atOnce: 2, perSecond: 1, burst: 3 });
+  let started = '';
+  const job = (name: string) => () => void (started += name);
+  const [a, b, c, d, e] = [job('a'), job('b'), job('c'), job('d'), job('e')];
+  for (const each of [a, b, c, d, e]) turns.add(each);
+  expect(started).toBe('ab');
+  for (const each of [a, b, d]) turns.end(each);
+  vi.advanceTimersByTime(999);
+  expect(started).toBe('abc');
+  vi.advanceTimersByTime(1);
+  expect(started).toBe('abce');
+});
