@@ -1,6 +1,7 @@
+import { expect } from 'vitest';
 import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
 import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
-import { IceServers, type Host, type Platform } from '../../src/cluster/extend.ts';
+import { IceServers } from '../../src/cluster/extend.ts';
 import { Line } from '../../src/cluster/guests/line.ts';
 import { parseGuestLink } from '../../src/cluster/guests/link.ts';
 import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol.ts';
@@ -46,9 +47,8 @@ export async function rawGuest(tabs: SimTabs, link: string, hello: object | null
   const search = tab.guestNetwork.search(address, options, () => undefined);
   await tabs.until(() => search.hosts.length > 0);
   const received: MemberMessage[] = [];
-  const wire = search.dial(search.hosts[0] as Host);
-  const { clock } = tab.hook().simulated?.platform as Platform;
-  const line = new Line(wire, clock, {
+  const wire = search.dial(search.hosts[0] ?? expect.unreachable());
+  const line = new Line(wire, tab.page, {
     onMessage: (message) => received.push(message as MemberMessage),
     onEnd: () => undefined,
   });

@@ -66,10 +66,11 @@ export class Line {
   send(message: unknown): void {
     if (this.isClosed) return;
     const json = JSON.stringify(message);
-    for (let start = 0, end = 0; start < json.length; start = end) {
+    for (let start = 0; start < json.length;) {
       // A part must not end within a surrogate pair.
-      end = start + PART_CHARS - ((json.codePointAt(start + PART_CHARS - 1) ?? 0) > 0xffff ? 1 : 0);
+      const end = start + PART_CHARS - ((json.codePointAt(start + PART_CHARS - 1) ?? 0) > 0xffff ? 1 : 0);
       this.#outbox.push((end < json.length ? Kind.part : Kind.last) + json.slice(start, end));
+      start = end;
     }
     this.queuedChars += json.length;
     this.#write();

@@ -10,7 +10,7 @@ import type { PeerTopics } from '../../topics.ts';
 import type * as T from '../../types.ts';
 import { tabOf, type Grant } from '../grants.ts';
 import type { HostSearch } from '../network/network.ts';
-import { GUEST_PROTOCOL, type GuestRequest, type MemberMessage } from '../protocol.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../protocol.ts';
 import { Permit } from '../rights.ts';
 import type { Guest, GuestStatus } from '../types.ts';
 import { Dialer } from './dialer.ts';
@@ -63,9 +63,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#dialer = new Dialer({
       clock,
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
-      random: () =>
-        [...platform.createSecret()].reduce((sum, char) => (sum * 67 + char.charCodeAt(0)) % 1_000_003, 0) /
-        1_000_003,
+      random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
       onMessage: (message) => this.#onMessage(message),
       onRevoked: () => this.#end(new ClusterError('forbidden', 'failed', REVOKED)),
@@ -156,7 +154,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const tab = this.#tab;
     const broadcast = (type: string, body: unknown): void => {
       if (dialer.line !== null && dialer.line.queuedChars < MAX_QUEUED_CHARS)
-        dialer.line.send({ type, body } as GuestRequest);
+        dialer.line.send({ type, body });
     };
     const send = (_page: string, topic: string, body: unknown): void => broadcast(topic, body);
     return {
@@ -226,4 +224,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#status = status;
     this.dispatchEvent(Object.assign(new Event('change'), { status }));
   }
+}
+
+/** A number from 0 to 1. It comes from the platform's ids, so the simulator's seed determines it. */
+function fractionOf(id: string): number {
+  const PRIME = 1_000_003;
+  return Array.from(id).reduce((sum, char) => (sum * 67 + char.charCodeAt(0)) % PRIME, 0) / PRIME;
 }

@@ -21,7 +21,7 @@ export class GuestPresence<V> {
   #isDirty = false;
   #isWriting = false;
   /** The calls of `set` that no write has taken yet. */
-  readonly #waiting: { resolve(): void; reject(error: unknown): void }[] = [];
+  readonly #waiting: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[] = [];
 
   constructor(
     private readonly data: GuestData<V>,

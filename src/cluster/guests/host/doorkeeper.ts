@@ -123,7 +123,7 @@ export class Doorkeeper<V> implements Host<V> {
       this.#mirror ??= new Mirror(
         this.data,
         { prefix: GUESTS, also: [{ key: EXECUTOR_KEY }] },
-        { onMessage: (hasChanged) => void this.#onMirror(hasChanged), onEnd: () => (this.#mirror = null) },
+        { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: () => (this.#mirror = null) },
       );
     const door = hasDoor && !run.hasDeparted ? this.items.get(DOOR_KEY)?.value : undefined;
     if (this.#listening && (this.#listening.node !== node || this.#listening.door !== door)) {
@@ -146,14 +146,16 @@ export class Doorkeeper<V> implements Host<V> {
     }
   }
 
-  #onMirror(hasChanged: boolean): void {
-    if (hasChanged) this.#review();
-    // The mirror may be behind the read that has admitted a guest, so the session asks the node.
-    if (hasChanged) this.#confirmDoubtful();
+  #onMirror(hasChanged: boolean): undefined {
+    if (hasChanged) {
+      this.#review();
+      this.#confirmDoubtful();
+    }
     if (this.#nextTickAt !== null && this.#clock.now() >= this.#nextTickAt - TICK_MS / 10) this.#tick();
     else if (this.#nextTickAt !== null) this.#setAlarm();
   }
 
+  /** The mirror may be behind the read that has admitted a guest, so the session asks the node. */
   #confirmDoubtful(): void {
     const now = this.sharedClock.estimate();
     for (const session of this.#lobby.sessions.values())

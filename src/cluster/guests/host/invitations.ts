@@ -1,3 +1,4 @@
+import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { boundsOfPrefix } from '../../../core/kv/range.ts';
 import { DOOR_KEY, GUESTS, HIDES_KEYS, RESERVED } from '../../../core/kv/reserved.ts';
@@ -115,7 +116,7 @@ export class Invitations<V> {
 
 function parseTerms(options: InviteOptions, now: number): Omit<InvitationTerms, 'id'> {
   const names = ['read', 'actions', 'channels', 'presence', 'label', 'expiresAt', 'timeoutMs'];
-  check(checkOptions((options as unknown) ?? null, names));
+  check(checkNames(options, names));
   const { label = null, expiresAt = null } = options;
   if (checkValue(label, MAX_LABEL_BYTES) !== null)
     throw invalid(`label: expected a text of at most ${MAX_LABEL_BYTES} bytes`);

@@ -109,7 +109,8 @@ describe('a guest', () => {
       const members = await threeWith(tabs, () => APP);
       const { cluster } = members[2];
       const link = await cluster.invite({ presence: ['people'], channels: ['cursor'] });
-      const [one, two] = [await visitWith(tabs, link, APP), await visitWith(tabs, link, APP)];
+      const one = await visitWith(tabs, link, APP);
+      const two = await visitWith(tabs, link, APP);
       const all = [...members.map((each) => each.cluster), one.guest, two.guest];
       await cluster.put('people/notes/a', 'hidden');
       const people = one.guest.presence('people');

@@ -41,8 +41,15 @@ describe('invitations', () => {
         ).toEqual(links.sort());
         expect(all[3]).toEqual({
           id: guest.status.invitation?.id,
-          ...{ read: ['a'], actions: [], channels: ['c'], presence: [], label: '', expiresAt },
-          ...{ link, guests: [{ id: guest.self.id, tabs: 2 }], removed: [] },
+          read: ['a'],
+          actions: [],
+          channels: ['c'],
+          presence: [],
+          label: '',
+          expiresAt,
+          link,
+          guests: [{ id: guest.self.id, tabs: 2 }],
+          removed: [],
         });
       }
       second.tab.closeWithGoodbye();
@@ -100,7 +107,8 @@ describe('invitations', () => {
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const expiresAt = cluster.now() + 10_000;
-      const [link, lasting] = [await cluster.invite({ expiresAt }), await cluster.invite({})];
+      const link = await cluster.invite({ expiresAt });
+      const lasting = await cluster.invite({});
       const { guest } = await visitWith(tabs, link, APP);
       await tabs.until(() => guest.status.phase !== 'ready');
       expect(Math.floor((cluster.now() - expiresAt) / 1100)).toBe(0);
@@ -116,7 +124,8 @@ describe('invitations', () => {
     inTabs(async (tabs) => {
       const host = await openWith(tabs, APP);
       const link = await host.cluster.invite({ ...RIGHTS, label: 'Row 1', presence: ['people'] });
-      const [one, two] = [await visitWith(tabs, link, APP), await visitWith(tabs, link, APP)];
+      const one = await visitWith(tabs, link, APP);
+      const two = await visitWith(tabs, link, APP);
       const { id } = one.guest.self;
       await one.guest.presence('people').set(1);
       await one.run('later');

@@ -148,11 +148,9 @@ describe('a modified guest', () => {
     inTabs(async (tabs) => {
       const { link, cluster, valueOf } = await room(tabs);
       const honest = await visitWith(tabs, link, APP);
-      const [reader, caller, talker] = [
-        await rawGuest(tabs, link),
-        await rawGuest(tabs, link),
-        await rawGuest(tabs, link),
-      ];
+      const reader = await rawGuest(tabs, link);
+      const caller = await rawGuest(tabs, link);
+      const talker = await rawGuest(tabs, link);
       const results = () => reader.received.filter(({ type }) => type === 'result').length;
       let heard = 0;
       cluster.channel('chat').subscribe(() => (heard += 1));
