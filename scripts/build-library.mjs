@@ -1,5 +1,5 @@
 // Builds the part of the package that runs in browsers. Each file is complete, so that a page can load it from any
-// server without a bundler. Only lib/react.js imports others.
+// server without a bundler. Only the bindings for React import others.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -66,12 +66,17 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   });
   await actions.close();
   const react = await rolldown({
-    input: join(ROOT, 'src/bindings/react.ts'),
+    input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/bindings', name)),
     external: 'react',
     plugins: [builtLibrary()],
   });
-  // With this directive, a server component can render the provider.
-  await react.write({ file: join(outDir, 'react.js'), format: 'esm', banner: "'use client';" });
+  // With this directive, a server component can render the provider. The two entries share their contexts and hooks.
+  await react.write({
+    dir: outDir,
+    chunkFileNames: 'react-hooks.js',
+    format: 'esm',
+    banner: "'use client';",
+  });
   await react.close();
   // Apps do not import these files. Without declarations, TypeScript would still reject their names.
   for (const name of ['worker', 'worker-opfs']) await writeFile(join(outDir, `${name}.d.ts`), 'export {};\n');

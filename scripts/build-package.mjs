@@ -26,12 +26,13 @@ const COMPACT = {
   comments: { legal: false, jsdoc: false, annotation: true },
   minify: { compress: { keepNames }, mangle: { keepNames }, codegen: { removeWhitespace: false } },
 };
-/** The modules that programs import get types. The library and guests share theirs, and the others import them. */
+/** The modules that programs import get types. Those of the library stand alone, and the others import them. */
 const TYPED = {
   index: 'src/cluster/index.ts',
   guest: 'src/cluster/guest.ts',
   actions: 'src/actions/index.ts',
   react: 'src/bindings/react.ts',
+  'guest-react': 'src/bindings/guest-react.ts',
   signaling: MODULES.signaling,
   vite: MODULES.vite,
   testing: 'src/testing/index.ts',
@@ -85,9 +86,23 @@ async function buildModules() {
   };
   const builtIn = [...(await write(MODULES, [packageHome()], COMPACT)), ...(await writeTimeline(outDir))];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
-  await write(TYPED, [builtLibrary(), types]);
+  await write(TYPED, [builtLibrary(), typesOfMembers(), types]);
   await buildKits(outDir, external, COMPACT);
-  for (const file of ['index.d.ts', 'guest.d.ts'].map((name) => join(outDir, name)))
-    await writeFile(file, DISPOSABLE + (await readFile(file, 'utf8')));
+  const library = join(outDir, 'index.d.ts');
+  await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
   await buildLibrary(outDir, { alsoBuiltIn: builtIn });
+}
+
+/** The entries for guests import the types that they share with members, so that each type has one declaration. */
+function typesOfMembers() {
+  const entryFor = (source, importer = '') => {
+    if (/bindings[\\/]guest-react\./.test(importer)) return source.startsWith('./react/') && 'tabraft/react';
+    const isOfGuest = /cluster[\\/]guest(s[\\/]types)?(\.d)?\.ts$/.test(importer);
+    return isOfGuest && source !== './guests/types.ts' && 'tabraft';
+  };
+  const handler = (source, importer) => {
+    const id = entryFor(source, importer);
+    return id ? { id, external: true } : null;
+  };
+  return { name: 'types-of-members', resolveId: { order: 'pre', handler } };
 }

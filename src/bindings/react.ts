@@ -1,25 +1,21 @@
 /** `tabraft/react`: docs/frameworks.md. It takes only types from `tabraft/actions`, so that an app ships no add-on that it does not import. */
 
-export { useAction, useActions, type ActionState } from './react/actions.ts';
-export { useChannel } from './react/channel.ts';
-export { useCountdown, useNow } from './react/clock.ts';
-export { useCluster } from './react/context.ts';
-export {
-  createHooks,
-  type BoundProviderProps,
-  type ChannelValue,
-  type Hooks,
-  type HooksConfig,
-} from './react/create-hooks.ts';
-export { ClusterProvider, type ClusterProviderProps, type ProviderSettings } from './react/provider.ts';
-export {
-  useEntries,
-  useKey,
-  usePredictedEntries,
-  usePredictedKey,
-  usePresence,
-  useStatus,
-  type KeyState,
-  type PredictedKeyState,
-  type PresenceState,
-} from './react/views.ts';
+import type { ReactNode } from 'react';
+import { createCluster, openCluster, type ClusterStatus } from '../cluster/index.ts';
+import { bindHooks, type CreateHooks } from './react/create-hooks.ts';
+import { useProvider, type ClusterProviderProps } from './react/provider.ts';
+import { openMember } from './react/shared-openings.ts';
+import { useStatus as useAnyStatus } from './react/views.ts';
+
+export * from './react/common.ts';
+
+/** Gives its children a cluster. All providers of a page share one opening of each cluster. */
+export function ClusterProvider(props: ClusterProviderProps): ReactNode {
+  return useProvider(props, (options, isNew) => openMember({ createCluster, openCluster }, options, isNew));
+}
+
+/** Returns a provider that knows the app's options and actions, and hooks that have their types. Call it outside components. */
+export const createHooks = ((config: unknown) => bindHooks(ClusterProvider, config)) as CreateHooks;
+
+/** Under a guest, it returns the guest's status. `tabraft/guest/react` has the type for that. */
+export const useStatus = useAnyStatus as () => ClusterStatus;

@@ -3,8 +3,8 @@ import { flushSync } from 'react-dom';
 import { createRoot, type Root } from 'react-dom/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterProvider, useCluster, usePresence } from '../../src/bindings/react.ts';
-import { acquire } from '../../src/bindings/react/shared-openings.ts';
-import type { Cluster } from '../../src/cluster/index.ts';
+import { acquire, openMember } from '../../src/bindings/react/shared-openings.ts';
+import { createCluster, openCluster, type Cluster } from '../../src/cluster/index.ts';
 
 // `tabraft/react` from its sources. `tests/e2e/frameworks.e2e.ts` tests the package with each version of React.
 
@@ -53,7 +53,11 @@ async function visit(): Promise<Cluster<unknown>> {
 
 /** Resolves once an opening that is released now has closed. */
 async function afterLinger(): Promise<void> {
-  const [opened, release] = acquire({ app: crypto.randomUUID() });
+  const [opened, release] = acquire(
+    (...given) => openMember({ createCluster, openCluster }, ...given),
+    { app: crypto.randomUUID() },
+    false,
+  );
   const cluster = await opened;
   release();
   await expect.poll(() => cluster.status.phase).toBe('closed');

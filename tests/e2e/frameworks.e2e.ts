@@ -264,7 +264,7 @@ test('the code blocks of the library’s manual have the right types, and the pa
   });
   expect(await check.catch((error: unknown) => error)).toMatchObject({ stdout: '', stderr: '' });
 
-  for (const entry of ['index', 'actions', 'react', 'vite', 'testing', 'playwright']) {
+  for (const entry of ['index', 'guest', 'actions', 'react', 'vite', 'testing', 'playwright']) {
     const types = await readFile(join(root, `node_modules/tabraft/lib/${entry}.d.ts`), 'utf8');
     const exported = /^export \{.*/m.exec(types)?.[0].split(/\W+/) ?? [];
     const declared = Array.from(types.matchAll(/^(?:interface|type) (\w+)/gm), ([, name = '']) => name);

@@ -87,16 +87,19 @@ test('only an app that imports tabraft/actions ships the add-on, and neither the
     const options = { stdin, bundle: true, write: false, format: 'esm' } as const;
     const { metafile, outputFiles } = await build({ ...options, metafile: true, external: ['react'] });
     return {
-      files: Object.keys(metafile.inputs).flatMap((path) => /lib\/(.*)/.exec(path)?.[1] ?? []),
+      files: Object.keys(metafile.inputs)
+        .flatMap((path) => /lib\/(.*)/.exec(path)?.[1] ?? [])
+        .sort(),
       hasAddOn: outputFiles.some(({ text }) => text.includes('function withActions(')),
     };
   };
-  const entries = ['tabraft', 'tabraft/react', 'tabraft/actions', 'tabraft/guest'];
+  const entries = ['tabraft', 'tabraft/react', 'tabraft/actions', 'tabraft/guest', 'tabraft/guest/react'];
   expect(await Promise.all(entries.map(filesOf))).toEqual([
     { files: ['index.js'], hasAddOn: false },
-    { files: ['index.js', 'react.js'], hasAddOn: false },
+    { files: ['index.js', 'react-hooks.js', 'react.js'], hasAddOn: false },
     { files: ['actions.js'], hasAddOn: true },
     { files: ['guest.js'], hasAddOn: false },
+    { files: ['guest-react.js', 'guest.js', 'react-hooks.js'], hasAddOn: false },
   ]);
 });
 

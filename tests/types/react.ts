@@ -3,8 +3,10 @@
 import { expectTypeOf } from 'vitest';
 import { z } from 'zod';
 import { withActions } from '../../src/actions/index.ts';
+import * as forGuests from '../../src/bindings/guest-react.ts';
 import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/bindings/react.ts';
-import type { Cluster, Json } from '../../src/cluster/index.ts';
+import type { Guest, GuestStatus } from '../../src/cluster/guest.ts';
+import type { Cluster, ClusterStatus, Entry, Json } from '../../src/cluster/index.ts';
 
 const schemas = { lot: z.object({ price: z.number() }), 'bid/': z.number(), 'people/': z.string() };
 const hooks = createHooks({
@@ -78,4 +80,28 @@ export function plainHooksTakeTypeArguments(cluster: Cluster<number>): void {
   expectTypeOf(useKey<number>('k').value).toEqualTypeOf<number | undefined>();
   expectTypeOf(useChannel<number>('k')).parameters.toEqualTypeOf<[number]>();
   void ClusterProvider({ cluster, actions: (room) => withActions(room, { version: 1, actions: {} }) });
+}
+
+export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
+  const either = forGuests.createHooks({
+    options: { app: 'a', codec: 'json', schemas },
+    members: () => import('../../src/cluster/index.ts'),
+    actions: (client) => {
+      // @ts-expect-error A guest cannot write.
+      void client.put;
+      return withActions(client, {
+        version: 1,
+        actions: { bid: (tx, price: number) => tx.put('lot', { price }) },
+      });
+    },
+  });
+  expectTypeOf(either.useAction('bid').run).parameters.toEqualTypeOf<[number]>();
+  expectTypeOf(either.useKey('lot').value).toEqualTypeOf<{ price: number } | undefined>();
+  expectTypeOf(either.useClient().get('bid/1')).resolves.toEqualTypeOf<Entry<number> | null>();
+  expectTypeOf(either.useCluster()).toEqualTypeOf<Cluster<Json, typeof schemas>>();
+  expectTypeOf(either.useStatus()).toEqualTypeOf<ClusterStatus | GuestStatus>();
+  expectTypeOf(hooks.useStatus()).toEqualTypeOf<ClusterStatus>();
+  void ClusterProvider({ cluster: guest });
+  // @ts-expect-error This entry always has the library.
+  createHooks({ options: { app: 'a' }, members: () => import('../../src/cluster/index.ts') });
 }

@@ -1,7 +1,7 @@
 import { useContext, useMemo, useSyncExternalStore } from 'react';
 import type { ActionMap, Actions } from '../../actions/index.ts';
 import type { Json, NoSchemas, Schemas } from '../../cluster/index.ts';
-import { ActionsContext, useCluster } from './context.ts';
+import { ActionsContext, useClient } from './context.ts';
 
 /** The calls that one component has made of one action. */
 export interface ActionState<Arguments extends readonly unknown[], Result> {
@@ -17,7 +17,7 @@ export interface ActionState<Arguments extends readonly unknown[], Result> {
 
 /** The actions of the nearest provider. */
 export function useActions<A = ActionMap, V = Json, S extends Schemas = NoSchemas>(): Actions<A, V, S> {
-  useCluster();
+  useClient();
   const actions = useContext(ActionsContext);
   if (actions === null)
     throw new Error('This hook needs actions. Pass them to createHooks or to the ClusterProvider.');

@@ -1,32 +1,61 @@
-import { useCallback, useEffect } from 'react';
-import type { Channel, ChannelMessage, Cluster, Json, Schema, SchemaResult } from '../../cluster/index.ts';
-import { useCluster } from './context.ts';
+import { useEffect, useMemo } from 'react';
+import type {
+  Channel,
+  ChannelMessage,
+  Cluster,
+  ClusterError,
+  Json,
+  Schema,
+  SchemaResult,
+} from '../../cluster/index.ts';
+import { isGuest, useClient } from './context.ts';
 import { useLatest } from './latest.ts';
+import { useRefusal } from './refusal.ts';
+
+/** A channel's `send`. If a guest's invitation does not cover the channel, it returns false, and `error` says so. */
+export type Send<T> = Channel<T>['send'] & { readonly error: ClusterError | null };
 
 /** Returns the channel's `send`. The listener gets the values of other tabs while the component is mounted. */
-export function useChannel<T = Json>(
-  name: string,
-  listener?: (message: ChannelMessage<T>) => void,
-): Channel<T>['send'] {
-  const cluster: Pick<Cluster<Json>, 'channel'> = useCluster();
+export function useChannel<T = Json>(name: string, listener?: (message: ChannelMessage<T>) => void): Send<T> {
+  const client: Pick<Cluster<Json>, 'channel'> = useClient();
   const latest = useLatest(listener);
+  const [error, keep] = useRefusal(client, name);
   useEffect(() => {
-    const channel = cluster.channel<T>(name);
-    channel.subscribe((message) => latest.current?.(message));
-    return channel.close;
-  }, [cluster, name]);
+    const channel = client.channel<T>(name);
+    const mounted = new AbortController();
+    try {
+      channel.subscribe((message) => latest.current?.(message));
+    } catch (thrown) {
+      keep(thrown);
+    }
+    // A guest learns its rights from its first member. Only from then on does `subscribe` throw.
+    if (isGuest(client))
+      client
+        .ready({ signal: mounted.signal })
+        .then(() => channel.subscribe(() => undefined)())
+        .catch(
+          (thrown: unknown) => !mounted.signal.aborted && client.status.phase !== 'closed' && keep(thrown),
+        );
+    return () => {
+      mounted.abort();
+      channel.close();
+    };
+  }, [client, name, keep]);
   // A child's effect may send before the effect above has run, and a handler after it has ended.
-  return useCallback(
-    (value) => {
-      const channel = cluster.channel<T>(name);
+  return useMemo(() => {
+    const send: Channel<T>['send'] = (value) => {
+      const channel = client.channel<T>(name);
       try {
         return channel.send(value);
+      } catch (thrown) {
+        keep(thrown);
+        return false;
       } finally {
         channel.close();
       }
-    },
-    [cluster, name],
-  );
+    };
+    return Object.assign(send, { error });
+  }, [client, name, keep, error]);
 }
 
 /** Like `useChannel`. It drops a received value that fails the schema, because another deploy may have sent it. */
@@ -34,19 +63,19 @@ export function useCheckedChannel(
   name: string,
   schema: Schema | undefined,
   listener?: (message: ChannelMessage<unknown>) => void,
-): Channel<unknown>['send'] {
+): Send<unknown> {
   const send = useChannel<unknown>(name, (message) => {
     const result = validate(name, schema, message.value);
     if (!result.issues) listener?.({ ...message, value: result.value });
   });
-  return useCallback(
-    (value) => {
+  return useMemo(() => {
+    const checked: Channel<unknown>['send'] = (value) => {
       const { issues } = validate(name, schema, value);
       if (issues) throw new TypeError(`The channel "${name}" rejects the value: ${issues[0]?.message}`);
       return send(value);
-    },
-    [send, name, schema],
-  );
+    };
+    return Object.assign(checked, { error: send.error });
+  }, [send, name, schema]);
 }
 
 function validate(name: string, schema: Schema | undefined, value: unknown): SchemaResult<unknown> {

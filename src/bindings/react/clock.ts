@@ -1,6 +1,6 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import type { Cluster, Json } from '../../cluster/index.ts';
-import { useCluster } from './context.ts';
+import { useClient } from './context.ts';
 
 /** The cluster's time jumps when it is first known, and after sleep. A hook notices that within this time. */
 const MAX_WAIT_MS = 250;
@@ -43,7 +43,7 @@ function checkInterval(hook: string, intervalMs: number): void {
 
 /** Each timeout ends where the value changes by the cluster's time. So all tabs change together, and none drifts. */
 function useClock<T>(readAt: (now: number) => Reading<T>, dependencies: readonly unknown[]): T {
-  const cluster: Pick<Cluster<Json>, 'now'> = useCluster();
+  const cluster: Pick<Cluster<Json>, 'now'> = useClient();
   const { subscribe, read } = useMemo(() => {
     let reading = readAt(cluster.now());
     return {

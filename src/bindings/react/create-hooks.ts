@@ -1,11 +1,9 @@
 import { createElement, type ReactNode } from 'react';
 import type { Actions, ActionSnapshot, ArgumentsOf, ResultOf } from '../../actions/index.ts';
 import type {
-  Channel,
   ChannelMessage,
   Cluster,
   ClusterOptions,
-  ClusterStatus,
   Codec,
   CreateOptions,
   Json,
@@ -19,10 +17,10 @@ import type {
   Writable,
 } from '../../cluster/index.ts';
 import { useAction, useActions, type ActionState } from './actions.ts';
-import { useCheckedChannel } from './channel.ts';
+import { useCheckedChannel, type Send } from './channel.ts';
 import { useCountdown, useNow } from './clock.ts';
-import { useCluster } from './context.ts';
-import { ClusterProvider, type ClusterProviderProps, type ProviderSettings } from './provider.ts';
+import { useClient, useCluster, type Client, type ClientKind } from './context.ts';
+import type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
 import {
   useEntries,
   useKey,
@@ -35,11 +33,11 @@ import {
   type PresenceState,
 } from './views.ts';
 
-export interface HooksConfig<V, S extends Schemas, A, C extends Schemas> {
+export interface HooksConfig<V, S extends Schemas, A, C extends Schemas, K extends ClientKind = 'member'> {
   /** The options of `openCluster`. Their codec and schemas type the hooks. */
   readonly options: ClusterOptions<V, S>;
   /** Calls `withActions`, and returns its result. */
-  readonly actions?: (cluster: Cluster<NoInfer<V>, NoInfer<S>>) => Actions<A, NoInfer<V>, NoInfer<S>>;
+  readonly actions?: (cluster: Client<NoInfer<V>, NoInfer<S>, K>) => Actions<A, NoInfer<V>, NoInfer<S>>;
   /** A Standard Schema for the values of a channel, by its name. */
   readonly channels?: C;
 }
@@ -47,17 +45,18 @@ export interface HooksConfig<V, S extends Schemas, A, C extends Schemas> {
 export interface BoundProviderProps extends ProviderSettings {
   /** Added to the options of `createHooks`, as in `{ invitation }`. */
   readonly options?: Partial<Omit<ClusterOptions & CreateOptions, 'codec' | 'schemas'>>;
-  /** A cluster that the app has opened with the options of `createHooks`, and will close. */
-  readonly cluster?: Pick<Cluster, 'status'>;
+  /** A cluster or a guest that the app has opened with the options of `createHooks`, and will close. */
+  readonly cluster?: Pick<Client, 'status'>;
 }
 
 export type ChannelValue<C extends Schemas, N extends string> = N extends keyof C ? SchemaValue<C, N> : Json;
 
 /** The exports of `tabraft/react`, with the types of one app. */
-export interface Hooks<V, S extends Schemas, A, C extends Schemas> {
+export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends ClientKind = 'member'> {
   readonly ClusterProvider: (props: BoundProviderProps) => ReactNode;
   readonly useCluster: () => Cluster<V, S>;
-  readonly useStatus: () => ClusterStatus;
+  readonly useClient: () => Client<V, S, Kind>;
+  readonly useStatus: () => Client<V, S, Kind>['status'];
   readonly useEntries: <P extends string>(scope: P | LiveScope<P>) => Snapshot<ValueUnder<V, S, P>>;
   readonly useKey: <K extends string>(key: K) => KeyState<ValueAt<V, S, K>>;
   readonly usePresence: <N extends string>(
@@ -73,37 +72,54 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas> {
   readonly useChannel: <N extends string>(
     name: N,
     listener?: (message: ChannelMessage<ChannelValue<C, N>>) => void,
-  ) => Channel<ChannelValue<C, N>>['send'];
+  ) => Send<ChannelValue<C, N>>;
   readonly useNow: typeof useNow;
   readonly useCountdown: typeof useCountdown;
 }
 
-/** Returns a provider that knows the app's options and actions, and hooks that have their types. Call it outside components. */
-export function createHooks<S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
-  config: HooksConfig<string, S, A, C> & { readonly options: { readonly codec?: undefined } },
-): Hooks<string, S, A, C>;
-export function createHooks<S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
-  config: HooksConfig<Uint8Array, S, A, C> & { readonly options: { readonly codec: 'bytes' } },
-): Hooks<Uint8Array, S, A, C>;
-export function createHooks<
-  V = Json,
-  S extends Schemas = NoSchemas,
-  A = unknown,
-  C extends Schemas = NoSchemas,
->(
-  config: HooksConfig<V, S, A, C> & { readonly options: { readonly codec: 'json' | Codec<V> } },
-): Hooks<V, S, A, C>;
-export function createHooks(config: unknown): Record<keyof Hooks<Json, Schemas, unknown, Schemas>, unknown> {
-  const problem = problemOf(Object(config) as Record<string, unknown>);
+/** The signatures of `createHooks`. */
+export interface CreateHooks<K extends ClientKind = 'member'> {
+  <S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
+    config: HooksConfig<string, S, A, C, K> &
+      KindSettings[K] & { readonly options: { readonly codec?: undefined } },
+  ): Hooks<string, S, A, C, K>;
+  <S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
+    config: HooksConfig<Uint8Array, S, A, C, K> &
+      KindSettings[K] & { readonly options: { readonly codec: 'bytes' } },
+  ): Hooks<Uint8Array, S, A, C, K>;
+  <V = Json, S extends Schemas = NoSchemas, A = unknown, C extends Schemas = NoSchemas>(
+    config: HooksConfig<V, S, A, C, K> &
+      KindSettings[K] & { readonly options: { readonly codec: 'json' | Codec<V> } },
+  ): Hooks<V, S, A, C, K>;
+}
+
+/** `passed` names the further parts of the configuration, which go to the provider as they are. */
+export function bindHooks(
+  Provider: (props: ClusterProviderProps<'any'>) => ReactNode,
+  config: unknown,
+  passed: readonly string[] = [],
+): Record<keyof Hooks<Json, Schemas, unknown, Schemas>, unknown> {
+  const problem = problemOf(Object(config) as Record<string, unknown>, passed);
   if (problem !== null) throw new TypeError(`createHooks: ${problem}`);
-  const { options, actions, channels = {} } = config as HooksConfig<Json, Schemas, unknown, Schemas>;
+  const {
+    options,
+    actions,
+    channels = {},
+    ...settings
+  } = config as HooksConfig<Json, Schemas, unknown, Schemas>;
   const schemas = new Map(Object.entries(channels));
   return {
     ClusterProvider: function BoundProvider(props: BoundProviderProps): ReactNode {
       const source = props.cluster === undefined ? { ...options, ...props.options } : undefined;
-      return createElement(ClusterProvider, { ...props, options: source, actions } as ClusterProviderProps);
+      return createElement(Provider, {
+        ...settings,
+        ...props,
+        options: source,
+        actions,
+      } as ClusterProviderProps<'any'>);
     },
     useCluster,
+    useClient,
     useStatus,
     useEntries,
     useKey,
@@ -119,9 +135,13 @@ export function createHooks(config: unknown): Record<keyof Hooks<Json, Schemas, 
   };
 }
 
-function problemOf({ options, actions, channels = {}, ...rest }: Record<string, unknown>): string | null {
-  const [unknown] = Object.keys(rest);
-  if (unknown !== undefined) return `expected options, actions and channels, received ${unknown}`;
+function problemOf(
+  { options, actions, channels = {}, ...rest }: Record<string, unknown>,
+  passed: readonly string[],
+): string | null {
+  const unknown = Object.keys(rest).find((name) => !passed.includes(name));
+  if (unknown !== undefined)
+    return `expected ${[...passed, 'options'].join(', ')}, actions and channels, received ${unknown}`;
   if (Object(options) !== options) return 'options: expected the options of openCluster';
   if (actions !== undefined && typeof actions !== 'function')
     return 'actions: expected a function, as in (cluster) => withActions(cluster, …)';

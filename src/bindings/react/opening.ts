@@ -1,13 +1,14 @@
 import { useEffect, useInsertionEffect, useRef, useState, version } from 'react';
 import type { Cluster } from '../../cluster/index.ts';
+import type { Client } from './context.ts';
 import { useLatest } from './latest.ts';
-import { acquire, identityOf, type AnyOptions } from './shared-openings.ts';
+import { acquire, identityOf, invitedIdentityOf, type AnyOptions, type Open } from './shared-openings.ts';
 
 interface OpeningState {
   readonly identity?: string | undefined;
   /** The identity of options with this cluster's invitation. */
   readonly invited?: string;
-  readonly cluster?: Cluster<unknown>;
+  readonly cluster?: Client<unknown>;
   /** Keeps `cluster` open until the returned function is called. */
   readonly hold?: () => () => void;
   readonly error?: Error;
@@ -19,6 +20,7 @@ const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);
 
 /** The shared opening for `options`. It has neither a cluster nor an error while it opens. */
 export function useOpening(
+  open: Open,
   options: AnyOptions | undefined,
   isNew: boolean,
   onCreate: ((invitation: string) => void) | undefined,
@@ -38,12 +40,12 @@ export function useOpening(
   };
   useEffect(() => {
     if (options === undefined) return;
-    const [opened, release, hold] = acquire(options, isNew);
+    const [opened, release, hold] = acquire(open, options, isNew);
     let isCurrent = true;
     isShown.current = true;
     opened.then(
       (cluster) => {
-        const invited = identityOf({ ...options, invitation: cluster.invitation });
+        const invited = invitedIdentityOf(options, cluster);
         if (isCurrent) setState({ identity, invited, cluster, hold });
       },
       (error: unknown) => isCurrent && setState({ identity, error: error as Error }),
@@ -67,7 +69,7 @@ export function useOpening(
       release?.();
     };
   }, [cluster, hold]);
-  useCreated(isNew ? cluster : undefined, onCreate);
+  useCreated(isNew ? (cluster as Cluster<unknown> | undefined) : undefined, onCreate);
   return state;
 }
 

@@ -1,8 +1,9 @@
 import { createElement, useMemo, type ReactNode } from 'react';
 import type { Actions } from '../../actions/index.ts';
-import type { Cluster, ClusterOptions, CreateOptions, Json, Schemas } from '../../cluster/index.ts';
-import { ActionsContext, ClusterContext } from './context.ts';
+import type { ClusterOptions, CreateOptions, Json, NoSchemas, Schemas } from '../../cluster/index.ts';
+import { ActionsContext, ClusterContext, type Client, type ClientKind } from './context.ts';
 import { useOpening } from './opening.ts';
+import type { Library, Open } from './shared-openings.ts';
 
 export interface ProviderSettings {
   /** Founds a new cluster in place of the one that `options.invitation` names. */
@@ -16,24 +17,34 @@ export interface ProviderSettings {
   readonly children?: ReactNode;
 }
 
-export type ClusterProviderProps = ProviderSettings & {
-  /** Calls `withActions`, and returns its result. `createHooks` passes it, and also gives the hooks its types. */
-  readonly actions?: (cluster: Cluster<Json>) => Record<keyof Actions<unknown>, unknown>;
-} & (
+/** The settings that only one kind of provider has. */
+export interface KindSettings {
+  readonly member: unknown;
+  readonly any: {
+    /** Loads the library for `create`, and for a link that is no guest's: `() => import('tabraft')`. Absent: both fail. */
+    readonly members?: () => Library | Promise<Library>;
+  };
+}
+
+export type ClusterProviderProps<K extends ClientKind = 'member'> = ProviderSettings &
+  KindSettings[K] & {
+    /** Calls `withActions`, and returns its result. `createHooks` passes it, and also gives the hooks its types. */
+    readonly actions?: (cluster: Client<Json, NoSchemas, K>) => Record<keyof Actions<unknown>, unknown>;
+  } & (
     | {
         /** The options of `openCluster`. A different `app`, `signaling` or `invitation` opens another cluster. */
         readonly options: ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
         readonly cluster?: undefined;
       }
     | {
-        /** A cluster that the app has opened, and will close. */
-        readonly cluster: Pick<Cluster, 'status'>;
+        /** A cluster or a guest that the app has opened, and will close. */
+        readonly cluster: Pick<Client, 'status'>;
         readonly options?: undefined;
       }
   );
 
-/** Gives its children a cluster. All providers of a page share one opening of each cluster. */
-export function ClusterProvider(props: ClusterProviderProps): ReactNode {
+/** Renders a provider. `open` is a parameter, so that a guest's provider does not import the library. */
+export function useProvider(props: ClusterProviderProps, open: Open): ReactNode {
   const {
     options,
     create = false,
@@ -43,9 +54,12 @@ export function ClusterProvider(props: ClusterProviderProps): ReactNode {
     errorFallback,
     children,
   } = props;
-  const { cluster = props.cluster, error } = useOpening(options, create, onCreate);
+  const { cluster = props.cluster, error } = useOpening(open, options, create, onCreate);
   // `withActions` may be called any number of times, so a render that is discarded does no harm.
-  const actions = useMemo(() => cluster && setUp?.(cluster as Cluster<Json>), [cluster, setUp]);
+  const actions = useMemo(
+    () => cluster && setUp?.(cluster as Client<Json, NoSchemas, 'member'>),
+    [cluster, setUp],
+  );
   if (options === undefined && (props.cluster as unknown) === undefined)
     throw new TypeError('ClusterProvider: expected the property options or cluster');
   if (options === undefined && create)

@@ -1,16 +1,24 @@
-import {
+import type {
+  Cluster,
+  ClusterOptions,
   createCluster,
+  CreateOptions,
   openCluster,
-  type Cluster,
-  type ClusterOptions,
-  type CreateOptions,
-  type Schemas,
+  Schemas,
 } from '../../cluster/index.ts';
+import { isGuest, type Client } from './context.ts';
 
 export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
+export type Open = (options: AnyOptions, isNew: boolean) => Promise<Client<unknown>>;
+
+/** The part of the module `tabraft` that a provider uses. */
+export interface Library {
+  readonly openCluster: typeof openCluster;
+  readonly createCluster: typeof createCluster;
+}
 
 interface Opening {
-  readonly opened: Promise<Cluster<unknown>>;
+  readonly opened: Promise<Client<unknown>>;
   users: number;
   /** How many of the users have asked for a new cluster. */
   creators: number;
@@ -29,7 +37,15 @@ export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = f
   if (isNew) return JSON.stringify([app, signaling]);
   const text = invitation?.trim() ?? '';
   const secret = [...text.matchAll(/[#?&]c=([^#&]*)/g)].map(([, found]) => found).join();
-  return JSON.stringify([app, signaling, secret || (text.startsWith('#') ? '' : text)]);
+  const guest = [...text.matchAll(/[#?&](g=[\w-]{40,})/g)].at(-1)?.[1];
+  return JSON.stringify([app, signaling, secret || (guest ?? (text.startsWith('#') ? '' : text))]);
+}
+
+/** The identity of these options with the invitation of the cluster that they have opened. A guest has only its link. */
+export function invitedIdentityOf(options: AnyOptions, client: Client<unknown>): string {
+  return identityOf(
+    isGuest(client) ? options : { ...options, invitation: (client as Cluster<unknown>).invitation },
+  );
 }
 
 /**
@@ -37,9 +53,10 @@ export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = f
  * another user of the same opening. `isNew`: creates a cluster, unless this page has just done so.
  */
 export function acquire(
+  start: Open,
   options: AnyOptions,
-  isNew = false,
-): [opened: Promise<Cluster<unknown>>, release: () => void, hold: () => () => void] {
+  isNew: boolean,
+): [opened: Promise<Client<unknown>>, release: () => void, hold: () => () => void] {
   const openings = (page[OPENINGS] ??= new Map());
   const identity = identityOf(options, isNew);
   const forget = (): void => {
@@ -49,9 +66,9 @@ export function acquire(
     const opened = start(options, isNew);
     opened.then((cluster) => {
       // An app that opens its own cluster often puts the invitation into its URL next.
-      const named = identityOf({ ...options, invitation: cluster.invitation });
+      const named = invitedIdentityOf(options, cluster);
       if (openings.get(identity) === opening && !openings.has(named)) openings.set(named, opening);
-      cluster.addEventListener('change', ({ status }) => status.phase === 'closed' && forget());
+      cluster.addEventListener('change', () => cluster.status.phase === 'closed' && forget());
     }, forget);
     return { opened, users: 0, creators: 0 };
   };
@@ -85,7 +102,17 @@ export function acquire(
   return [opening.opened, hold(), hold];
 }
 
-function start({ invitation, from, ...common }: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
-  const call = (isNew ? createCluster : openCluster) as (given: object) => Promise<Cluster<unknown>>;
-  return call(isNew ? { ...common, from } : { ...common, invitation });
+export function openMember(library: Library, options: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
+  const { invitation, from } = options;
+  const call = library[isNew ? 'createCluster' : 'openCluster'] as (
+    given: object,
+  ) => Promise<Cluster<unknown>>;
+  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation }) });
+}
+
+/** The options that every way to open takes. */
+export function commonOf(options: AnyOptions): object {
+  return Object.fromEntries(
+    Object.entries(options).filter(([name]) => name !== 'invitation' && name !== 'from'),
+  );
 }

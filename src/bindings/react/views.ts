@@ -1,8 +1,9 @@
 import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import type { ActionSnapshot } from '../../actions/index.ts';
-import type { Cluster, ClusterStatus, Json, LiveScope, Presence, Snapshot } from '../../cluster/index.ts';
+import type { Cluster, Json, LiveScope, Presence, Snapshot } from '../../cluster/index.ts';
 import { useActions } from './actions.ts';
-import { useCluster } from './context.ts';
+import { useClient, type Client } from './context.ts';
+import { useRefusal } from './refusal.ts';
 
 export interface KeyState<V> {
   readonly loaded: boolean;
@@ -30,8 +31,8 @@ interface View<T> {
 const LOADING: Snapshot<never> = { loaded: false, revision: 0, entries: [], error: null };
 const PREDICTING: ActionSnapshot<never> = { ...LOADING, pending: false };
 
-export function useStatus(): ClusterStatus {
-  const cluster: Pick<Cluster, 'status' | 'addEventListener' | 'removeEventListener'> = useCluster();
+export function useStatus(): Client['status'] {
+  const cluster: Pick<Client, 'status'> & EventTarget = useClient();
   const subscribe = useMemo(
     () => (listener: () => void) => {
       cluster.addEventListener('change', listener);
@@ -39,13 +40,13 @@ export function useStatus(): ClusterStatus {
     },
     [cluster],
   );
-  const read = (): ClusterStatus => cluster.status;
+  const read = (): Client['status'] => cluster.status;
   return useSyncExternalStore(subscribe, read, read);
 }
 
 /** The keys that start with `prefix`. */
 export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
-  const cluster: Pick<Cluster<V>, 'live'> = useCluster<V>();
+  const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
   const live = scopeOf(scope);
   return useView(() => cluster.live(live), LOADING, [cluster, JSON.stringify(live)]);
 }
@@ -77,22 +78,25 @@ function scopeOf(scope: string | LiveScope): LiveScope {
 
 /** The tabs that are present. With a `value`, this tab is among them while the component is mounted. */
 export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
-  const cluster: Pick<Cluster<V>, 'presence'> = useCluster<V>();
+  const cluster: Pick<Cluster<V>, 'presence'> = useClient<V>();
   const [, fail] = useState();
+  const [refusal, keep] = useRefusal(cluster, name);
   const isPresent = value !== undefined;
   const snapshot = useView(() => cluster.presence(name), LOADING, [cluster, name]);
   const set = (next: V | null): void => {
-    withPresence(cluster, name, (presence) => presence.set(next)).catch((error: unknown) =>
-      fail(() => {
-        throw error;
-      }),
-    );
+    withPresence(cluster, name, (presence) => presence.set(next))
+      .catch(keep)
+      .catch((error: unknown) =>
+        fail(() => {
+          throw error;
+        }),
+      );
   };
   useEffect(() => (isPresent ? () => set(null) : undefined), [cluster, name, isPresent]);
   // Apps write their value inline, so only its content counts.
   useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, JSON.stringify(value)]);
   const key = withPresence(cluster, name, (presence) => presence.key);
-  return useMemo(() => ({ ...snapshot, key }), [snapshot, key]);
+  return useMemo(() => ({ ...snapshot, error: snapshot.error ?? refusal, key }), [snapshot, refusal, key]);
 }
 
 /** Holds the presence only for the call, so that a render that is discarded leaks nothing. */

@@ -1,0 +1,19 @@
+/** What `tabraft/react` and `tabraft/guest/react` both export. */
+
+export { useAction, useActions, type ActionState } from './actions.ts';
+export { useChannel, type Send } from './channel.ts';
+export { useCountdown, useNow } from './clock.ts';
+export { useClient, useCluster, type Client, type ClientKind } from './context.ts';
+export type { BoundProviderProps, ChannelValue, CreateHooks, Hooks, HooksConfig } from './create-hooks.ts';
+export type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
+export type { Library } from './shared-openings.ts';
+export {
+  useEntries,
+  useKey,
+  usePredictedEntries,
+  usePredictedKey,
+  usePresence,
+  type KeyState,
+  type PredictedKeyState,
+  type PresenceState,
+} from './views.ts';
