@@ -33,11 +33,11 @@ export interface GuestEventMap {
   change: Event & { readonly status: GuestStatus };
 }
 
-type SharedCalls = 'get' | 'entries' | 'watch' | 'live' | 'presence' | 'channel' | 'now' | 'self';
-
 /** A client of a cluster, with the rights of its invitation. What they do not cover fails with the code `forbidden`. */
 export interface Guest<V = string, S extends Schemas = NoSchemas>
-  extends Pick<Cluster<V, S>, SharedCalls>, EventTarget {
+  extends
+    Pick<Cluster<V, S>, 'get' | 'entries' | 'watch' | 'live' | 'presence' | 'channel' | 'now' | 'self'>,
+    EventTarget {
   readonly status: GuestStatus;
   /** Resolves once a member serves this guest. Rejects if it is revoked or closed first, or with the signal's reason. */
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
