@@ -10,6 +10,7 @@ import { testHook } from '../../test-hook.ts';
 import { guestIdOf } from '../grants.ts';
 import { parseGuestLink } from '../link.ts';
 import { browserGuestNetwork } from '../network/browser-network.ts';
+import { checkX25519 } from '../network/door.ts';
 import type { Guest } from '../types.ts';
 import { AppGuest } from './app-guest.ts';
 
@@ -29,6 +30,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const { invitation } = options as { invitation?: unknown };
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
+  if (!simulated) await checkX25519();
   const platform = simulated?.platform ?? BROWSER;
   const network = simulated?.guestNetwork ?? browserGuestNetwork;
   // The guest keeps its id under each invitation to this cluster.

@@ -136,12 +136,14 @@ export class Doorkeeper<V> implements Host<V> {
   }
 
   #listen(door: Door): () => void {
+    const warn = (error: unknown): void =>
+      this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
     try {
       const options = { ...this.setup.network, app: this.tab.setup.app ?? '' };
-      const listener = this.network.listen(door, options, (wire) => this.#lobby.onWire(wire));
+      const listener = this.network.listen(door, options, (wire) => this.#lobby.onWire(wire), warn);
       return () => listener.close();
     } catch (error) {
-      this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
+      warn(error);
       return () => undefined;
     }
   }

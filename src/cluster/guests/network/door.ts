@@ -47,7 +47,11 @@ export function prologueOf(app: string): Bytes {
   return new TextEncoder().encode(`tabraft 1 guests of app ${app}`);
 }
 
-/** Rejects with `not-running` in a browser that lacks X25519. */
+/** Rejects with `not-running` in a browser that lacks X25519. Each of its handshakes would fail without a reason. */
+export async function checkX25519(): Promise<void> {
+  await createKeyPair();
+}
+
 export async function createKeyPair(): Promise<KeyPair> {
   try {
     const pair = (await crypto.subtle.generateKey('X25519', true, ['deriveBits'])) as CryptoKeyPair;

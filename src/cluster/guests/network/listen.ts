@@ -2,7 +2,7 @@ import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
 import { hasWebRtc } from '../../browser/needs.ts';
 import type { IceServers } from '../../mesh/ice-servers.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
-import { createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './door.ts';
+import { checkX25519, createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './door.ts';
 import type { Door, GuestNetworkOptions, Wire } from './network.ts';
 import { respond, type Bytes, type KeyPair } from './noise.ts';
 import { Offers, Payload, SecureWire, sendPayload, type Route } from './secure-wire.ts';
@@ -28,15 +28,15 @@ export function listen(
   door: Door,
   options: GuestNetworkOptions,
   onWire: (wire: Wire) => void,
+  onFailure: (error: unknown) => void = () => undefined,
 ): { close(): void } {
   let isClosed = false;
   let listener: Listener | undefined;
-  void Promise.all([keyPairOf(door), roomKeyOf(door.secret)]).then(
-    ([keys, key]) => {
+  void checkX25519()
+    .then(async () => Promise.all([keyPairOf(door), roomKeyOf(door.secret)]))
+    .then(([keys, key]) => {
       if (!isClosed) listener = new Listener({ room: roomOf(door.address), key, keys }, options, onWire);
-    },
-    () => undefined,
-  );
+    }, onFailure);
   return {
     close() {
       isClosed = true;

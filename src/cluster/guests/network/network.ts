@@ -6,8 +6,16 @@ export interface GuestNetwork {
   /** The first 128 bits of SHA-256, as 22 characters of base64url. */
   digest(text: string): Promise<string>;
   createDoor(): Promise<Door>;
-  /** Lets guests connect to this page. `onWire` gets each connection once its handshake is done. */
-  listen(door: Door, options: GuestNetworkOptions, onWire: (wire: Wire) => void): { close(): void };
+  /**
+   * Lets guests connect to this page. `onWire` gets each connection once its handshake is done. `onFailure`: the page
+   * cannot use the door.
+   */
+  listen(
+    door: Door,
+    options: GuestNetworkOptions,
+    onWire: (wire: Wire) => void,
+    onFailure?: (error: unknown) => void,
+  ): { close(): void };
   /** Finds the pages that listen at a door. `onChange` is called after a change of `hosts` or `signaling`. */
   search(address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch;
 }
