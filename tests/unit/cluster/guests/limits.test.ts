@@ -48,7 +48,9 @@ describe('a modified guest', () => {
       ];
       const requests = [
         ...reads.map((of) => ({ type: 'read', of, isLocal: true })),
-        ...['', 'people', 'people/notes/', GUESTS].map((prefix) => watch(0, { scope: { prefix } })),
+        ...['', 'people', 'people/no', 'people/notes/', GUESTS].map((prefix) =>
+          watch(0, { scope: { prefix } }),
+        ),
         watch(0, { also: [{ key: 'secret' }] }),
         { type: 'presence', name: 'staff', text: '1' },
       ];
@@ -130,6 +132,17 @@ describe('a modified guest', () => {
   );
 
   it(
+    'hears only the channels that its invitation names',
+    inTabs(async (tabs) => {
+      const { link, cluster } = await room(tabs);
+      const { received } = await rawGuest(tabs, link);
+      for (const name of ['staff', 'chat']) cluster.channel(name).send(1);
+      await tabs.until(() => received.length > 1);
+      expect(received.slice(1)).toMatchObject([{ topic: 'channel', body: { 0: 'chat' } }]);
+    }),
+  );
+
+  it(
     'cannot choose its name',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
@@ -207,6 +220,33 @@ describe('a member', () => {
       await (await visit(tabs, await cluster.invite({}))).guest.ready();
       await tabs.sleep(100);
       expect(crowd.filter(({ line }) => line.isClosed)).toHaveLength(1);
+    }),
+  );
+
+  it(
+    'without a quorum refuses a guest at once, and its `invite` keeps the timeout',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await tabs.openThree();
+      const link = await a.cluster.invite({});
+      await tabs.sleep(1000);
+      for (const { tab } of [b, c]) tab.close();
+      await tabs.until(() => !a.cluster.status.hasQuorum);
+      await tabs.sleep(10_000);
+      const start = tabs.time.now;
+      expect((await rawGuest(tabs, link)).received).toEqual([{ type: 'refused', reason: 'no-quorum' }]);
+      await expect(a.cluster.invite({ timeoutMs: 500 })).rejects.toMatchObject({ outcome: 'failed' });
+      expect(tabs.time.now - start).toBeLessThan(1000);
+    }),
+  );
+
+  it(
+    'sends its guests away when its node restarts, because the next copy may be older',
+    inTabs(async (tabs) => {
+      const { link, tab } = await room(tabs);
+      const { line } = await rawGuest(tabs, link);
+      tab.worker?.crash();
+      await tabs.sleep(500);
+      expect(line.isClosed).toBe(true);
     }),
   );
 

@@ -71,3 +71,16 @@ it(
     await expect(guest.presence('people').set(1)).rejects.toMatchObject(FORBIDDEN);
   }),
 );
+
+it(
+  'a value that the member rejects does not take the guest’s next value with it',
+  inTabs(async (tabs) => {
+    const options = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
+    const cluster = await tabs.openTab().openCluster({ ...options, schemas: { 'people/': v.string() } });
+    const { guest } = await visit(tabs, await cluster.invite({ presence: ['people'] }));
+    const people = guest.presence('people');
+    const outcomes = await Promise.allSettled([people.set(1), people.set('a')]);
+    expect(outcomes).toMatchObject([{ reason: { code: 'invalid' } }, { status: 'fulfilled' }]);
+    expect(await cluster.get(people.key)).toMatchObject({ value: 'a' });
+  }),
+);

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { Dialer } from '../../../../src/cluster/guests/client/dialer.ts';
+import type { Wire } from '../../../../src/cluster/guests/network/network.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
+
+/** The members are named by their ranks. None admits the guest, and each closes its wire after `holdMs`. */
+function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number) {
+  const clock = tabs.openTab().page;
+  const start = clock.now();
+  const dials: { rank: number; second: number }[] = [];
+  const hosts = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
+  const unused = [...ranks];
+  const open = ({ id }: { id: string }) => {
+    const wire = {
+      send: (text: string) => text === 'p' && clock.soon(() => wire.onText('q')),
+      close: () => undefined,
+    } as unknown as Wire;
+    const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
+    clock.after(holdMs(count), () => wire.onClose());
+    return wire;
+  };
+  const dialer = new Dialer({
+    clock,
+    hello: { type: 'hello', version: 1, token: '', secret: '', tab: '' },
+    random: () => unused.shift() ?? 0,
+    search: () => ({ hosts, signaling: 'connected', dial: open, close: () => undefined }),
+    onMessage: () => undefined,
+    onRevoked: () => undefined,
+    onChange: () => undefined,
+  });
+  return { dialer, dials };
+}
+
+it(
+  'the pause after a failed dial doubles up to eight seconds, also if the member has let the guest wait',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 5 ? 11_500 : 500));
+    await tabs.sleep(45_000);
+    dialer.close();
+    // Each pause ends at the next whole second.
+    expect(dials.map(({ second }) => second)).toEqual([0, 2, 5, 10, 19, 39]);
+  }),
+);
+
+it(
+  'a guest dials the members in the order of their ranks',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.7, 0.2, 0.5], () => 100);
+    await tabs.sleep(900);
+    dialer.close();
+    expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.5, 0.7]);
+  }),
+);
