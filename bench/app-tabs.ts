@@ -22,6 +22,8 @@ export interface AppOptions {
   readonly link?: Link;
   /** The tabs find no direct path. */
   readonly isRelayed?: boolean;
+  /** Tabs of one browser use the signaling server too, as tabs that are apart do. */
+  readonly hasSignaling?: boolean;
   readonly formTimeoutMs?: number | undefined;
 }
 
@@ -47,7 +49,10 @@ export class AppTabs extends Tabs {
     const timer = new AbortController();
     return this.prepare(async () => {
       await this.load(options.tabs ?? VOTERS, options);
-      await Promise.race([this.#form(), failAfter(options.formTimeoutMs ?? FORM_TIMEOUT_MS, timer.signal)]);
+      await Promise.race([
+        this.#form(options),
+        failAfter(options.formTimeoutMs ?? FORM_TIMEOUT_MS, timer.signal),
+      ]);
     }).finally(() => timer.abort());
   }
 
@@ -82,12 +87,12 @@ export class AppTabs extends Tabs {
   }
 
   /** Polls until the cluster has formed. It rejects when the tabs are closed. */
-  async #form(): Promise<void> {
+  async #form({ hasSignaling = false }: AppOptions): Promise<void> {
     // All clusters share one origin, so each needs its own app name.
     const app = crypto.randomUUID();
     let invitation = '';
     for (const page of this.pages) {
-      const given = [app, invitation, this.areApart] as const;
+      const given = [app, invitation, this.areApart || hasSignaling] as const;
       invitation = await page.evaluate((all) => window.app.open(...all), given);
     }
     const size = [this.pages.length, VOTERS] as const;

@@ -6,6 +6,7 @@ import { LIBRARY_ENTRY } from './earlier.ts';
 
 const HERE = join(ROOT, 'bench');
 const ACTIONS_ENTRY = 'src/actions/index.ts';
+const GUEST_ENTRY = 'src/cluster/guest.ts';
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -17,7 +18,9 @@ export type BenchPage = 'baseline' | 'app';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
-  const entries = [LIBRARY_ENTRY, ACTIONS_ENTRY].filter((entry) => existsSync(join(root, entry)));
+  const entries = [LIBRARY_ENTRY, ACTIONS_ENTRY, GUEST_ENTRY].filter((entry) =>
+    existsSync(join(root, entry)),
+  );
   await build({
     root: join(HERE, page),
     configFile: false,

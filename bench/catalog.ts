@@ -13,6 +13,8 @@ import { core } from './core.ts';
 import { failover } from './failover.ts';
 import { form } from './form.ts';
 import { frames } from './frames.ts';
+import { guestCrowd } from './guest-crowd.ts';
+import { guests } from './guests.ts';
 import { idle } from './idle.ts';
 import { jank } from './jank.ts';
 import { keys } from './keys.ts';
@@ -49,6 +51,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
   network,
   actions,
   channels,
+  guests,
+  guestCrowd,
   badNetwork,
   relayed,
   failover,

@@ -40,6 +40,17 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['A tab with 100,000 keys reloads', 'reload', 'with snapshots: until caught up'],
     ['A tab with 100 MB reloads', 'state', '100 MB of 60 KB values: a reload until it has caught up'],
   ],
+  Guests: [
+    ['A guest is ready, over a round trip of 200 ms', 'guests', 'far, empty: until ready'],
+    ['A guest is ready beside 10 MB that it may not read', 'guests', 'far, 10 MB: until ready'],
+    [
+      'A write that 100 guests watch, on the same two cores',
+      'guest-crowd',
+      '5 writes a second: a write: p50',
+    ],
+    ['A write that 100 guests watch, simulated', 'guest-crowd', 'simulated, 5 writes a second: a write: p50'],
+    ['The busiest of three members, with 100 guests', 'guest-crowd', 'the member with the most guests'],
+  ],
   Pauses: [
     ['The leader’s tab closes', 'churn', 'the pause after the leader’s tab closes'],
     ['The leader’s tab crashes', 'failover', 'without a commit'],

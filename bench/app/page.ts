@@ -7,6 +7,7 @@ import type { Counter } from './counter.ts';
 import { openCursors, type Cursors } from './cursors.ts';
 import { timeEchoes } from './echo.ts';
 import { ElectionCounter } from './elections.ts';
+import type { Guests, Link } from './guests.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
@@ -46,6 +47,8 @@ declare global {
     counter: Counter;
     /** Exists after `app.openCursors()`. */
     cursors: Cursors;
+    /** Exists after `app.openGuests()`. */
+    guests: Guests;
   }
 }
 
@@ -56,6 +59,7 @@ const LOCK = 'bench';
 const SERIES_TIMEOUT_MS = 10_000;
 
 let cluster: Cluster | null = null;
+let appName = '';
 let now = (): number => performance.now();
 let longestPause = Promise.resolve(0);
 let backup = { file: new Blob(), lastKey: '' };
@@ -67,6 +71,7 @@ const elections = new ElectionCounter();
 const api = {
   /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
   async open(app: string, invitation: string, isApart: boolean): Promise<string> {
+    appName = app;
     if (isApart) {
       traffic = observeConnections();
       cluster = await openCluster({ app, invitation, signaling: '/signaling', logger: elections.logger });
@@ -168,6 +173,13 @@ const api = {
   async openCursors(): Promise<void> {
     window.cursors = await openCursors(theCluster());
   },
+
+  async openGuests(): Promise<void> {
+    window.guests = (await import('./guests.ts')).createGuests(theCluster);
+  },
+
+  /** What a new member needs to join the cluster of `open`. */
+  link: (): Link => ({ app: appName, invitation: theCluster().invitation }),
 
   /** Writes one value after the other, and continues after a failure. */
   async writeSeries({ bytes, count, durationMs, pauseMs }: SeriesOptions): Promise<Series> {

@@ -1,6 +1,7 @@
 /** The totals of a tab's open connections so far, sent and received. */
 export interface Traffic {
   readonly atMs: number;
+  readonly connections: number;
   /** The UDP payload of the candidate pairs: DTLS, SCTP and data. It has no UDP or IP headers and no ICE checks. */
   readonly bytes: number;
   readonly packets: number;
@@ -32,6 +33,7 @@ export function observeConnections(): () => Promise<Traffic> {
     const channels = all.filter(({ type }) => type === 'data-channel') as ChannelStats[];
     return {
       atMs: performance.now(),
+      connections: open.length,
       bytes: total(pairs.flatMap((pair) => [pair.bytesSent, pair.bytesReceived])),
       packets: total(pairs.flatMap((pair) => [pair.packetsSent, pair.packetsReceived])),
       messages: total(channels.flatMap((channel) => [channel.messagesSent, channel.messagesReceived])),
