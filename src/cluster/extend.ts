@@ -64,7 +64,7 @@ export type { Seam } from './seam.ts';
 export type { Topics } from './topics.ts';
 
 // Guests
-export { keysOfGrant, termsOf, type Grant } from './guests/grants.ts';
+export { keysOfGrant, termsOf } from './guests/grants.ts';
 export {
   ADDRESS_LENGTH,
   type Door,
