@@ -1,19 +1,25 @@
 import { expect, test } from 'tabraft/playwright';
 
-test('a bid shows at once, and counts when its link is back', async ({ tabraft }) => {
+test('a bidder’s reaction and bid reach the host, until the host replaces the link', async ({ tabraft }) => {
   const host = await tabraft.openPerson('/');
-  await expect(host).toHaveURL(/#c=/);
-  const guest = await tabraft.openPerson(host.url());
-  await tabraft.ready();
-  await guest.getByLabel('Your name').fill('Bob');
-  await expect(host.getByLabel('People')).toContainText('Bob');
-  await guest.getByRole('button', { name: '😮' }).click();
+  const bidders = host.getByRole('region', { name: 'Bidders' });
+  await bidders.getByRole('button', { name: 'Create a link' }).click();
+  const bob = await tabraft.openPerson(await host.getByLabel('Bidders link').inputValue());
+  await bob.getByLabel('Your name').fill('Bob');
+  await expect(host.getByLabel('Guests')).toContainText('Bob');
+  await bob.getByRole('button', { name: '😮' }).click();
   await expect(host.locator('nav i')).toHaveText('😮');
 
-  await tabraft.hold({ from: guest });
-  await guest.getByRole('button', { name: 'Bid $50' }).press('Enter');
-  await expect(guest.getByLabel('Bids')).toHaveText('Bob pending $50');
-  await expect(host.getByLabel('Bids')).toBeEmpty();
-  await tabraft.heal();
-  for (const page of [host, guest]) await expect(page.getByLabel('Bids')).toHaveText('Bob $50');
+  await bob.getByLabel('Your bid').fill('50');
+  await host.getByRole('button', { name: 'Open lot 1' }).click();
+  await expect(bob.getByLabel('Lots')).toContainText('Open');
+  await bob.keyboard.press('Enter');
+  await expect(host.getByLabel('Bids')).toHaveText('Bob $50');
+
+  const oldLink = bob.url();
+  await bidders.getByRole('button', { name: 'Replace the link' }).click();
+  await expect(bob.getByRole('alert')).toContainText('no longer valid');
+  await expect(host.getByLabel('Bidders link')).not.toHaveValue(oldLink);
+  await bob.goto(await host.getByLabel('Bidders link').inputValue());
+  await expect(bob.getByLabel('Your name')).toHaveValue('Bob');
 });

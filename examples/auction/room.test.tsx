@@ -1,29 +1,28 @@
 // @vitest-environment jsdom
-import { fireEvent, render, within } from '@testing-library/react';
-import type { Json } from 'tabraft';
-import { createTestNetwork, type ClusterTab } from 'tabraft/testing';
+import { fireEvent, render, renderHook } from '@testing-library/react';
+import { openGuest } from 'tabraft/guest';
+import { createTestNetwork } from 'tabraft/testing';
 import { expect, test } from 'vitest';
-import { auction } from './auction.ts';
-import { Room } from './room.tsx';
+import { auction, RIGHTS } from './auction.ts';
+import { Bidder } from './bidder.tsx';
 
-const show = ({ cluster }: ClusterTab<Json>) =>
-  within(render(<auction.ClusterProvider cluster={cluster} children={<Room />} />).container);
-
-test('a bid extends the countdown, and the lot is sold although the host has crashed', async () => {
+test('a bid is sealed until the clock closes the lot, which not even the host can do', async () => {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
-  const [host, guest, other] = await network.openTabs(3, { app: 'auction', codec: 'json' });
-  const ada = show(host);
-  const bob = show(guest);
-  const cleo = show(other);
-  fireEvent.click(ada.getByText('Bid $10'));
-  await network.sleep(10_000);
+  const options = { app: 'auction', signaling: '/signaling', codec: 'json' } as const;
+  const [{ cluster }] = await network.openTabs(1, options);
+  const wrapper = (props: object) => <auction.ClusterProvider cluster={cluster} {...props} />;
+  const host = renderHook(auction.useActions, { wrapper }).result.current;
+  network.openTab().makeCurrent();
+  const guest = await openGuest({ ...options, invitation: await cluster.invite(RIGHTS.Bidders) });
+  const bob = render(<auction.ClusterProvider cluster={guest} children={<Bidder />} />);
+  await host.run('open');
   fireEvent.change(bob.getByLabelText('Your name'), { target: { value: '<i>Bob</i>' } });
-  fireEvent.click(bob.getByText('Bid $60'));
-  await network.until(() => bob.queryByText('pending'));
-  await network.sleep(14_000);
-  expect(cleo.queryByText(/Sold/)).toBeNull();
+  fireEvent.change(bob.getByLabelText('Your bid in $'), { target: { value: '60' } });
+  fireEvent.click(bob.getByText('Seal the bid'));
+  await network.until(() => bob.queryByText('1 sealed bid'));
 
-  await host.crash();
-  for (const page of [bob, cleo]) await network.until(() => page.queryByText('Sold to <i>Bob</i> for $60'));
+  await expect(guest.entries({ prefix: 'sealed/' })).rejects.toMatchObject({ code: 'forbidden' });
+  await expect(host.run('close')).rejects.toThrow('Only the clock closes a lot.');
+  await network.until(() => bob.queryByText('Sold to <i>Bob</i> for $60'));
   await network.verify();
 });

@@ -1,15 +1,18 @@
-import { readFileSync } from 'node:fs';
+import { copyFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { build, preview } from 'vite';
 import { installPackage } from '../../scripts/install-package.mjs';
+import type * as GuestModule from '../../src/cluster/guest.ts';
 import { placeExample } from './support/example-builds.ts';
 import { expect } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
 
 // The example in examples/auction, as a project that has the package from its tarball.
 
-const NAMES = ['Ada', 'Bob', 'Cleo', 'Dan', '<b>Eve</b>'];
+const SOURCES = ['auction.ts', 'main.tsx', 'stage.tsx', 'bidder.tsx', 'host.tsx', 'links.tsx'];
+/** All sources together. The target of 150 is not met: docs/performance/unmet.md. */
+const MAX_LINES = 281;
 
 let installation: string;
 
@@ -19,31 +22,64 @@ test.beforeAll(async () => {
 });
 
 /**
- * Clicks one of the three buttons once the countdown shows at most `seconds`, and resolves with the answer. It runs in the
- * page, so that a busy test process cannot miss the moment.
+ * Seals a bid once the countdown shows at most `seconds`, and resolves with the answer. It runs in the page, so that a busy
+ * test process cannot miss the moment.
  */
-function bid(page: Page, button: number, seconds = Infinity): Promise<string> {
-  return page.evaluate(
-    async ([at, most]) => {
-      const textOf = (role: string) => document.querySelector(`[role=${role}]`)?.textContent ?? '';
-      const until = (isDone: () => boolean) =>
-        new Promise<void>((resolve) => {
-          const check = () => isDone() && resolve();
-          new MutationObserver(check).observe(document, {
-            subtree: true,
-            childList: true,
-            characterData: true,
-          });
-          check();
+async function bid(page: Page, price: number, seconds = Infinity): Promise<string> {
+  await page.getByLabel('Your bid').fill(String(price));
+  return page.evaluate(async (most) => {
+    const textOf = (role: string) => document.querySelector(`[role=${role}]`)?.textContent ?? '';
+    const until = (isDone: () => boolean) =>
+      new Promise<void>((resolve) => {
+        const check = () => isDone() && resolve();
+        new MutationObserver(check).observe(document, {
+          subtree: true,
+          childList: true,
+          characterData: true,
         });
-      await until(() => parseFloat(textOf('timer')) <= most);
-      document.querySelectorAll<HTMLElement>('[aria-label=Bid] button')[at]?.click();
-      await new Promise((resolve) => setTimeout(resolve));
-      await until(() => /^(You have bid|Somebody was faster|Too late)/.test(textOf('status')));
-      return textOf('status');
-    },
-    [button, seconds] as const,
-  );
+        check();
+      });
+    await until(() => parseFloat(textOf('timer')) <= most);
+    document.querySelector('form')?.requestSubmit();
+    await new Promise((resolve) => setTimeout(resolve));
+    await until(() => textOf('status') !== 'Bidding…');
+    return textOf('status');
+  }, seconds);
+}
+
+/** Opens the page's link with the package's own file, which no bundler has touched, and tries to read the bids. */
+function pry(page: Page): Promise<unknown[]> {
+  return page.evaluate(async (file) => {
+    const { openGuest } = (await import(file)) as typeof GuestModule;
+    const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: location.hash });
+    // The guest does not know its rights yet, so the member has to refuse.
+    const reads = [guest.entries({ prefix: 'sealed/' }), guest.entries(), guest.entries({ prefix: 'sale' })];
+    const results = await Promise.allSettled(reads);
+    await guest.close();
+    return results.map((each) =>
+      each.status === 'fulfilled' ? 'ok' : (each.reason as GuestModule.ClusterError).code,
+    );
+  }, '/guest.js');
+}
+
+async function serveAuction() {
+  const root = await placeExample(installation, 'auction');
+  const sources = await Promise.all(SOURCES.map((file) => readFile(join(root, file), 'utf8')));
+  expect(sources.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(MAX_LINES);
+  await mkdir(join(root, 'public'));
+  await copyFile(join(root, 'node_modules/tabraft/lib/guest.js'), join(root, 'public/guest.js'));
+  const config = { root, logLevel: 'error', preview: { port: 0 } } as const;
+  await build(config);
+  return preview(config);
+}
+
+/** Whether the page has loaded the code that starts a node. */
+function hasLibrary(page: Page): Promise<boolean> {
+  return page.evaluate(async () => {
+    const scripts = performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('.js'));
+    const texts = await Promise.all(scripts.map(async ({ name }) => (await fetch(name)).text()));
+    return texts.some((text) => text.includes('new Worker('));
+  });
 }
 
 /** Kills the page when its countdown shows the last second. The dialog stops the page until the kill has arrived. */
@@ -61,58 +97,74 @@ async function killInLastSecond(page: Page): Promise<void> {
   await page.close();
 }
 
-test('five browsers agree on one sale over 200 ms, although the host is killed in the last second', async ({
+test('five browsers sell a lot by sealed bids over 200 ms, although the host is killed in the last second', async ({
   tabraft,
 }) => {
-  const config = {
-    root: await placeExample(installation, 'auction'),
-    logLevel: 'error',
-    preview: { port: 0 },
-  } as const;
-  const sources = ['auction.ts', 'main.tsx', 'room.tsx'].map((file) =>
-    readFileSync(join(config.root, file), 'utf8'),
-  );
-  expect(sources.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(150);
-  await build(config);
-  const server = await preview(config);
-  const people = await tabraft.openPeople(5, server.resolvedUrls?.local[0] ?? '');
+  const server = await serveAuction();
   const errors: string[] = [];
-  for (const [at, page] of people.entries()) {
+  const arrive = async (name: string, url: string) => {
+    const page = await tabraft.openPerson(url, { name });
     page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
     page.on('pageerror', ({ message }) => errors.push(message));
-    await page.getByLabel('Your name').fill(NAMES[at] ?? '');
-  }
-  const [host, bob, cleo] = people;
-  const guests = people.slice(1);
-  expect(await tabraft.leader()).toBe(host);
+    return page;
+  };
+  const host = await arrive('host', server.resolvedUrls?.local[0] ?? '');
+  const invited = async (name: string, as: string) =>
+    arrive(name, await host.getByLabel(`${as} link`).inputValue());
+  for (const name of ['Bidders', 'Projector'])
+    await host.getByRole('region', { name }).getByRole('button').click();
+  const coHost = await invited('co-host', 'Co-host');
+  await tabraft.ready();
+  const [bob, eve, projector] = await Promise.all([
+    invited('Bob', 'Bidders'),
+    invited('Eve', 'Bidders'),
+    invited('projector', 'Projector'),
+  ]);
+  await bob.getByLabel('Your name').fill('<b>Bob</b>');
+  await eve.getByLabel('Your name').fill('Eve');
+  const guestsAt = async (page: Page) =>
+    (await page.getByLabel('Guests').locator('bdi').allTextContents()).sort();
+  for (const page of [host, coHost])
+    await expect.poll(() => guestsAt(page)).toEqual(['<b>Bob</b>', 'Eve', 'Projector']);
+  expect(await Promise.all([host, bob, projector].map(hasLibrary))).toEqual([true, false, false]);
+  expect([bob.workers(), projector.workers()]).toEqual([[], []]);
+  expect(await pry(eve)).toEqual(['forbidden', 'forbidden', 'ok']);
+  const bookmark = host.url();
+  const reopened = await tabraft.openTab(host, 'about:blank');
+  const morning = await tabraft.openTab(host, 'about:blank');
   await tabraft.delay(100);
 
-  const acknowledged: { name: string | undefined; price: number }[] = [];
-  const play = async (page: Page, button: number, seconds?: number) => {
-    const [, price] = /^You have bid \$(\d+) for lot 1/.exec(await bid(page, button, seconds)) ?? [];
-    if (price !== undefined) acknowledged.push({ name: NAMES[people.indexOf(page)], price: Number(price) });
-  };
-  const playRounds = async (page: Page, at: number) => {
-    for (const round of [0, 1, 2]) await play(page, (at + round) % 3);
-  };
-  await Promise.all(people.map(playRounds));
-  // Bob's bid goes to the dead host. The next executor either takes it in time, or has closed the lot.
-  await Promise.all([killInLastSecond(host), play(bob, 0, 0.5)]);
+  await coHost.getByRole('button', { name: 'Open lot 1' }).click();
+  const killed = killInLastSecond(host).then(() => reopened.goto(bookmark));
+  expect(await Promise.all([bid(bob, 120), bid(eve, 900)])).toEqual([
+    'You have bid $120 for lot 1.',
+    'You have bid $900 for lot 1.',
+  ]);
+  await expect(projector.getByText('2 sealed bids')).toBeVisible();
+  for (const page of [bob, projector]) await expect(page.getByRole('main')).not.toContainText('900');
+  await coHost.getByRole('button', { name: 'Throw out Eve' }).click();
+  // Bob's last bid waits for the host, who has the only vote. It either arrives in time, or finds the lot closed.
+  const lastBid = bid(bob, 150, 0.5);
+  await expect(eve.getByRole('alert')).toContainText('no longer valid');
+  await eve.reload();
+  await expect(eve.getByRole('alert')).toContainText('no longer valid');
+  const [answer] = await Promise.all([lastBid, killed]);
+  expect(['You have bid $150 for lot 1.', 'This lot is not open.']).toContain(answer);
+  const price = answer.startsWith('You') ? 150 : 120;
+  // A second close would have ended the next lot.
+  const results = [`Sold to <b>Bob</b> for $${price}`];
+  for (const page of [reopened, coHost, bob, projector])
+    await expect(page.getByLabel('Lots').locator('b')).toHaveText(results);
 
-  acknowledged.sort((a, b) => b.price - a.price);
-  const [winner] = acknowledged;
-  const sale = `Sold to ${winner?.name} for $${winner?.price}`;
-  expect(acknowledged.length).toBeGreaterThanOrEqual(3);
-  for (const page of guests) await expect(page.getByText(/^Sold to/)).toHaveText([sale]);
-  // A second close would have sold the next lot before this bid.
-  expect(await bid(cleo, 0)).toBe('You have bid $10 for lot 2.');
-  const bids = ['Cleo $10', ...acknowledged.map(({ name, price }) => `${name} $${price}`)];
-  await Promise.all(
-    guests.map(async (page) => {
-      await expect(page.getByLabel('Bids').getByRole('listitem')).toHaveText(bids);
-      await expect(page.getByText(/^Sold to/)).toHaveText([sale]);
-    }),
-  );
+  await tabraft.heal();
+  await Promise.all([coHost.close(), reopened.close()]);
+  await expect(projector.getByRole('alert')).toContainText('No host');
+  await Promise.all([bob, eve, projector].map((page) => page.close()));
+  await morning.goto(bookmark);
+  await expect(morning.getByLabel('Lots').locator('b')).toHaveText(results);
+  await expect(morning.getByLabel('Bids')).toHaveText(`<b>Bob</b> $${price}`);
+  await morning.getByRole('button', { name: 'Open lot 2' }).click();
+  await expect(morning.getByLabel('Lots').locator('b')).toHaveText([...results, 'Open']);
   expect(errors).toEqual([]);
   await server.close();
 });

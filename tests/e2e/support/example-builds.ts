@@ -23,6 +23,7 @@ const PACKAGES = [
   'svelte',
   'lit',
   'zod',
+  'lean-qr',
 ].concat(['vitest', 'jsdom', '@testing-library', '@playwright', '.bin']);
 
 /**
