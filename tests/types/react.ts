@@ -88,7 +88,7 @@ export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
     members: () => import('../../src/cluster/index.ts'),
     actions: (client) => {
       // @ts-expect-error A guest cannot write.
-      void client.put;
+      void client.put('lot', { price: 1 });
       return withActions(client, {
         version: 1,
         actions: { bid: (tx, price: number) => tx.put('lot', { price }) },

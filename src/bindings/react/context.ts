@@ -28,7 +28,7 @@ export function useCluster<V = Json, S extends Schemas = NoSchemas>(): Cluster<V
     throw new Error(
       'useCluster is for members, and this page is a guest. Use useClient, and write with actions.',
     );
-  return client as Cluster<V, S>;
+  return client;
 }
 
 /** An app's test may give the provider an object without a status. */

@@ -43,9 +43,7 @@ export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = f
 
 /** The identity of these options with the invitation of the cluster that they have opened. A guest has only its link. */
 export function invitedIdentityOf(options: AnyOptions, client: Client<unknown>): string {
-  return identityOf(
-    isGuest(client) ? options : { ...options, invitation: (client as Cluster<unknown>).invitation },
-  );
+  return identityOf(isGuest(client) ? options : { ...options, invitation: client.invitation });
 }
 
 /**
