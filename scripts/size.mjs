@@ -19,7 +19,7 @@ const USUAL_KB = {
   page: 109.9,
   worker: 97.3,
   both: 207.2,
-  library: 72.3,
+  library: 76.8,
   'library worker': 78.2,
   'OPFS on demand': 11.1,
   actions: 8.0,
