@@ -87,8 +87,7 @@ export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
     options: { app: 'a', codec: 'json', schemas },
     members: () => import('../../src/cluster/index.ts'),
     actions: (client) => {
-      // @ts-expect-error A guest cannot write.
-      void client.put('lot', { price: 1 });
+      expectTypeOf<Extract<keyof typeof client, 'put' | 'get'>>().toEqualTypeOf<'get'>();
       return withActions(client, {
         version: 1,
         actions: { bid: (tx, price: number) => tx.put('lot', { price }) },
