@@ -27,10 +27,8 @@ function textOf(field: unknown): string {
  * So a guest gets only the errors that the app has worded.
  */
 export function errorForGuest(thrown: unknown, action: string): unknown {
-  if (
-    ![ClusterError, TypeError, RangeError, SyntaxError, ReferenceError].some((kind) => thrown instanceof kind)
-  )
-    return thrown;
+  const kinds = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];
+  if (!kinds.some((kind) => thrown instanceof kind)) return thrown;
   // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
   console.error(`tabraft: the action "${action}" of a guest has failed.`, thrown);
   return {

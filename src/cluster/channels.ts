@@ -18,8 +18,8 @@ export function costOf(json: string): number {
   return Math.ceil(json.length / UNIT_CHARS);
 }
 
-/** The channel's name, the sender's `self.id`, and the value as JSON. Without `tab`, the page that sends it is the tab. */
-export type Message = readonly [name: string, from: string, json: string, tab?: string];
+/** The channel's name, the sender's `self.id`, the value as JSON, the sender's tab, and how many messages that has sent. */
+export type Message = readonly [name: string, from: string, json: string, tab: string, count: number];
 type Listener = (message: ChannelMessage<never>) => void;
 
 /** The channels of one opening. They share its rate limit. */
@@ -27,8 +27,9 @@ export class Channels {
   /** The listeners of each open handle, with the name of its channel. */
   readonly #open = new Map<Set<Listener>, string>();
   readonly #budget: Budget;
-  /** Gets each message that this tab sends or receives, with its `tab`. */
-  onMessage: (message: Required<Message>) => void = () => undefined;
+  #count = 0;
+  /** Gets each message that this tab sends or receives. */
+  onMessage: (message: Message) => void = () => undefined;
 
   constructor(
     clock: Clock,
@@ -38,10 +39,10 @@ export class Channels {
     private readonly check: (name: string) => void = () => undefined,
   ) {
     this.#budget = new Budget(clock, RATE);
-    topics.on('channel', (message: Message, page) => {
-      const [name, from, json, tab = page] = message;
+    topics.on('channel', (message: Message) => {
+      const [name, from, json, tab] = message;
       const value = JSON.parse(json) as never;
-      this.onMessage([name, from, json, tab]);
+      this.onMessage(message);
       for (const [listeners, each] of [...this.#open])
         if (each === name) notifyAll(clock, listeners, () => ({ from, tab, value }));
     });
@@ -84,8 +85,9 @@ export class Channels {
     if (problem !== null) throw invalid(`send: ${problem}`);
     const { page } = this.topics;
     if (page === null || !this.#budget.take(costOf(json))) return false;
-    this.topics.broadcast('channel', [name, this.selfId, json], true);
-    this.onMessage([name, this.selfId, json, page]);
+    const message: Message = [name, this.selfId, json, page, (this.#count += 1)];
+    this.topics.broadcast('channel', message, true);
+    this.onMessage(message);
     return true;
   }
 }

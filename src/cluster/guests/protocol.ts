@@ -47,7 +47,10 @@ export function createRequestSchema() {
       response: v.union([v.picklist(['more', 'now', 'end']), Also]),
     }),
     v.object({ type: v.literal('presence'), id: Count, name: Text, text: v.nullable(v.string()) }),
-    v.object({ type: v.literal('channel'), body: v.tuple([Text, v.string(), v.string()]) }),
+    v.object({
+      type: v.literal('channel'),
+      body: v.tuple([Text, v.string(), v.string(), v.optional(v.string()), v.optional(v.number(), 0)]),
+    }),
     v.object({ type: v.literal('clock'), body: v.tuple([v.number(), v.number()]) }),
     v.object({
       type: v.literal('actions'),

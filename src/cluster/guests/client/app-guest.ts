@@ -1,5 +1,5 @@
 import { createCallerSeam, SEAM, type CallerSeam } from '../../caller-seam.ts';
-import { Channels } from '../../channels.ts';
+import { Channels, type Message } from '../../channels.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { createLiveView } from '../../data/live.ts';
 import type { ReadDeps } from '../../data/readable-data.ts';
@@ -17,6 +17,7 @@ import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
 import { GuestPresence } from './guest-presence.ts';
 import { phaseOf, REVOKED } from './guest-status.ts';
+import { Heard } from './heard.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: Pick<Platform, 'clock' | 'createSecret' | 'onPageEvent'>;
@@ -45,6 +46,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #dialer: Dialer;
   readonly #clock: SharedClock;
   readonly #channels: Channels;
+  readonly #heard = new Heard();
   readonly #presences = new Map<string, GuestPresence<V>>();
   readonly #topicListeners = new Map<string, (body: never, page: string) => void>();
   readonly #stopListening: () => void;
@@ -77,7 +79,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       store: () => undefined,
     });
     this.#channels = new Channels(clock, topics, grant.guest, (channel) => {
-      const refusal = data.permit?.refusal({ channel });
+      const refusal = data.failure?.code === 'forbidden' ? data.failure : data.permit?.refusal({ channel });
       if (refusal) throw refusal;
     });
     const guest = {
@@ -172,6 +174,12 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   #onMessage(message: MemberMessage): void {
+    if (
+      message.type === 'topic' &&
+      message.topic === 'channel' &&
+      !this.#heard.isNew(message.body as Message)
+    )
+      return;
     if (message.type === 'topic') this.#topicListeners.get(message.topic)?.(message.body as never, MEMBER);
     else if (message.type === 'welcome') this.#onWelcome(message);
     else if ('id' in message) this.#data.onMessage(message);

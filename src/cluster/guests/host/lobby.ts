@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { Budget } from '../../budget.ts';
 import type { InvitationTerms } from '../../types.ts';
-import { guestIdOf, keysOfGrant, tabOf, termsOf, type Grant } from '../grants.ts';
+import { guestIdOf, tabOf, type Grant } from '../grants.ts';
 import { Line, type LineLimits } from '../line.ts';
 import type { Wire } from '../network/network.ts';
 import {
@@ -13,6 +13,7 @@ import {
   type RequestOf,
 } from '../protocol.ts';
 import type { Host } from './host.ts';
+import { readTerms } from './read-terms.ts';
 import { Session } from './session.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
@@ -118,7 +119,6 @@ export class Lobby<V> {
     admit().catch(() => this.#turnAway(line, 'no-quorum'));
   }
 
-  /** Only a linearizable read may tell a guest that it is revoked. A copy that is behind would also lack a new invitation. */
   async #check(line: Line, { token, secret, tab }: RequestOf<'hello'>): Promise<Admission | Refusal> {
     const { host, deps } = this;
     if (!deps.canServe()) return 'no-quorum';
@@ -126,12 +126,7 @@ export class Lobby<V> {
       [token, secret, deps.clusterId()].map((text) => deps.digest(text)),
     );
     const grant = { invitation, guest: guestIdOf(guest) };
-    const items = await host.data.items(keysOfGrant(grant), undefined, 'first');
-    const terms = termsOf(
-      grant,
-      (key) => items.find((item) => item.key === key),
-      host.sharedClock.estimate(),
-    );
+    const terms = await readTerms(host, grant);
     if (terms === null) return 'revoked';
     if (line.isClosed || !(await line.wire.admit())) return 'no-path';
     return { grant, terms, history, tab: tabOf(grant, tab) };

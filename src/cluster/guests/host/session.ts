@@ -9,6 +9,7 @@ import type { Line } from '../line.ts';
 import type { GuestRequest, MemberMessage, Refusal, RequestOf } from '../protocol.ts';
 import { Permit, type Want } from '../rights.ts';
 import type { Host } from './host.ts';
+import { readTerms } from './read-terms.ts';
 import { ServedPresence } from './served-presence.ts';
 import { ServedWatches } from './served-watches.ts';
 import type { Served } from './served.ts';
@@ -22,6 +23,8 @@ const MAX_WAITING = 64;
 const MAX_LOSSY_CHARS = 32 * 1024;
 /** A message on a channel counts once for so many guests that get it. */
 const AUDIENCE_UNIT = 10;
+/** A guest whose grant is in doubt waits this long for the reason. */
+const VERDICT_MS = 1500;
 
 interface SessionSetup {
   readonly grant: Grant;
@@ -66,6 +69,7 @@ export class Session<V> implements Served<V> {
   }
 
   handle(request: GuestRequest): void {
+    if (this.#hasEnded) return;
     const { input } = this.setup;
     switch (request.type) {
       case 'read':
@@ -109,13 +113,17 @@ export class Session<V> implements Served<V> {
     return refusal === undefined;
   }
 
-  /** Ends the session unless the grant holds. The guest learns why when it comes back. */
+  /** Ends the session unless the grant holds. The line stays open for a moment, so that the guest can be told why. */
   async confirm(): Promise<void> {
-    if (!(await this.host.confirmer.confirm(this.grant))) this.end();
+    if ((await this.host.confirmer.confirm(this.grant)) || this.#hasEnded) return;
+    this.#stop();
+    const terms = await readTerms(this.host, this.grant, { timeoutMs: VERDICT_MS }).catch(() => undefined);
+    this.end(terms === null ? 'revoked' : undefined);
   }
 
   async send(message: MemberMessage): Promise<void> {
     await this.confirm();
+    if (this.#hasEnded) return;
     this.line.send(message);
     await this.line.drained();
   }
@@ -129,7 +137,7 @@ export class Session<V> implements Served<V> {
     if (this.#running < MAX_RUNNING) void this.#work();
   }
 
-  onChannel(body: Required<Message>): void {
+  onChannel(body: Message): void {
     if (body[3] !== this.tab && this.permit.allows({ channel: body[0] }))
       this.#post({ type: 'topic', topic: 'channel', body });
   }
@@ -140,9 +148,13 @@ export class Session<V> implements Served<V> {
   }
 
   end(reason?: Refusal): void {
+    this.line.close(reason && ({ type: 'refused', reason } satisfies MemberMessage));
+    this.#stop();
+  }
+
+  #stop(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.line.close(reason && ({ type: 'refused', reason } satisfies MemberMessage));
     this.#waiting.length = 0;
     this.#watches.close();
     this.#presence.close();
@@ -152,7 +164,7 @@ export class Session<V> implements Served<V> {
   async #work(): Promise<void> {
     this.#running += 1;
     for (let task = this.#waiting.shift(); task !== undefined; task = this.#waiting.shift()) {
-      await task().catch(() => this.end('no-quorum'));
+      await task().catch(() => this.#hasEnded || this.end('no-quorum'));
       this.line.resume();
     }
     this.#running -= 1;
@@ -190,14 +202,14 @@ export class Session<V> implements Served<V> {
   }
 
   /** The member names the sender, whatever the guest has claimed. */
-  #broadcast([channel, , json]: RequestOf<'channel'>['body']): void {
+  #broadcast([channel, , json, , count]: RequestOf<'channel'>['body']): void {
     const { topics } = this.host;
     if (!this.permit.allows({ channel }) || checkValue(json, MAX_VALUE_BYTES) !== null)
       throw new Error('The guest may not send this.');
     JSON.parse(json);
     const cost = costOf(json) * Math.max(1, this.host.audienceOf(channel) / AUDIENCE_UNIT);
     if (topics.page === null || !this.#channels.take(Math.min(cost, 2 * RATE))) return;
-    const message: Message = [channel, this.grant.guest, json, this.tab];
+    const message: Message = [channel, this.grant.guest, json, this.tab, count];
     topics.broadcast('channel', message, true);
     topics.deliver(topics.page, 'channel', message);
   }

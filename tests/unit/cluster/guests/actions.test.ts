@@ -13,6 +13,7 @@ const actions = {
   put: (tx: Tx, key: string) => tx.put(key, 1),
   remove: (tx: Tx, key: string) => tx.delete(key),
   parse: async (tx: Tx) => JSON.parse(String((await tx.get('secret'))?.value)) as unknown,
+  clone: () => structuredClone(Symbol('swordfish')),
   refuse() {
     throw Object.assign(new Error('Too low.'), { code: 'low' });
   },
@@ -34,6 +35,7 @@ describe('an action of a guest', () => {
       await expect(run('parse')).rejects.toMatchObject({ name: 'SyntaxError', message: hidden('parse') });
       expect(String(logged.mock.calls)).toContain('swordfish');
       await expect(host.run('parse')).rejects.toThrow('swordfish');
+      await expect(run('clone')).rejects.toMatchObject({ name: 'DataCloneError', message: hidden('clone') });
       await expect(run('refuse')).rejects.toMatchObject({ message: 'Too low.', code: 'low' });
       await expect(run('get', 7 as never)).rejects.toThrow('Argument 1 of "get"');
       for (const name of ['get', 'put', 'remove'] as const)

@@ -97,3 +97,66 @@ describe('guests', () => {
     }),
   );
 });
+
+it(
+  'a channel’s value arrives at most once while guests move',
+  inTabs(
+    async (tabs) => {
+      const { cluster } = await tabs.open();
+      const link = await cluster.invite({ channels: ['c'] });
+      const all = await Promise.all(Array.from({ length: 6 }, () => visit(tabs, link)));
+      await Promise.all(all.map(({ guest }) => guest.ready()));
+      const heard = all.map(({ guest }) => {
+        const values: unknown[] = [];
+        guest.channel('c').subscribe(({ value }) => values.push(value));
+        return values;
+      });
+      const senders = [cluster, (await tabs.open()).cluster, (await tabs.open()).cluster, all[0]?.guest];
+      const channels = senders.map((sender) => sender?.channel('c'));
+      for (let count = 0; count < 300; count += 1) {
+        for (const [at, channel] of channels.entries()) channel?.send(`${at}/${count}`);
+        await tabs.sleep(40);
+      }
+      for (const values of heard) {
+        expect(values.length).toBeGreaterThan(800);
+        expect(values).toHaveLength(new Set(values).size);
+      }
+      expect(heard[1]?.filter((value) => String(value).startsWith('3/')).length).toBeGreaterThan(250);
+    },
+    { networkMs: [5, 150] },
+  ),
+);
+
+it(
+  'a connected guest is told of its revocation, without the signaling server',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    const link = await cluster.invite({ channels: ['c'] });
+    const { guest } = await visit(tabs, link);
+    await tabs.until(() => guest.status.path === 'direct');
+    const phases = phasesOf(guest);
+    tabs.links.paths.isServerDown = true;
+    await cluster.revoke(link);
+    await tabs.sleep(500);
+    expect(phases).toEqual(['ready', 'revoked']);
+    expect(() => guest.channel('c').send(1)).toThrow('no longer valid');
+  }),
+);
+
+it(
+  'an invitation that has sent a guest away stays expired when the time goes back',
+  inTabs(async (tabs) => {
+    const { cluster, tab } = await tabs.open();
+    const expiresAt = cluster.now() + 5000;
+    const link = await cluster.invite({ expiresAt });
+    const early = await visit(tabs, link);
+    await early.guest.ready();
+    await tabs.until(() => early.guest.status.phase === 'revoked');
+    tab.reload();
+    tab.browser.epochMs -= 3_600_000;
+    const again = await tabs.open(tab);
+    const { guest } = await visit(tabs, link);
+    await expect(guest.ready()).rejects.toMatchObject({ code: 'forbidden' });
+    expect(again.cluster.now()).toBeLessThan(expiresAt);
+  }),
+);
