@@ -41,7 +41,8 @@ test('guests hear only of hosts, and hosts only of guests that leave', async () 
 test('a guest reaches a host, and no other guest', async () => {
   const site = await startSite();
   const host = await joinRoom(site, HOST, asHost);
-  const [guest, other] = [await joinRoom(site, GUEST, asGuest), await joinRoom(site, OTHER_GUEST, asGuest)];
+  const guest = await joinRoom(site, GUEST, asGuest);
+  const other = await joinRoom(site, OTHER_GUEST, asGuest);
   for (const to of [HOST, OTHER_GUEST]) {
     guest.send(relay(to));
     guest.sendFrame(to, 'sealed');
@@ -74,7 +75,8 @@ test.each([
 ])('the server slows a guest over %s, and neither a light guest nor the host', async (limit, whom) => {
   const site = await startSite({ limits: { [limit]: 40_000 } });
   const host = await joinRoom(site, HOST, asHost);
-  const [heavy, light] = [await joinRoom(site, GUEST, asGuest), await joinRoom(site, OTHER_GUEST, asGuest)];
+  const heavy = await joinRoom(site, GUEST, asGuest);
+  const light = await joinRoom(site, OTHER_GUEST, asGuest);
   heavy.send(relay(HOST, 'x'.repeat(45_000)));
   expect((await heavy.nextOf('refused')).reason).toBe(
     `the server reads at most 40000 bytes a second from ${whom}`,
@@ -90,7 +92,8 @@ test('a guest that floods a slow host leaves space for others, and the host stay
     limits: { ...FAST, relayReceiverBufferBytes: 2 ** 20, sendBufferBytes: 1000 },
   });
   const host = await joinRoom(site, HOST, asHost);
-  const [heavy, light] = [await joinRoom(site, GUEST, asGuest), await joinRoom(site, OTHER_GUEST, asGuest)];
+  const heavy = await joinRoom(site, GUEST, asGuest);
+  const light = await joinRoom(site, OTHER_GUEST, asGuest);
   host.socket.pause();
   await flood(heavy, HOST, () => site.health().relay.drops.busy > 0);
   for (let count = 0; count < 10; count += 1) heavy.send(relay(HOST, 'x'.repeat(45_000)));

@@ -54,7 +54,7 @@ export async function checkX25519(): Promise<void> {
 
 export async function createKeyPair(): Promise<KeyPair> {
   try {
-    const pair = (await crypto.subtle.generateKey('X25519', true, ['deriveBits'])) as CryptoKeyPair;
+    const pair = await crypto.subtle.generateKey('X25519', true, ['deriveBits']);
     return { ...pair, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };
   } catch (cause) {
     const problem =

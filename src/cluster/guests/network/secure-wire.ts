@@ -189,8 +189,10 @@ export abstract class SecureWire implements Wire {
 
   /** An error of the owner's handler closes the wire, and is reported as an unhandled rejection. */
   #inOrder(work: () => unknown): void {
-    this.#receiving = this.#receiving.then(work).catch((error: Error) => {
-      void Promise.reject(error);
+    this.#receiving = this.#receiving.then(work).catch((error: unknown) => {
+      void Promise.resolve().then(() => {
+        throw error;
+      });
       this.fail();
     });
   }

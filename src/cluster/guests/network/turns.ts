@@ -4,7 +4,7 @@ export class Turns {
   readonly #running = new Set<() => void>();
   #tokens: number;
   #tokensAtMs = performance.now();
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #hasTimer = false;
 
   constructor(private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
     this.#tokens = limits.burst;
@@ -31,8 +31,10 @@ export class Turns {
     for (const job of this.#waiting) {
       if (this.#running.size >= atOnce) return;
       if (this.#tokens < 1) {
-        this.#timer ??= setTimeout(() => {
-          this.#timer = undefined;
+        if (this.#hasTimer) return;
+        this.#hasTimer = true;
+        setTimeout(() => {
+          this.#hasTimer = false;
           this.#advance();
         }, 1000 / perSecond);
         return;

@@ -225,7 +225,9 @@ describe('a guest that breaks the rules', () => {
 
   test('pushes out only the oldest wire that is not admitted', async () => {
     const world = await start(null);
-    const [admitted, oldest, younger] = [await world.connect(), await world.connect(), await world.connect()];
+    const admitted = await world.connect();
+    const oldest = await world.connect();
+    const younger = await world.connect();
     await admitted.member.wire.admit();
     const nameOf = (peer: string): string => `tabraft/${roomOf(world.door.address)}/${peer}`;
     const channel = new BroadcastChannel(nameOf(admitted.host.id));

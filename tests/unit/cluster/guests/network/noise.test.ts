@@ -50,7 +50,8 @@ async function keyPair(hex: string): Promise<KeyPair> {
 }
 
 async function respondTo(message: Bytes, prologue = PROLOGUE): ReturnType<typeof respond> {
-  const [own, ephemeral] = [await keyPair(VECTOR.responderStatic), await keyPair(VECTOR.responderEphemeral)];
+  const own = await keyPair(VECTOR.responderStatic);
+  const ephemeral = await keyPair(VECTOR.responderEphemeral);
   return respond(prologue, own, ephemeral, bytes(secondPayload), message);
 }
 

@@ -7,7 +7,11 @@ test('jobs start in order, within the number at once and the rate', () => {
   const turns = new Turns({ atOnce: 2, perSecond: 1, burst: 3 });
   let started = '';
   const job = (name: string) => () => void (started += name);
-  const [a, b, c, d, e] = [job('a'), job('b'), job('c'), job('d'), job('e')];
+  const a = job('a');
+  const b = job('b');
+  const c = job('c');
+  const d = job('d');
+  const e = job('e');
   for (const each of [a, b, c, d, e]) turns.add(each);
   expect(started).toBe('ab');
   for (const each of [a, b, d]) turns.end(each);
