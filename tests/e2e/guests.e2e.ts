@@ -1,4 +1,3 @@
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,6 +7,7 @@ import { createSignalingServer } from '../../signaling/index.ts';
 import type * as AddOn from '../../src/actions/index.ts';
 import type * as GuestLibrary from '../../src/cluster/guest.ts';
 import type { Guest, GuestOptions, GuestStatus } from '../../src/cluster/guest.ts';
+import { findFreePort } from '../support/free-port.ts';
 import { startTurnServer, TURN_SERVER } from '../support/turn-server.ts';
 import { addActions } from './support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from './support/app-site.ts';
@@ -97,6 +97,14 @@ async function openMember(page: Driven, options: Options = {}): Promise<AppTab> 
   return member;
 }
 
+/** Also makes a write that the guest's watch must not get. */
+async function revoke(member: AppTab, guest: GuestTab): Promise<void> {
+  await member.page.evaluate(async (link) => {
+    await appCluster.revoke(link);
+    await appCluster.put('count', '0');
+  }, guest.link);
+}
+
 /** The guest reads, watches and acts on this path, until the member revokes its link. */
 async function expectVisit(member: AppTab, guest: GuestTab, path: GuestStatus['path']): Promise<void> {
   await guest.until({ phase: 'ready', path });
@@ -107,10 +115,7 @@ async function expectVisit(member: AppTab, guest: GuestTab, path: GuestStatus['p
   await guest.untilWatched(['0', '1']);
   await guest.until({ phase: 'ready', path });
 
-  await member.page.evaluate(async (link) => {
-    await appCluster.revoke(link);
-    await appCluster.put('count', '0');
-  }, guest.link);
+  await revoke(member, guest);
   await guest.until({ phase: 'revoked', path: null });
   await guest.untilWatched(['0', '1', 'forbidden']);
   expect(await guest.read('public/large')).toBe('forbidden');
@@ -157,7 +162,10 @@ test('a guest with relay: false is served only over WebRTC', async ({ otherBrows
   await guest.untilWatched([]);
 });
 
-test('a server without a relay introduces a guest', async ({ otherBrowser, site }) => {
+test('a server without a relay introduces a guest, which then does without it', async ({
+  otherBrowser,
+  site,
+}) => {
   const server = createServer();
   const signaling = createSignalingServer({ server, relay: false });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -165,7 +173,18 @@ test('a server without a relay introduces a guest', async ({ otherBrowser, site 
     const options = { signaling: `ws://127.0.0.1:${(server.address() as AddressInfo).port}/signaling` };
     const member = await openMember(await visit(await otherBrowser(), site.url), options);
     const page = await visit(await otherBrowser(), site.url);
-    await expectVisit(member, await GuestTab.invite(member, page, options), 'direct');
+    const guest = await GuestTab.invite(member, page, options);
+    await guest.untilWatched(['0']);
+    await signaling.close();
+    await guest.until({ signaling: 'lost', phase: 'ready', path: 'direct' });
+    expect(await guest.read('public/large')).toBe(LARGE);
+    expect(await guest.add()).toBe(1);
+    await guest.untilWatched(['0', '1']);
+
+    // The member hangs up. Only a new connection would tell the guest why.
+    await revoke(member, guest);
+    await guest.until({ phase: 'waiting', path: null });
+    await guest.untilWatched(['0', '1']);
   } finally {
     await signaling.close();
     server.close();
@@ -192,17 +211,9 @@ test('a browser without X25519 names it, as a member and as a guest', async ({ c
   await expect.poll(() => warnings.join()).toContain('This tab cannot serve guests: Guests need X25519');
 });
 
-async function freePort(): Promise<number> {
-  const socket = createSocket('udp4').bind(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const { port } = socket.address();
-  await once(socket.close(), 'close');
-  return port;
-}
-
 test('a guest reaches its member through TURN', async ({ otherBrowser, profile, site }) => {
   test.skip(TURN_SERVER === undefined, 'This machine has no coturn.');
-  const port = await freePort();
+  const port = await findFreePort();
   const network = `listening-ip=127.0.0.1\nlistening-port=${port}\nallow-loopback-peers\nno-tcp\nno-tls\nno-dtls`;
   const stop = await startTurnServer(profile, `${network}\nlt-cred-mech\nrealm=test\nuser=ada:secret\n`);
   try {
@@ -216,7 +227,8 @@ test('a guest reaches its member through TURN', async ({ otherBrowser, profile, 
 });
 
 test('a guest moves when its member closes, and its watch continues', async ({ otherBrowser, site }) => {
-  const [home, elsewhere] = [await otherBrowser(), await otherBrowser()];
+  const home = await otherBrowser();
+  const elsewhere = await otherBrowser();
   const members = await gather([await visit(elsewhere, site.url), await visit(home, site.url)]);
   const [far, near] = members;
   await addActions(members);
