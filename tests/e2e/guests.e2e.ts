@@ -176,15 +176,8 @@ test('a server without a relay introduces a guest, which then does without it', 
     const guest = await GuestTab.invite(member, page, options);
     await guest.untilWatched(['0']);
     await signaling.close();
-    await guest.until({ signaling: 'lost', phase: 'ready', path: 'direct' });
-    expect(await guest.read('public/large')).toBe(LARGE);
-    expect(await guest.add()).toBe(1);
-    await guest.untilWatched(['0', '1']);
-
-    // The member hangs up. Only a new connection would tell the guest why.
-    await revoke(member, guest);
-    await guest.until({ phase: 'waiting', path: null });
-    await guest.untilWatched(['0', '1']);
+    await guest.until({ signaling: 'lost' });
+    await expectVisit(member, guest, 'direct');
   } finally {
     await signaling.close();
     server.close();
