@@ -95,6 +95,13 @@ export class Dialer {
     if (this.#isClosed) return;
     const { hosts } = this.search;
     const now = this.deps.clock.now();
+    // The server may list a member before this browser does. That member starts anew, and its old line stays meanwhile.
+    for (const { id, isLocal } of hosts) {
+      const known = this.#candidates.get(id);
+      if (!isLocal || known?.host.isLocal !== false) continue;
+      this.#candidates.delete(id);
+      this.#candidates.set(`${id} by the server`, known);
+    }
     for (const [id, { line }] of this.#candidates)
       if (line === null && !hosts.some((host) => host.id === id)) this.#candidates.delete(id);
     for (const host of hosts) {
