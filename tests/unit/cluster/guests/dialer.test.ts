@@ -1,51 +1,65 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { Dialer } from '../../../../src/cluster/guests/client/dialer.ts';
-import { Line } from '../../../../src/cluster/guests/line.ts';
-import type { Host, Wire } from '../../../../src/cluster/guests/network/network.ts';
-import type { GuestRequest } from '../../../../src/cluster/guests/protocol.ts';
-import { deviceClock, type Clock } from '../../../../src/runtime/clock.ts';
+import type { Wire } from '../../../../src/cluster/guests/network/network.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-const ignore = (): void => undefined;
-
-/** The guest's end of a wire to a member that welcomes it. */
-function dialMember({ isLocal }: Host, clock: Clock): Wire {
-  const end = (other: () => Wire): Wire => ({
-    path: isLocal ? 'local' : 'server',
-    onText: ignore,
-    onPath: ignore,
-    onClose: ignore,
-    send: (text) => queueMicrotask(() => other().onText(text)),
-    admit: () => Promise.resolve(true),
-    close: ignore,
-  });
-  const guest: Wire = end(() => member);
-  const member: Wire = end(() => guest);
-  const line: Line = new Line(member, clock, {
-    onMessage: () => line.send({ type: 'welcome' }),
-    onEnd: ignore,
-  });
-  return guest;
-}
-
-test('a guest moves to the local path of a member that the server has listed first', async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const clock: Clock = { ...deviceClock, now: () => Date.now(), soon: (work) => queueMicrotask(work) };
-  const hosts: Host[] = [{ id: 'host-a', isLocal: false }];
+/** The members are named by their ranks. None admits the guest, and each closes its wire after `holdMs`. */
+function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number) {
+  const clock = tabs.openTab().page;
+  const start = clock.now();
+  const dials: { rank: number; second: number }[] = [];
+  const hosts = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
+  const unused = [...ranks];
+  const open = ({ id }: { id: string }) => {
+    const wire = {
+      send: (text: string) => text === 'p' && clock.soon(() => wire.onText('q')),
+      close: () => undefined,
+    } as unknown as Wire;
+    const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
+    clock.after(holdMs(count), () => wire.onClose());
+    return wire;
+  };
   const dialer = new Dialer({
     clock,
-    hello: { type: 'hello' } as GuestRequest,
-    random: () => 0.5,
-    search: () => ({ hosts, signaling: 'connected', dial: (host) => dialMember(host, clock), close: ignore }),
-    onMessage: ignore,
-    onRevoked: ignore,
-    onChange: ignore,
+    hello: { type: 'hello', version: 1, token: '', secret: '', tab: '' },
+    random: () => unused.shift() ?? 0,
+    search: () => ({ hosts, signaling: 'connected', dial: open, close: () => undefined }),
+    onMessage: () => undefined,
+    onRevoked: () => undefined,
+    onChange: () => undefined,
   });
-  await vi.advanceTimersByTimeAsync(1000);
-  expect(dialer.line?.wire.path).toBe('server');
+  return { dialer, dials, hosts };
+}
 
-  hosts[0] = { id: 'host-a', isLocal: true };
-  await vi.advanceTimersByTimeAsync(11_000);
-  expect(dialer.line?.wire.path).toBe('local');
-  dialer.close();
-});
+it(
+  'the pause after a failed dial doubles up to eight seconds, also if the member has let the guest wait',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 5 ? 11_500 : 500));
+    await tabs.sleep(45_000);
+    dialer.close();
+    // Each pause ends at the next whole second.
+    expect(dials.map(({ second }) => second)).toEqual([0, 2, 5, 10, 19, 39]);
+  }),
+);
+
+it(
+  'a guest dials the members in the order of their ranks',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.7, 0.2, 0.5], () => 100);
+    await tabs.sleep(900);
+    dialer.close();
+    expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.5, 0.7]);
+  }),
+);
+
+it(
+  'a guest prefers a member in its browser that the server has listed first',
+  inTabs(async (tabs) => {
+    const { dialer, dials, hosts } = dial(tabs, [0.2, 0.5, 0.7], () => 500);
+    await tabs.sleep(100);
+    hosts[2] = { id: '0.7', isLocal: true };
+    await tabs.sleep(1300);
+    dialer.close();
+    expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.7, 0.5]);
+  }),
+);
