@@ -85,7 +85,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
-        pathNot: ['^src/cluster/', '^src/sim/(tabs|days)/(action-)?mutants\\.ts$'],
+        pathNot: ['^src/cluster/', '^src/sim/(tabs|days|guests)/(action-)?mutants\\.ts$'],
       },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend)\\.ts$' },
     },
@@ -122,7 +122,11 @@ module.exports = {
       severity: 'error',
       from: {
         path: ['^src/', PROTOCOL],
-        pathNot: ['^src/tools/', '^src/testing/simulated/', '^src/testing/playwright/(index|evidence)\\.ts$'],
+        pathNot: [
+          '^src/tools/',
+          '^src/testing/simulated/',
+          '^src/testing/playwright/(index|evidence|digest)\\.ts$',
+        ],
       },
       to: { dependencyTypes: ['core'] },
     },

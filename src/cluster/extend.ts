@@ -64,6 +64,10 @@ export type { Seam } from './seam.ts';
 export type { Topics } from './topics.ts';
 
 // Guests
+export type { GuestData } from './guests/client/guest-data.ts';
+export { Line } from './guests/line.ts';
+export { parseGuestLink } from './guests/link.ts';
+export { GUEST_PROTOCOL, type MemberMessage } from './guests/protocol.ts';
 export { keysOfGrant, termsOf } from './guests/grants.ts';
 export {
   ADDRESS_LENGTH,

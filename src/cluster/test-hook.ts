@@ -18,6 +18,8 @@ export interface TestHook {
   };
   /** Returns the setup with which a cluster is opened. `options` are those of the app. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
+  /** Returns the network over which a guest connects. */
+  adjustGuestNetwork?(network: GuestNetwork, clock: Platform['clock']): GuestNetwork;
   /** Called with each new guest, before it connects. */
   adjustGuest?<V>(guest: Guest<V>, options: unknown): void;
 }

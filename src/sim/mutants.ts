@@ -16,8 +16,9 @@ import type { Storage } from '../storage/storage.ts';
 import type { LogFile } from '../storage/wal/file.ts';
 import type { LogFiles } from '../storage/wal/log.ts';
 import { COORDINATION_MUTANTS, type CoordinationMutant } from './coordination/mutants.ts';
-import type { Algorithm } from './schedule.ts';
+import type { Algorithm, TabAlgorithm } from './schedule.ts';
 import { DAY_MUTANTS } from './days/mutants.ts';
+import { GUEST_MUTANTS } from './guests/mutants.ts';
 import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
@@ -27,8 +28,8 @@ import { TAB_MUTANTS } from './tabs/mutants.ts';
 export interface Mutant extends CoordinationMutant {
   /** Changes the code of whole tabs. Returns the function that changes it back. */
   readonly patchTabs?: () => () => void;
-  /** The simulator looks for this bug of whole tabs in runs of several days. */
-  readonly takesDays?: true;
+  /** The runs in which the simulator looks for a bug of whole tabs. Absent: `tabs`. */
+  readonly runs?: TabAlgorithm;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   readonly storage?: (storage: Storage) => Storage;
@@ -631,12 +632,13 @@ export const MUTANTS: readonly Mutant[] = [
   ...COORDINATION_MUTANTS,
   ...TAB_MUTANTS,
   ...DAY_MUTANTS,
+  ...GUEST_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */
 export function algorithmOfMutant(mutant: Mutant): Algorithm {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
-  if (mutant.patchTabs !== undefined) return mutant.takesDays ? 'days' : 'tabs';
+  if (mutant.patchTabs !== undefined) return mutant.runs ?? 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }

@@ -1,4 +1,5 @@
 import { runDays } from './days/run.ts';
+import { runGuests } from './guests/run.ts';
 import type { RunOptions, RunResult } from './result.ts';
 import { runTabs } from './tabs/run.ts';
 import { createWorld, playWorld } from './world-run.ts';
@@ -8,5 +9,6 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const { algorithm, seed } = options;
   if (algorithm === 'tabs') return runTabs(options);
   if (algorithm === 'days') return runDays(options);
+  if (algorithm === 'guests') return runGuests(options);
   return playWorld(createWorld({ ...options, algorithm }), seed);
 }

@@ -67,7 +67,10 @@ export const PATH_FAULT_KINDS = [
 ] as const;
 /** The faults that concern actions and the cluster's time, in runs of whole tabs. */
 export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
+/** The faults that only runs with guests have. */
+export const GUEST_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
 export type FaultKind =
+  | (typeof GUEST_FAULT_KINDS)[number]
   | (typeof APP_FAULT_KINDS)[number]
   | (typeof PATH_FAULT_KINDS)[number]
   | (typeof TAB_FAULT_KINDS)[number]
@@ -87,18 +90,20 @@ export interface Fault {
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
- * tabs, whose users come and go for several days.
+ * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
  */
-export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days'] as const;
+export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests'] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
 
-export function isOfTabs(algorithm: Algorithm | null): algorithm is 'tabs' | 'days' {
-  return algorithm === 'tabs' || algorithm === 'days';
+export type TabAlgorithm = 'tabs' | 'days' | 'guests';
+
+export function isOfTabs(algorithm: Algorithm | null): algorithm is TabAlgorithm {
+  return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests';
 }
 
 /** The random parameters of one run, except its faults. */
 export interface Mix {
-  readonly algorithm: Exclude<Algorithm, 'tabs' | 'days'>;
+  readonly algorithm: Exclude<Algorithm, TabAlgorithm>;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
   readonly learners: number;
@@ -167,6 +172,11 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (algorithm === 'days') return [];
+  if (algorithm === 'guests')
+    return [
+      ...drawFaults(seed, 'tabs').filter(({ kind }) => kind !== 'deploy'),
+      ...drawGuestFaults(seed),
+    ].sort((a, b) => a.atMs - b.atMs);
   if (algorithm === 'tabs')
     return [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)].sort(
       (a, b) => a.atMs - b.atMs,
@@ -238,6 +248,17 @@ function drawAppFaults(seed: number): Fault[] {
       strength: nextFraction(random),
     })),
   );
+}
+
+function drawGuestFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x6e57);
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 0, 4) }, () => ({
+    kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
+    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+    forMs: nextInteger(random, 500, 10_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
 }
 
 function hasLastingFaults(seed: number): boolean {

@@ -1,4 +1,5 @@
 import { MUST_HAPPEN_IN_DAYS } from './days/run.ts';
+import { MUST_HAPPEN_WITH_GUESTS } from './guests/run.ts';
 import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants.ts';
 import { run } from './run.ts';
 import {
@@ -11,6 +12,7 @@ import {
   type Algorithm,
   type Fault,
   TAB_FAULT_KINDS,
+  type TabAlgorithm,
 } from './schedule.ts';
 import type { RunOptions, RunResult } from './result.ts';
 
@@ -71,7 +73,7 @@ const MUST_HAPPEN = [
   'stopped by its disk',
   'level raised',
 ];
-const MUST_HAPPEN_TO: Record<Exclude<Algorithm, 'tabs' | 'days'>, readonly string[]> = {
+const MUST_HAPPEN_TO: Record<Exclude<Algorithm, TabAlgorithm>, readonly string[]> = {
   raft: ['client retry', 'session expired'],
   abd: [...REGISTER_FAULT_KINDS, 'epoch opened'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
@@ -107,6 +109,7 @@ const MUST_HAPPEN_IN_TABS = [
 function mustHappen(algorithm: Algorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
+  if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
 }

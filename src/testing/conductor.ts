@@ -100,8 +100,10 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
 
   async crashWorker(tab: H): Promise<void> {
     const found = this.tabOf(tab);
-    if ((await this.session.statusesOf(found)).length === 0)
-      throw new Error(`crashWorker: ${found.name} has no open cluster.`);
+    const statuses = await this.session.statusesOf(found);
+    if (statuses.length === 0) throw new Error(`crashWorker: ${found.name} has no open cluster.`);
+    if (statuses.every(({ guest }) => guest !== null))
+      throw new Error(`crashWorker: ${found.name} is a guest, and has no worker.`);
     await this.session.act('restart', found);
   }
 
@@ -162,8 +164,10 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
       const all = tabs.flatMap(({ browser }, at) =>
         (statuses[at] ?? []).map((status) => ({ ...status, browser })),
       );
+      const awaited = all.filter(({ guest }) => given !== undefined || guest !== 'revoked');
       return (
-        (statuses.every(({ length }) => length > 0) && all.every((one) => isFormed(one, all))) || undefined
+        (statuses.every(({ length }) => length > 0) && awaited.every((one) => isFormed(one, all))) ||
+        undefined
       );
     });
   }
@@ -271,6 +275,7 @@ const NO_CLUSTER =
 
 /** Each browser can have a vote, and the number of voters is odd. */
 function isFormed(own: OpeningStatus, all: readonly (OpeningStatus & { browser: object })[]): boolean {
+  if (own.guest !== null) return own.isReady;
   const peers = all.filter(({ cluster }) => cluster === own.cluster);
   const most = Math.min(own.maxVoters, new Set(peers.map(({ browser }) => browser)).size);
   const hearsAll = peers.every(({ member }) => member !== null && !own.unreachable.includes(member));

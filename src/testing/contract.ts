@@ -12,6 +12,9 @@ import type { TraceChunk } from '../trace/store.ts';
 /** The types of the messages between pages, as a fault rule names them. */
 export const PAGE_MESSAGES: readonly string[] = ['action', 'channel', 'claim', 'clock'];
 
+/** The type of all texts between a guest and a member. */
+export const WIRE_MESSAGE = 'guest';
+
 /** No direct path joins a tab of `one` to a tab of `other`. Null stands for all tabs. */
 export interface DirectBlock {
   readonly id: string;
@@ -91,10 +94,15 @@ export interface NodeControl {
   flush(): unknown;
 }
 
-/** One open cluster of a page. */
+/** A guest knows only a digest of its cluster's id. Its reports name the cluster by this and the digest. */
+export const DIGEST = 'digest:';
+
+/** One open cluster or guest of a page. */
 export interface OpeningStatus {
   readonly cluster: string;
   readonly invitation: string;
+  /** Null: it is a member. */
+  readonly guest: 'invited' | 'revoked' | null;
   readonly member: string | null;
   readonly isReady: boolean;
   /** The term in which this tab leads a quorum. Null: it does not. */

@@ -1,7 +1,7 @@
 import { parseFaultRule } from '../config/schema.ts';
 import { MESSAGE_TYPES } from '../core/message.ts';
 import type { FaultKind, FaultRule } from '../faults/rule.ts';
-import { NO_FAULTS, PAGE_MESSAGES, type DirectBlock, type FaultView } from './contract.ts';
+import { NO_FAULTS, PAGE_MESSAGES, WIRE_MESSAGE, type DirectBlock, type FaultView } from './contract.ts';
 
 /** The rules or the block that one call has set. */
 export interface BookedFault {
@@ -70,13 +70,15 @@ export class FaultBook {
 }
 
 function problemOfMessages(kind: FaultKind, messages: readonly string[]): string | null {
-  const known = [...MESSAGE_TYPES, ...PAGE_MESSAGES];
+  const known = [...MESSAGE_TYPES, ...PAGE_MESSAGES, WIRE_MESSAGE];
   if (
     !Array.isArray(messages) ||
     messages.length === 0 ||
     messages.some((type: string) => !known.includes(type))
   )
     return `expected a list of some of ${known.join(', ')}, received ${JSON.stringify(messages)}`;
+  if ((kind === 'duplicate' || kind === 'reorder') && messages.includes(WIRE_MESSAGE))
+    return 'the messages of a guest arrive once, and in order';
   return kind === 'duplicate' && messages.includes('channel')
     ? 'a value of a channel never arrives twice'
     : null;

@@ -12,6 +12,8 @@ const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const MOMENTARY = ['restart', 'campaign', 'reload'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
+/** These kinds leave guests out. */
+const OF_VOTERS = ['majorities-ring', 'swizzle'];
 /** How soon a waiting nemesis notices that it must stop. */
 const POLL_MS = 100;
 
@@ -74,6 +76,8 @@ export class TabNemesis implements NemesisTarget {
   readonly random: Random;
   members: readonly string[] = [];
   readonly records: NemesisRecord[] = [];
+  /** The members that have no node. */
+  #guests: readonly string[] = [];
   readonly #booked: BookedFault[] = [];
   readonly #undos: Undo[] = [];
   #hasActed = false;
@@ -96,7 +100,7 @@ export class TabNemesis implements NemesisTarget {
   }
 
   get voters(): readonly string[] {
-    return this.members;
+    return this.members.filter((name) => !this.#guests.includes(name));
   }
 
   /** A description of each fault so far. */
@@ -215,7 +219,12 @@ export class TabNemesis implements NemesisTarget {
   /** Numbers and records the faults of a kind. */
   #recorded(kind: TabFaultKind): TabFaultKind {
     const { deps } = this.session;
-    const inject: TabFaultKind['inject'] = async (run, victim) => {
+    const inject: TabFaultKind['inject'] = async (run, voter) => {
+      const mayHitGuest =
+        this.#guests.length > 0 &&
+        kind !== BLOCK_DIRECT &&
+        !kind.needs.some((action) => OF_NODES.includes(action));
+      const victim = mayHitGuest ? this.pick([voter, voter, this.pick(this.#guests)]) : voter;
       const number = (this.#lastNumber += 1);
       const isLeftOut = this.#replay?.keep?.includes(number) === false;
       const record = {
@@ -252,15 +261,22 @@ export class TabNemesis implements NemesisTarget {
   async #findMembers(): Promise<void> {
     const { session } = this;
     const found = await Promise.all(
-      session.openTabs.map(async (tab) => ((await session.statusesOf(tab)).length > 0 ? [tab.name] : [])),
+      session.openTabs.map(async (tab) => ({ name: tab.name, statuses: await session.statusesOf(tab) })),
     );
-    if (found.flat().length >= Math.min(3, this.members.length)) this.members = found.flat();
+    const open = found.filter(({ statuses }) => statuses.length > 0);
+    const guests = open.filter(({ statuses }) => statuses.every(({ guest }) => guest !== null));
+    if (open.length < Math.min(3, this.members.length)) return;
+    if (open.length - guests.length < Math.min(3, this.voters.length)) return;
+    this.members = open.map(({ name }) => name);
+    this.#guests = guests.map(({ name }) => name);
   }
 
   #possibleKinds(): TabFaultKind[] {
     const least = ({ name, needs }: TabFaultKind): number =>
       NEED_THREE.includes(name) ? 3 : needs.length === 0 ? 2 : 1;
-    const possible = this.kinds.filter((kind) => least(kind) <= this.members.length);
+    const { voters, members } = this;
+    const count = ({ name }: TabFaultKind): number => (OF_VOTERS.includes(name) ? voters : members).length;
+    const possible = this.kinds.filter((kind) => voters.length > 0 && least(kind) <= count(kind));
     const others = possible.filter((kind) => !PAGE_ENDS.includes(kind));
     return this.appTabs.length > 0 || others.length === 0 ? possible : others;
   }

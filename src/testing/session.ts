@@ -40,6 +40,8 @@ export interface SessionDeps {
   sleep(delayMs: number): Promise<void>;
   /** A real clock, for the checker's time limit. */
   realNow(): number;
+  /** The result of `GuestNetwork.digest` in the pages. */
+  digestOf(text: string): string;
   /** Called when the test changes something, and when a call succeeds. */
   onProgress?(): void;
 }
@@ -87,8 +89,10 @@ export class Session {
       },
       report: (report) => {
         if (report.type === 'hit') this.book.onHit(report.rule);
-        else if (report.type === 'founded') this.log.onFounded(report.cluster, report.items);
-        else if (report.type === 'trace') this.traces.get(report.member)?.append(report.chunk);
+        else if (report.type === 'founded') {
+          this.log.onFounded(report.cluster, report.items);
+          this.log.onDigest(report.cluster, this.deps.digestOf(report.cluster));
+        } else if (report.type === 'trace') this.traces.get(report.member)?.append(report.chunk);
         else {
           const recorded = this.log.add(tab, page, report);
           // A repeating timer commits forever, although the test waits for nothing.

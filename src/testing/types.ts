@@ -6,7 +6,7 @@ export interface MessageFilter<T> {
   readonly from?: T | readonly T[];
   /** Absent: all tabs. */
   readonly to?: T | readonly T[];
-  /** Message types, such as `appendRequest` of nodes, or `action`, `channel`, `claim` and `clock` of pages. Absent: all types. */
+  /** Message types, such as `appendRequest` of nodes, `action`, `channel`, `claim` and `clock` of pages, or `guest`. Absent: all types. */
   readonly messages?: readonly string[];
   /** From 0 to 1. Absent: 1. */
   readonly probability?: number;
@@ -92,7 +92,7 @@ export interface Faults<T> {
   nemesis(work: (round: number) => unknown, options?: NemesisOptions): Promise<string[]>;
   /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */
   leader(among?: readonly T[]): Promise<T>;
-  /** Waits until the tabs can write and hear each other, and the votes are spread. Absent: all open tabs. */
+  /** Waits until the tabs can write and hear each other, the votes are spread, and the guests are served. Absent: all open tabs but revoked guests. */
   ready(tabs?: readonly T[]): Promise<void>;
   /** Rejects unless each fault has hit a message, a call has succeeded, and the history is linearizable. */
   verify(): Promise<Verified>;

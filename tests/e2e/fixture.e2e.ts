@@ -1,4 +1,5 @@
 import type { Page } from '@playwright/test';
+import type * as GuestLibrary from '../../src/cluster/guest.ts';
 import type * as Library from '../../src/cluster/index.ts';
 import { gather, test } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
@@ -35,6 +36,26 @@ test('a partition holds across a reload and a crash of the worker, and ends with
   await tabraft.ready();
   expect(await cutOff.page.evaluate(() => appCluster.get('after'))).toMatchObject({ value: 'yes' });
   expect(await tabraft.trace()).toMatch(/ to C is dropped/);
+});
+
+test('an isolated guest waits, and reads what it has missed after the heal', async ({ newPage, tabraft }) => {
+  const [host] = await gather([await newPage()]);
+  const link = await host.page.evaluate(() => appCluster.invite({ read: ['open/'] }));
+  const page = await newPage();
+  const guest = await page.evaluateHandle(async (invitation) => {
+    const library = '/lib/guest.js';
+    const { openGuest } = (await import(library)) as typeof GuestLibrary;
+    return openGuest({ app: 'test', signaling: '/signaling', invitation });
+  }, link);
+  const phase = () => guest.evaluate(({ status }) => status.phase);
+  await tabraft.ready();
+  expect(await phase()).toBe('ready');
+  await tabraft.isolate(page);
+  await host.put('open/a');
+  await expect.poll(phase, { intervals: [100], timeout: 60_000 }).toBe('waiting');
+  await tabraft.heal();
+  await tabraft.ready();
+  expect(await guest.evaluate((own) => own.get('open/a'))).toMatchObject({ value: 'yes' });
 });
 
 test('busy tabs stay linearizable under the nemesis, also if they write while they unload', async ({

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { assert, describe, expect, test } from 'vitest';
 import { MAX_WIRE_CHARS, type GuestNetworkOptions, type Wire } from '../../src/cluster/extend.ts';
 import { inTabs, type SimTabs } from '../support/sim-tabs.ts';
 
@@ -12,7 +12,7 @@ function heard(wire: Wire): string[] {
 }
 
 /** A guest's page has dialled a member's page. */
-async function connect(tabs: SimTabs, { isLocal = false, relay = true, secret = '' } = {}) {
+async function dial(tabs: SimTabs, { isLocal = false, relay = true, secret = '' } = {}) {
   const member = tabs.openTab();
   const guest = tabs.openTab(isLocal ? member.browser : undefined);
   const door = await member.guestNetwork.createDoor();
@@ -22,11 +22,21 @@ async function connect(tabs: SimTabs, { isLocal = false, relay = true, secret = 
   );
   const search = guest.guestNetwork.search(door.address, OPTIONS, () => undefined);
   await tabs.until(() => search.hosts.length > 0);
-  const wire = search.dial(search.hosts[0]!);
+  const [host] = search.hosts;
+  assert(host);
+  const wire = search.dial(host);
   const events = heard(wire);
   wire.send('hello');
   await tabs.sleep(200);
-  return { member, guest, search, wire, events, far: accepted[0]! };
+  return { member, guest, search, wire, events, accepted };
+}
+
+/** The member's page has accepted the wire. `far` is its end. */
+async function connect(...given: Parameters<typeof dial>) {
+  const dialled = await dial(...given);
+  const [far] = dialled.accepted;
+  assert(far);
+  return { ...dialled, far };
 }
 
 describe('the simulated network of guests', () => {
@@ -52,7 +62,8 @@ describe('the simulated network of guests', () => {
   test(
     'a crash is silent, but a reload is told',
     inTabs(async (tabs) => {
-      const [crashed, reloaded] = [await connect(tabs), await connect(tabs)];
+      const crashed = await connect(tabs);
+      const reloaded = await connect(tabs);
       crashed.member.close();
       reloaded.member.closeWithGoodbye();
       await tabs.sleep(10_000);
@@ -80,7 +91,8 @@ describe('the simulated network of guests', () => {
   test(
     'without the relay, only a direct path admits a guest',
     inTabs(async (tabs) => {
-      const [open, blocked] = [await connect(tabs, { relay: false }), await connect(tabs, { relay: false })];
+      const open = await connect(tabs, { relay: false });
+      const blocked = await connect(tabs, { relay: false });
       tabs.links.paths.blockDirect(blocked.guest.browser);
       expect(await Promise.all([open.far.wire.admit(), blocked.far.wire.admit()])).toEqual([true, false]);
     }),
@@ -89,10 +101,11 @@ describe('the simulated network of guests', () => {
   test(
     'a wrong secret or a long text closes the wire',
     inTabs(async (tabs) => {
-      const [forged, long] = [await connect(tabs, { secret: 'wrong' }), await connect(tabs)];
+      const forged = await dial(tabs, { secret: 'wrong' });
+      const long = await connect(tabs);
       long.wire.send('x'.repeat(MAX_WIRE_CHARS + 1));
       await tabs.sleep(200);
-      expect([forged.events, forged.far, long.events]).toEqual([['(closed)'], undefined, ['(closed)']]);
+      expect([forged.events, forged.accepted, long.events]).toEqual([['(closed)'], [], ['(closed)']]);
     }),
   );
 });

@@ -107,6 +107,11 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'joins-older-successor': 8,
   'revisions-start-over': 12,
   'fork-not-told': 1013,
+  'guest-send-unconfirmed': 39,
+  'executor-trusts-member': 7,
+  'executor-ignores-expiry': 17,
+  'guest-removal-unread': 3,
+  'guest-outlives-expiry': 6,
 };
 
 const controls = new Map<string, Violation | null>();

@@ -9,6 +9,8 @@ describe.each([
   { algorithm: 'tabs', nodes: 5, from: 201, seeds: 24 },
   { algorithm: 'days', nodes: 3, from: 301, seeds: 90 },
   { algorithm: 'days', nodes: 5, from: 401, seeds: 30 },
+  { algorithm: 'guests', nodes: 3, from: 501, seeds: 2 },
+  { algorithm: 'guests', nodes: 5, from: 601, seeds: 1 },
   { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
 ] as const)(

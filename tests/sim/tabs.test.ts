@@ -27,3 +27,13 @@ it.each([2, 8, 14])(
     expect(await play()).toEqual(first);
   },
 );
+
+it('guests keep to their rights while invitations come and go, and their seed repeats exactly', async () => {
+  const play = () => run({ seed: 2, nodes: null, algorithm: 'guests', mutant: null });
+  const first = await play();
+  expect(first.violation).toBeNull();
+  expect([...first.coverage.keys()]).toEqual(
+    expect.arrayContaining(['guest action done', 'guest moved', 'guest revoked', 'intruder refused']),
+  );
+  expect(await play()).toEqual(first);
+});

@@ -94,4 +94,4 @@ const BUGS: readonly TabMutant[] = [
 ];
 
 /** Bugs in the code that keeps a room working and its status true while people come and go. */
-export const DAY_MUTANTS = BUGS.map((bug) => ({ ...bug, takesDays: true as const }));
+export const DAY_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'days' as const }));

@@ -1,18 +1,19 @@
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { Fault, TAB_FAULT_KINDS } from '../schedule.ts';
+import type { Person } from './person.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import type { TabNetwork } from './platform/network.ts';
-import type { Gathering, User } from './user.ts';
+import type { Gathering } from './user.ts';
 
 /** Starts a fault. Returns the function that ends it, or null if it needs no end. */
-export type Inject = (user: User, fault: Fault, stage: Stage) => (() => void) | null;
+export type Inject = (user: Person, fault: Fault, stage: Stage) => (() => void) | null;
 
 /** The whole run, for faults that concern more than one tab. */
 export interface Stage {
   readonly network: TabNetwork;
-  readonly gathering: Gathering;
+  readonly gathering: Pick<Gathering, 'messageDelays' | 'version'>;
   /** The users that have not left permanently. */
-  readonly users: readonly User[];
+  readonly users: readonly Person[];
   /** Adds a user. Without `browser`, its tab is on a new device. */
   arrive(browser?: SimBrowser): void;
 }
@@ -82,7 +83,7 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
   },
   // The first departure starts a hand-over, and the second one interrupts it.
   'close-while-joint': (user, { forMs, pick, strength }, { users, network: { time } }) => {
-    const isJoint = ({ tab }: User): boolean => {
+    const isJoint = ({ tab }: Person): boolean => {
       const raft = tab.worker?.thread.isAlive === true ? tab.worker.replica?.raft : undefined;
       return raft !== undefined && configurationInForce(raft).configuration.outgoing !== null;
     };

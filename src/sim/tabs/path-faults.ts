@@ -1,19 +1,23 @@
 import type { Fault, PATH_FAULT_KINDS } from '../schedule.ts';
 import type { Inject, Stage } from './nemesis.ts';
-import type { User } from './user.ts';
+import type { Person } from './person.ts';
 
 /** How often `circuit-closed` closes the circuits of its tab. */
 const CLOSING_MS = [300, 3000] as const;
 
 /** Blocks the direct paths of the user's browser: to all others, or to one. Returns the function that restores them. */
-function block({ tab: { browser } }: User, { pick, strength }: Fault, { network, users }: Stage): () => void {
+function block(
+  { tab: { browser } }: Person,
+  { pick, strength }: Fault,
+  { network, users }: Stage,
+): () => void {
   const others = users.filter(({ tab }) => tab.browser !== browser);
   const other = strength < 0.5 ? undefined : others[pick % others.length];
   return network.links.paths.blockDirect(browser, other?.tab.browser);
 }
 
 /** As `block`, but the pages notice at once, and lose what is in flight. */
-function breakDirect(user: User, fault: Fault, stage: Stage): () => void {
+function breakDirect(user: Person, fault: Fault, stage: Stage): () => void {
   stage.network.links.reset(user.tab.page, 'direct');
   return block(user, fault, stage);
 }

@@ -13,6 +13,7 @@ import {
 import { INJECT_ON_APPS } from './app-faults.ts';
 import { INJECT, type Stage } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
+import type { Person } from './person.ts';
 import type { SimBrowser } from './platform/browser.ts';
 import { TabNetwork, type NetworkOptions } from './platform/network.ts';
 import { checkClock, timeOfLeader } from '../workload/clock-client.ts';
@@ -25,7 +26,7 @@ import { VoteChecks } from './vote-checks.ts';
 
 const NAMES = 'ABCDEFGH';
 /** The longest pause before a node restarts, plus an election. */
-const RECOVERY_MS = 45_000;
+export const RECOVERY_MS = 45_000;
 /** A timer fires and commits within this time. */
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
@@ -36,24 +37,33 @@ export async function runTabs(options: RunOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;
   await referee.watch(() => run.play(), options.mutant);
+  return resultOf(options.seed, referee, run.users, run.faults);
+}
+
+export function resultOf(
+  seed: number,
+  referee: Referee,
+  members: readonly Person[],
+  faults: RunResult['faults'],
+): RunResult {
   const { violation, coverage, time, hash, oracle } = referee;
   return {
-    seed: options.seed,
+    seed,
     violation,
     hash: hash.digest(),
     steps: time.scheduler.steps,
     virtualMs: time.now,
     operations: coverage.get('call') ?? 0,
     acknowledged: coverage.get('answer') ?? 0,
-    elections: Math.max(...run.users.map(({ tab }) => tab.worker?.replica?.raft.term ?? 1)) - 1,
+    elections: Math.max(...members.map(({ tab }) => tab.worker?.replica?.raft.term ?? 1)) - 1,
     committed: oracle.latest.revision,
     isLost: false,
-    faults: run.faults,
+    faults,
     coverage,
   };
 }
 
-function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {
+export function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {
   const random = createRandom(seed ^ 0x7ab5);
   const snapshots = {
     snapshotEntries: nextInteger(random, 60, 300),

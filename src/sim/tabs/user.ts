@@ -5,6 +5,7 @@ import { BankClient, type Tally } from '../workload/bank-client.ts';
 import { KeyClient, KEYS, stayPresent, writeBulk } from '../workload/key-client.ts';
 import { LockClient } from '../workload/lock-client.ts';
 import type { Tokens } from '../workload/tokens.ts';
+import { Person } from './person.ts';
 import type { SimTab } from './platform/tab.ts';
 import type { Referee } from '../workload/referee.ts';
 import { WatchClient } from '../workload/watch-client.ts';
@@ -24,19 +25,18 @@ export interface Gathering extends Deploy {
 }
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
-export class User {
-  /** Null: the cluster is not open. */
-  app: App<Cluster> | null = null;
+export class User extends Person<Cluster> {
   /** The actions of the latest opening. */
   actions: ActionClient | null = null;
-  hasQuit = false;
   #openings = 0;
 
   constructor(
-    readonly name: string,
-    readonly tab: SimTab,
+    name: string,
+    tab: SimTab,
     private readonly gathering: Gathering,
-  ) {}
+  ) {
+    super(name, tab, gathering.referee);
+  }
 
   async open(): Promise<void> {
     const { tab, gathering } = this;
@@ -75,41 +75,13 @@ export class User {
     );
     if (hasBulk) void writeBulk(app);
   }
-
-  /** Closes the tab, and loads it again later. */
-  reload(afterMs: number, saysGoodbye = false): void {
-    if (this.hasQuit) return;
-    this.#closeTab(saysGoodbye);
-    this.tab.page.after(afterMs, () => void this.open());
-  }
-
-  /** Closes the tab permanently. */
-  quit(saysGoodbye: boolean): void {
-    this.hasQuit = true;
-    this.#closeTab(saysGoodbye);
-  }
-
-  #closeTab(saysGoodbye: boolean): void {
-    if (saysGoodbye) this.tab.dispatch('departing');
-    this.app = null;
-    this.gathering.referee.setRestarting(this.name, false);
-    this.tab.reload();
-  }
-
-  /** Closes or leaves the cluster, and opens it again later in the same page. */
-  async reopen(afterMs: number, how: 'close' | 'leave' = 'close'): Promise<void> {
-    const { app } = this;
-    if (app === null) return;
-    this.app = null;
-    app.isClosed = true;
-    await app.call(how, app.cluster[how](), 20_000);
-    await app.page.sleep(afterMs);
-    await this.open();
-  }
 }
 
 /** Sends a copy of each message to another page after each of the delays. */
-function disturbPageMessages({ cluster, page }: App<Cluster>, delaysOf: () => readonly number[]): void {
+export function disturbPageMessages(
+  { cluster, page }: App<Cluster>,
+  delaysOf: () => readonly number[],
+): void {
   const { topics } = seamOf(cluster);
   const transmit = topics.transmit.bind(topics);
   topics.transmit = (to, message) => {

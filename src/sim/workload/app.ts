@@ -23,8 +23,9 @@ const GRACE_MS = 3000;
 const DEFAULT_TIMEOUT_MS = 5000;
 
 /** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
-export class App<C extends Shared = Shared> {
+export class App<C = Shared> {
   isClosed = false;
+  readonly allowedCodes = [...CODES];
   /** Whether this error may end a waiting lock request or a watch. */
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
@@ -95,7 +96,7 @@ export class App<C extends Shared = Shared> {
     const known =
       error instanceof ClusterError ? error : new ClusterError('invalid', 'unknown', String(error));
     this.referee.note(`error ${known.code}`, `${label} ${known.outcome}`);
-    this.referee.check(CODES.includes(known.code), 'errors', `${label}: ${String(error)}`);
+    this.referee.check(this.allowedCodes.includes(known.code), 'errors', `${label}: ${String(error)}`);
     return known;
   }
 }

@@ -1,4 +1,4 @@
-import type { KeyChange } from '../../cluster/index.ts';
+import type { KeyChange, Shared } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 
@@ -14,7 +14,7 @@ export class WatchClient {
 
   /** A `prefix` that ends in a digit is a single key. `hasBulk`: some writes are larger than the cluster's history. */
   constructor(
-    private readonly app: App,
+    private readonly app: App<Pick<Shared, 'watch'>>,
     private readonly prefix: string,
     private readonly hasBulk = false,
   ) {

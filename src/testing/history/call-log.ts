@@ -1,5 +1,5 @@
 import { EXECUTOR_KEY } from '../../actions/protocol.ts';
-import type { Answer, Call, CallReport, InitialItem } from '../contract.ts';
+import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
 export interface Moment {
@@ -24,14 +24,21 @@ export class CallLog {
   /** The keys with which each cluster was founded. */
   readonly founded = new Map<string, readonly InitialItem[]>();
   readonly #calls = new Map<string, RecordedCall>();
+  /** The id of each cluster, by the name that its guests report. */
+  readonly #ids = new Map<string, string>();
   #order = 0;
 
   onFounded(cluster: string, items: readonly InitialItem[]): void {
     if (!this.founded.has(cluster)) this.founded.set(cluster, items);
   }
 
+  onDigest(cluster: string, digest: string): void {
+    this.#ids.set(DIGEST + digest, cluster);
+  }
+
   add(tab: string, page: number, report: CallReport): RecordedCall {
-    const { id, cluster, atMs } = report;
+    const { id, atMs } = report;
+    const cluster = this.#ids.get(report.cluster) ?? report.cluster;
     const name = `${page} ${id}`;
     const at = { atMs, page, order: (this.#order += 1) };
     if (report.type === 'call') {

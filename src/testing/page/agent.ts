@@ -1,4 +1,5 @@
 import type { AppSetup } from '../../cluster/extend.ts';
+import type { Guest } from '../../cluster/guest.ts';
 import type { Cluster } from '../../cluster/index.ts';
 import {
   NO_FAULTS,
@@ -11,7 +12,9 @@ import {
 } from '../contract.ts';
 import { DirectBlocks } from './direct-blocks.ts';
 import { PageFaults } from './page-faults.ts';
-import { recordCalls } from './record-calls.ts';
+import { recordCalls, recordReads, type BeginCall } from './record-calls.ts';
+import { TestedGuest } from './tested-guest.ts';
+import { WireFaults } from './wire-faults.ts';
 
 export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
 
@@ -26,41 +29,61 @@ interface Opening {
 export class PageAgent implements AgentCalls {
   /** The workers that run, stand-ins included. */
   readonly workers = new Set<NodeControl>();
-  readonly blocks: DirectBlocks;
+  readonly wires: WireFaults;
+  readonly #blocks: DirectBlocks;
+  #guests: TestedGuest[] = [];
   #openings: Opening[] = [];
   #lastCall = 0;
   #view = NO_FAULTS;
   readonly #hits = new Set<string>();
 
-  /** `now` is a clock in milliseconds that all pages share. */
+  /** `now` is a clock in milliseconds that all pages share. `page` differs for each page of the test. */
   constructor(
     private readonly uplink: Uplink,
     private readonly now: () => number,
+    page: string,
   ) {
-    this.blocks = new DirectBlocks(uplink, this.#onHit);
+    this.wires = new WireFaults(page, uplink, this.#onHit, now() >>> 0);
+    this.#blocks = new DirectBlocks(uplink, this.#onHit);
   }
 
   /** Records the calls of a cluster that is about to start, and applies the faults to its page's messages. */
   attach<V>(cluster: Cluster<V>, tab: OpenedTab<V>): void {
-    const { uplink } = this;
     const { clock } = tab.setup.platform;
     const faults = new PageFaults(tab.topics, { clock, seed: this.now() >>> 0, onHit: this.#onHit });
     faults.setView(this.#view);
     this.#openings = [...this.#open(), { cluster, tab, data: tab.data, faults }];
-    recordCalls(tab.data, (call) => {
-      const id = (this.#lastCall += 1);
-      const stamp = () => ({ id, cluster: tab.supervisor.keys.clusterId, atMs: this.now() });
-      uplink.report({ ...stamp(), type: 'call', call });
-      return {
-        answer: (answer) => uplink.report({ ...stamp(), type: 'answer', answer }),
-        release: () => uplink.report({ ...stamp(), type: 'released' }),
-      };
-    });
+    recordCalls(
+      tab.data,
+      this.#recorder(() => tab.supervisor.keys.clusterId),
+    );
+  }
+
+  /** Records the reads of a guest that is about to connect. Its members record its presence and its actions. */
+  attachGuest<V>(guest: Guest<V>, options: unknown): TestedGuest {
+    const tested = new TestedGuest(guest, options);
+    this.#guests = [...this.#guests.filter(({ status }) => status !== null), tested];
+    recordReads(
+      tested.data,
+      this.#recorder(() => tested.cluster),
+    );
+    return tested;
+  }
+
+  /** Returns the setup of a member whose connections obey the faults. */
+  withFaults<V>(setup: AppSetup<V>): AppSetup<V> {
+    const { platform, guestNetwork } = setup;
+    return {
+      ...setup,
+      platform: this.#blocks.wrap(platform),
+      guestNetwork: guestNetwork && this.wires.wrap(guestNetwork, platform.clock),
+    };
   }
 
   async setView(view: FaultView): Promise<void> {
     if (view.version >= this.#view.version) this.#view = view;
-    this.blocks.setView(this.#view);
+    this.#blocks.setView(this.#view);
+    this.wires.setView(this.#view);
     for (const { faults } of this.#open()) faults.setView(this.#view);
     await Promise.all([...this.workers].map((worker) => worker.setView(view)));
   }
@@ -86,7 +109,10 @@ export class PageAgent implements AgentCalls {
   }
 
   statuses(): Promise<OpeningStatus[]> {
-    return Promise.resolve(this.#open().map(statusOf));
+    return Promise.resolve([
+      ...this.#open().map(statusOf),
+      ...this.#guests.flatMap(({ status }) => status ?? []),
+    ]);
   }
 
   async readBack(clusterId: string, keys: readonly string[]): Promise<void> {
@@ -106,6 +132,19 @@ export class PageAgent implements AgentCalls {
     this.#hits.add(rule);
   };
 
+  #recorder(clusterOf: () => string): BeginCall {
+    const { uplink } = this;
+    return (call) => {
+      const id = (this.#lastCall += 1);
+      const stamp = () => ({ id, cluster: clusterOf(), atMs: this.now() });
+      uplink.report({ ...stamp(), type: 'call', call });
+      return {
+        answer: (answer) => uplink.report({ ...stamp(), type: 'answer', answer }),
+        release: () => uplink.report({ ...stamp(), type: 'released' }),
+      };
+    };
+  }
+
   #open(): Opening[] {
     return this.#openings.filter(({ tab }) => !tab.supervisor.isClosed);
   }
@@ -116,6 +155,7 @@ function statusOf({ cluster: { status, invitation }, tab: { supervisor } }: Open
   return {
     cluster: supervisor.keys.clusterId,
     invitation,
+    guest: null,
     member: supervisor.run?.memberId ?? null,
     isReady: status.phase === 'ready',
     leads: status.role === 'leader' && status.hasQuorum ? term : null,

@@ -13,7 +13,6 @@ export type BeginCall = (call: Call) => { answer(response: Answer): void; releas
 export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
   const { calls, locks } = data;
   const write = calls.write.bind(calls);
-  const items = data.items.bind(data);
   const request = locks.request.bind(locks);
 
   calls.write = (instructions, ...rest) => {
@@ -23,13 +22,7 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
     );
   };
 
-  data.items = (of, options, place) => {
-    if (options?.consistency === 'local') return items(of, options, place);
-    const call = begin({ f: 'read', of });
-    return followed(items(of, options, place), (read) =>
-      call.answer(read === null ? { outcome: 'failed' } : { outcome: 'read', items: read }),
-    );
-  };
+  recordReads(data, begin);
 
   locks.request = (name, second, third) => {
     const [options, callback] = third === undefined ? [{}, second] : [second, third];
@@ -44,6 +37,18 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
         if (lock?.signal.aborted === false) call.release();
       }
     });
+  };
+}
+
+/** Records the linearizable reads of a member or a guest. */
+export function recordReads(data: Pick<SharedData<unknown>, 'items'>, begin: BeginCall): void {
+  const items = data.items.bind(data);
+  data.items = (of, options, place) => {
+    if (options?.consistency === 'local') return items(of, options, place);
+    const call = begin({ f: 'read', of });
+    return followed(items(of, options, place), (read) =>
+      call.answer(read === null ? { outcome: 'failed' } : { outcome: 'read', items: read }),
+    );
   };
 }
 

@@ -17,7 +17,7 @@ const uplink: Uplink = {
   introduce: (page) => bridge[BINDING]({ document: documentId, page }),
   report: (report) => outbox.add(report),
 };
-const agent = new PageAgent(uplink, now);
+const agent = new PageAgent(uplink, now, documentId);
 
 function startWorker(): NodeWorker {
   const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
@@ -49,15 +49,16 @@ function startWorker(): NodeWorker {
 }
 
 const hook: TestHook = {
-  adjust: (setup) => ({
-    ...setup,
-    platform: {
-      ...agent.blocks.wrap(setup.platform),
-      startWorker,
-      createChannel: () => outbox.createChannel(),
-    },
-    onCreated: (cluster, tab) => agent.attach(cluster, tab),
-  }),
+  adjust: (given) => {
+    const setup = agent.withFaults(given);
+    return {
+      ...setup,
+      platform: { ...setup.platform, startWorker, createChannel: () => outbox.createChannel() },
+      onCreated: (cluster, tab) => agent.attach(cluster, tab),
+    };
+  },
+  adjustGuestNetwork: (network, clock) => agent.wires.wrap(network, clock),
+  adjustGuest: (guest, options) => void agent.attachGuest(guest, options),
 };
 
 const calls: AgentCalls = {

@@ -2,6 +2,7 @@ import type { Browser, BrowserContext, Page } from '@playwright/test';
 import { checkOptions, Conductor, countOf } from '../conductor.ts';
 import { Session } from '../session.ts';
 import { BINDING, WORKER_PATH, type PageMessage } from './bridge.ts';
+import { digestOf } from './digest.ts';
 import { PageTab } from './page-tab.ts';
 import type { PageOptions, Tabraft } from './types.ts';
 
@@ -27,7 +28,9 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   ) {
     const now = (): number => performance.now();
     const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs));
-    super(new Session({ seed, clockErrorMs: CLOCK_ERROR_MS, now, sleep, realNow: now }), ['reload']);
+    super(new Session({ seed, clockErrorMs: CLOCK_ERROR_MS, now, sleep, realNow: now, digestOf }), [
+      'reload',
+    ]);
   }
 
   async attach(context: BrowserContext): Promise<void> {

@@ -1,4 +1,4 @@
-import type { AppSetup } from '../../cluster/extend.ts';
+import type { AppSetup, TestHook } from '../../cluster/extend.ts';
 import { ClusterError, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
 import type { AppKind } from '../../node/app-node.ts';
 import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
@@ -8,6 +8,7 @@ import type { Thread } from '../../sim/tabs/platform/thread.ts';
 import type { NodeControl, Uplink } from '../contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';
+import type { TestedGuest } from '../page/tested-guest.ts';
 import type { AppTime } from './app-time.ts';
 import type { RunningTime } from './running-time.ts';
 import { showAction, type ShownCall } from './timeline.ts';
@@ -30,6 +31,7 @@ export interface TabDeps {
 /** A simulated tab with an agent in each page that it loads, and with the fault proxy in each worker. */
 export class InstrumentedTab extends SimTab {
   #loaded: { readonly page: Thread; readonly uplink: Uplink; readonly agent: PageAgent } | null = null;
+  #pages = 0;
 
   constructor(
     browser: SimBrowser,
@@ -57,11 +59,19 @@ export class InstrumentedTab extends SimTab {
     >;
   }
 
+  override hook(): TestHook {
+    const { page, agent } = this.#load();
+    return {
+      ...super.hook(),
+      adjustGuestNetwork: (network, clock) => agent.wires.wrap(network, clock),
+      adjustGuest: (guest, options) => this.#guardGuest(page, guest, agent.attachGuest(guest, options)),
+    };
+  }
+
   protected override adjust<V>(setup: AppSetup<V>, options: ClusterOptions): AppSetup<V> {
     const { page, agent } = this.#load();
     return {
-      ...super.adjust(setup, options),
-      platform: agent.blocks.wrap(setup.platform),
+      ...agent.withFaults(super.adjust(setup, options)),
       onCreated: (cluster, tab) => {
         agent.attach(cluster, tab);
         this.#guard(page, cluster, tab);
@@ -94,8 +104,9 @@ export class InstrumentedTab extends SimTab {
     const { page } = this;
     if (this.#loaded?.page !== page) {
       const uplink = this.deps.connect();
+      const id = `${this.deps.name} ${(this.#pages += 1)}`;
       this.deps.appTime.watch(page);
-      this.#loaded = { page, uplink, agent: new PageAgent(uplink, () => this.time.now) };
+      this.#loaded = { page, uplink, agent: new PageAgent(uplink, () => this.time.now, id) };
     }
     return this.#loaded;
   }
@@ -105,16 +116,39 @@ export class InstrumentedTab extends SimTab {
    * make one.
    */
   #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls }, topics }: OpenedTab<V>): void {
-    const { running, name } = this.deps;
+    const { running } = this.deps;
     const call = calls.call.bind(calls);
-    const reason = `The page of ${name} has ended. Use the cluster that its new page has opened.`;
     calls.call = (operation, timeoutMs, place) => {
-      if (!page.isAlive) return Promise.resolve({ outcome: 'failed', code: 'closed', reason });
+      if (!page.isAlive)
+        return Promise.resolve({ outcome: 'failed', code: 'closed', reason: this.#ended().message });
       running.onActivity(timeoutMs);
       return call(operation, timeoutMs, place);
     };
+    this.#guardActions(page, cluster);
+    const transmit = topics.transmit.bind(topics);
+    topics.transmit = (to, message) => {
+      if (!page.isAlive) return;
+      // An idle page still asks for the time, and tells which guests it serves.
+      if (!['clock', 'guests'].includes(message.topic)) running.onActivity();
+      transmit(to, message);
+    };
+    page.onEnd(() => (cluster.close = () => Promise.resolve()));
+  }
+
+  #guardGuest(page: Thread, guest: object, { data }: TestedGuest): void {
+    const call = data.call.bind(data);
+    data.call = (request, timeoutMs) => {
+      if (!page.isAlive) return Promise.reject(this.#ended());
+      this.deps.running.onActivity(timeoutMs ?? 0);
+      return call(request, timeoutMs);
+    };
+    this.#guardActions(page, guest);
+  }
+
+  #guardActions(page: Thread, cluster: object): void {
+    const { running, name } = this.deps;
     wrapActions(cluster, (run) => (...given) => {
-      if (!page.isAlive) return Promise.reject(new ClusterError('closed', 'failed', reason));
+      if (!page.isAlive) return Promise.reject(this.#ended());
       let cancel: () => void;
       const keepRunning = (): void => {
         running.onActivity();
@@ -125,13 +159,10 @@ export class InstrumentedTab extends SimTab {
       this.deps.onAction(showAction(name, () => this.time.now, given, called));
       return called.then((result) => (running.onProgress(), result)).finally(() => cancel());
     });
-    const transmit = topics.transmit.bind(topics);
-    topics.transmit = (to, message) => {
-      if (!page.isAlive) return;
-      // An idle page still asks for the time.
-      if (message.topic !== 'clock') running.onActivity();
-      transmit(to, message);
-    };
-    page.onEnd(() => (cluster.close = () => Promise.resolve()));
+  }
+
+  #ended(): ClusterError {
+    const reason = `The page of ${this.deps.name} has ended. Use the cluster that its new page has opened.`;
+    return new ClusterError('closed', 'failed', reason);
   }
 }

@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import type { ClusterOptions } from '../../cluster/index.ts';
 import { createRandom, mixSeed, nextFraction, type Random } from '../../core/random.ts';
 import { SimBrowser } from '../../sim/tabs/platform/browser.ts';
+import { digestOf } from '../../sim/tabs/platform/guest-network.ts';
 import { TabNetwork } from '../../sim/tabs/platform/network.ts';
 import type { Span } from '../../sim/tabs/platform/virtual-time.ts';
 import { checkOptions, Conductor, countOf } from '../conductor.ts';
@@ -49,6 +50,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
       now: () => network.time.now,
       sleep: (delayMs) => this.#sleep(delayMs),
       realNow: () => performance.now(),
+      digestOf,
       onProgress: () => running.onProgress(),
     });
     super(session, ['freeze', 'thaw', 'open-tab']);

@@ -1,4 +1,5 @@
 import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
+import { openGuest } from '../../cluster/guest.ts';
 import * as library from '../../cluster/index.ts';
 import type { Undo } from '../../faults/kinds.ts';
 import type { Session, SessionTab } from '../session.ts';
@@ -14,6 +15,7 @@ let current: SimulatedTab | null = null;
 /** What a test does with a simulated tab. */
 export class SimulatedTab implements TestTab {
   readonly openCluster = this.#inPage(library.openCluster);
+  readonly openGuest = this.#inPage(openGuest);
   readonly createCluster = this.#inPage(library.createCluster);
   readonly listClusters = this.#inPage(library.listClusters);
   readonly deleteCluster = this.#inPage(library.deleteCluster);

@@ -1,3 +1,4 @@
+import type { openGuest } from '../../cluster/guest.ts';
 import type {
   Cluster,
   ClusterOptions,
@@ -67,10 +68,11 @@ export interface TestTab {
   /** What the library would have written to this tab's console. */
   readonly warnings: readonly string[];
   readonly openCluster: typeof openCluster;
+  readonly openGuest: typeof openGuest;
   readonly createCluster: typeof createCluster;
   readonly listClusters: typeof listClusters;
   readonly deleteCluster: typeof deleteCluster;
-  /** From now on, the functions that the app imports from `tabraft` use this tab. */
+  /** From now on, the functions that the app imports from `tabraft` and `tabraft/guest` use this tab. */
   makeCurrent(): void;
   /**
    * Runs the app in this page, and again in each later page of the tab. Settles as the first run does that ends while its

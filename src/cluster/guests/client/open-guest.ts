@@ -32,7 +32,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519();
   const platform = simulated?.platform ?? BROWSER;
-  const network = simulated?.guestNetwork ?? browserGuestNetwork;
+  const given = simulated?.guestNetwork ?? browserGuestNetwork;
+  const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
   const secretKey = `tabraft/guest/${address}`;
   const stored = platform.browserStorage.getItem(secretKey) ?? '';

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   ADDRESS_LENGTH,
   type Door,
@@ -7,6 +6,8 @@ import {
   type HostSearch,
   type Wire,
 } from '../../../cluster/extend.ts';
+import { toBase64Url } from '../../../runtime/base64url.ts';
+import { createRandom, mixSeed, nextInteger } from '../../../core/random.ts';
 import type { SimBrowser } from './browser.ts';
 import type { Paths, SimPath } from './paths.ts';
 import type { Thread } from './thread.ts';
@@ -31,17 +32,25 @@ interface Search extends Party {
   onChange(): void;
 }
 
-function addressOf(secret: string): string {
-  return createHash('sha512').update(secret).digest('base64url').slice(0, ADDRESS_LENGTH);
+/** Not a cryptographic hash. `crypto.subtle` would answer in real time, and a run must depend only on its seed. */
+function hashOf(text: string, bytes: number): string {
+  const byteAt = (at: number): number =>
+    nextInteger(createRandom(mixSeed(0, `${bytes} ${at} ${text}`)), 0, 255);
+  return toBase64Url(Uint8Array.from({ length: bytes }, (_, at) => byteAt(at)));
 }
 
-function digest(text: string): Promise<string> {
-  return Promise.resolve(createHash('sha256').update(text).digest().toString('base64url', 0, DIGEST_BYTES));
+function addressOf(secret: string): string {
+  return hashOf(secret, ADDRESS_LENGTH).slice(0, ADDRESS_LENGTH);
+}
+
+export function digestOf(text: string): string {
+  return hashOf(text, DIGEST_BYTES);
 }
 
 /** The doors, searches and wires of all pages. It draws no number and sets no timer until a page searches. */
 export class SimGuestNetwork implements WireWorld {
   onText: WireWorld['onText'] = () => undefined;
+  onDoor: (door: Door) => void = () => undefined;
   readonly #listeners = new Map<string, Listener>();
   readonly #open = new Set<Listener>();
   readonly #searches = new Set<Search>();
@@ -57,10 +66,12 @@ export class SimGuestNetwork implements WireWorld {
   /** The network as one page sees it. */
   of(page: Thread, browser: SimBrowser): GuestNetwork {
     return {
-      digest,
+      digest: (text) => Promise.resolve(digestOf(text)),
       createDoor: () => {
         const secret = this.time.createId();
-        return Promise.resolve({ address: addressOf(secret), secret });
+        const door = { address: addressOf(secret), secret };
+        this.onDoor(door);
+        return Promise.resolve(door);
       },
       listen: (door, options, onWire) => {
         const listener = { id: `host-${this.#listeners.size}`, page, browser, options, door, onWire };

@@ -10,6 +10,7 @@ import {
   type TestHook,
   type WorkerFailure,
 } from '../../../cluster/extend.ts';
+import { openGuest, type Guest, type GuestOptions } from '../../../cluster/guest.ts';
 import {
   createCluster,
   deleteCluster,
@@ -99,6 +100,10 @@ export class SimTab {
     options: ClusterOptions<V, S>,
   ): Promise<Cluster<V, S>> {
     return this.inPage(() => openCluster(options as never) as Promise<never>);
+  }
+
+  openGuest<V = string, S extends Schemas = NoSchemas>(options: GuestOptions<V, S>): Promise<Guest<V, S>> {
+    return this.inPage(() => openGuest(options as never) as Promise<never>);
   }
 
   createCluster<V = string>(options: CreateOptions<V>): Promise<Cluster<V>> {

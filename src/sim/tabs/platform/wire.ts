@@ -59,7 +59,10 @@ export class SimWire implements Wire {
   send(text: string): void {
     assert(!/\p{Surrogate}/u.test(text), 'the text of a wire has no lone surrogate');
     if (this.isClosed || !this.party.page.isAlive) return;
-    if (text.length > MAX_WIRE_CHARS) return this.pair.break();
+    if (text.length > MAX_WIRE_CHARS) {
+      this.pair.break();
+      return;
+    }
     const { peer } = this;
     this.pair.world.onText(text, this, peer);
     peer.incoming.send(() => {
@@ -140,7 +143,10 @@ export class WirePair {
   review(now: number): void {
     const { isServerDown } = this.world.paths;
     if (this.#carries(this.path)) this.#upAt = now;
-    if ((this.path === 'server' && isServerDown) || now - this.#upAt > SILENCE_MS) return this.break();
+    if ((this.path === 'server' && isServerDown) || now - this.#upAt > SILENCE_MS) {
+      this.break();
+      return;
+    }
     if (this.path === 'server' && now >= this.#upgradeAt) {
       this.#upgradeAt = now + RETRY_MS;
       if (this.#carries('server') && this.#carries('direct')) this.#upgrade();

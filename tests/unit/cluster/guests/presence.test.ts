@@ -62,7 +62,7 @@ it(
   'a guest’s `set` rejects for a value that a schema rejects and after a revocation, and resolves on close',
   inTabs(async (tabs) => {
     const { cluster, guest, link } = await room(tabs);
-    const strict = await visit(tabs, link, undefined, { schemas: { 'people/': v.string() } as never });
+    const strict = await visit(tabs, link, undefined, { schemas: { 'people/': v.string() } });
     await expect(strict.guest.presence('people').set(1)).rejects.toMatchObject({ code: 'invalid' });
     const waiting = strict.guest.presence('people').set('a');
     await strict.guest.close();

@@ -1,0 +1,158 @@
+import type { GuestNetwork, Wire } from '../../cluster/extend.ts';
+import { createRandom, mixSeed, type Random } from '../../core/random.ts';
+import { judge } from '../../faults/rules.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract.ts';
+
+/** A text that was dropped or held tries again after this time, as on any reliable connection. */
+const RETRY_MS = 200;
+
+/** Applies the fault rules to the texts that reach one page over the wires between guests and members. */
+export class WireFaults {
+  #view = NO_FAULTS;
+  #introduction: 'due' | 'sent' | 'done' = 'due';
+  readonly #random: Random;
+
+  /** `page` differs for each page of a test. */
+  constructor(
+    private readonly page: string,
+    private readonly uplink: Uplink,
+    private readonly onHit: (rule: string) => void,
+    seed: number,
+  ) {
+    this.#random = createRandom(mixSeed(seed, page));
+  }
+
+  setView(view: FaultView): void {
+    this.#view = view;
+  }
+
+  /** Returns a network whose wires obey the rules. */
+  wrap(network: GuestNetwork, clock: Clock): GuestNetwork {
+    const faulty = (wire: Wire): Wire =>
+      new FaultyWire(wire, this.page, clock, (from) => this.#delayOfText(from));
+    return {
+      digest: (text) => network.digest(text),
+      createDoor: () => network.createDoor(),
+      listen: (door, options, onWire) => {
+        this.#introduce();
+        return network.listen(door, options, (wire) => onWire(faulty(wire)));
+      },
+      search: (...given) => {
+        this.#introduce();
+        const search = network.search(...given);
+        const dial = search.dial.bind(search);
+        search.dial = (host) => faulty(dial(host));
+        return search;
+      },
+    };
+  }
+
+  #introduce(): void {
+    if (this.#introduction !== 'due') return;
+    this.#introduction = 'sent';
+    void this.uplink.introduce(this.page).then(() => (this.#introduction = 'done'));
+  }
+
+  /** Null: the text does not get through now. So it is while the page cannot know which rules apply. */
+  #delayOfText(sender: string): number | null {
+    if (this.#introduction !== 'done') return null;
+    const { pages } = this.#view;
+    const rules = this.#view.rules.filter(({ kind }) => kind !== 'duplicate' && kind !== 'reorder');
+    if (rules.length === 0) return 0;
+    const from = pages[sender];
+    const to = pages[this.page];
+    if (from === undefined || to === undefined) return null;
+    if (from === to) return 0;
+    const verdict = judge(rules, { from, to, type: WIRE_MESSAGE }, this.#random, ({ id }) => this.onHit(id));
+    if (verdict.action === 'disturb') return verdict.delayMs ?? 0;
+    return verdict.action === 'pass' ? 0 : null;
+  }
+}
+
+interface Arrival {
+  /** Null: the wire has closed. */
+  readonly text: string | null;
+  state: 'lost' | 'late' | 'due';
+}
+
+/** A member cannot know which page has dialled it. So the first text of each end names its page. */
+class FaultyWire implements Wire {
+  onText: (text: string) => void = () => undefined;
+  onPath: () => void = () => undefined;
+  onClose: () => void = () => undefined;
+  #peer: string | null = null;
+  #arrivals: Arrival[] = [];
+  #isRetrying = false;
+
+  constructor(
+    private readonly wire: Wire,
+    page: string,
+    private readonly clock: Clock,
+    private readonly delayOfText: (sender: string) => number | null,
+  ) {
+    wire.onText = (text) => {
+      if (this.#peer === null) this.#peer = text;
+      else this.#add(text);
+    };
+    wire.onClose = () => this.#add(null);
+    wire.onPath = () => this.onPath();
+    wire.send(page);
+  }
+
+  get path(): Wire['path'] {
+    return this.wire.path;
+  }
+
+  send(text: string): void {
+    this.wire.send(text);
+  }
+
+  admit(): Promise<boolean> {
+    return this.wire.admit();
+  }
+
+  close(): void {
+    this.#arrivals = [];
+    this.wire.close();
+  }
+
+  #add(text: string | null): void {
+    const arrival: Arrival = { text, state: 'lost' };
+    this.#arrivals.push(arrival);
+    this.#try(arrival);
+  }
+
+  #try(arrival: Arrival): void {
+    const { clock } = this;
+    const delayMs = this.#peer === null ? 0 : this.delayOfText(this.#peer);
+    if (delayMs === null) {
+      this.#retryLater();
+      return;
+    }
+    arrival.state = 'late';
+    const arrive = (): void => {
+      arrival.state = 'due';
+      this.#deliver();
+    };
+    if (delayMs === 0) arrive();
+    else clock.after(delayMs, arrive);
+  }
+
+  #retryLater(): void {
+    if (this.#isRetrying) return;
+    this.#isRetrying = true;
+    this.clock.after(RETRY_MS, () => {
+      this.#isRetrying = false;
+      for (const arrival of this.#arrivals.filter(({ state }) => state === 'lost')) this.#try(arrival);
+    });
+  }
+
+  #deliver(): void {
+    for (let next = this.#arrivals[0]; next?.state === 'due'; next = this.#arrivals[0]) {
+      this.#arrivals.shift();
+      if (next.text === null) this.onClose();
+      else this.onText(next.text);
+    }
+  }
+}
