@@ -2,7 +2,7 @@ import type { Rejection } from './admission.ts';
 import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from './fleet.ts';
 import type { PeerPlace } from './fleet-messages.ts';
-import { reaches, roleOf, type Role } from './guests.ts';
+import { reaches, roleOf, whoMakesRoom, type Role } from './guests.ts';
 import type { SignalingLimits } from './options.ts';
 import type { Ice, ServerMessage } from './protocol.ts';
 import type { RelayQueues } from './relay-queues.ts';
@@ -54,7 +54,12 @@ export class Rooms implements OwnRooms {
     if (room.size === 0 && this.#rooms.size >= rooms) {
       return { code: 'too-many-rooms', reason: `this server has at most ${rooms} rooms` };
     }
-    if (!peers.includes(peer) && peers.length >= this.#limitOf(role)) return this.#roomFull(role);
+    if (!peers.includes(peer) && peers.length >= this.#limitOf(role)) {
+      const guests = role === 'guest' ? peers.flatMap((each) => room.get(each) ?? []) : [];
+      const displaced = whoMakesRoom(guests, connection);
+      if (displaced === undefined) return this.#roomFull(role);
+      this.#turnAway(displaced, role);
+    }
     connection.settle();
     if (older !== undefined) {
       // The peer is still in the room, so it must not be reported as gone when its old socket closes.
@@ -146,10 +151,13 @@ export class Rooms implements OwnRooms {
     if (!this.#rooms.has(name)) return;
     for (const peer of this.#peersIn(name, role).slice(this.#limitOf(role))) {
       const connection = this.#rooms.get(name)?.get(peer);
-      if (connection === undefined) continue;
-      this.vacate(connection);
-      connection.dismiss(this.#roomFull(role));
+      if (connection !== undefined) this.#turnAway(connection, role);
     }
+  }
+
+  #turnAway(connection: Connection, role: Role): void {
+    this.vacate(connection);
+    connection.dismiss(this.#roomFull(role));
   }
 
   /**
