@@ -72,6 +72,8 @@ async function realRows(context: BenchContext, count: number): Promise<Row[]> {
   await using members = await context.testbed.openApp('one browser', { hasSignaling: true });
   const link = await invite(members.leader);
   await members.putLoad('leader', warmUp(context));
+  // The timers of a hidden page fire once a second, so it could not keep the rate of its writes.
+  await members.leader.bringToFront();
   const { pid } = await context.testbed.browser();
   const processes = () => reportedUnder(pid);
   const earlier = new Set((await processes()).map((process) => process.pid));

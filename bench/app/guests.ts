@@ -125,6 +125,7 @@ function untilFilled(view: LiveView<string>): Promise<void> {
 }
 
 async function write(cluster: Cluster, { key, bytes, durationMs, periodMs }: WritePlan): Promise<Write[]> {
+  if (document.hidden) throw new Error('A hidden page cannot keep a rate of writes.');
   const writes: Write[] = [];
   const end = now() + durationMs;
   while (now() < end) {
