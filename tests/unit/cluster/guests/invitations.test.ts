@@ -56,6 +56,10 @@ describe('invitations', () => {
       await tabs.sleep(100);
       for (const { cluster } of [a, b, c])
         expect((await cluster.invitations())[3]?.guests).toEqual([{ id: guest.self.id, tabs: 1 }]);
+      // The members forget a list that is not repeated.
+      await tabs.sleep(45_000);
+      for (const { cluster } of [a, b, c])
+        expect((await cluster.invitations()).map(({ guests }) => guests.length)).toEqual([1, 1, 1, 1]);
       tab.close();
       await tabs.sleep(9000);
       for (const { cluster } of [a, b, c]) expect((await cluster.invitations())[3]?.guests).toEqual([]);
