@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ClusterError, isGuestLink, type InviteOptions } from '../../../../src/cluster/index.ts';
+import { Topics } from '../../../../src/cluster/topics.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { FORBIDDEN, visit, visitWith } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
@@ -56,14 +57,26 @@ describe('invitations', () => {
       await tabs.sleep(100);
       for (const { cluster } of [a, b, c])
         expect((await cluster.invitations())[3]?.guests).toEqual([{ id: guest.self.id, tabs: 1 }]);
-      // The members forget a list that is not repeated.
-      await tabs.sleep(45_000);
-      for (const { cluster } of [a, b, c])
-        expect((await cluster.invitations()).map(({ guests }) => guests.length)).toEqual([1, 1, 1, 1]);
       tab.close();
       await tabs.sleep(9000);
       for (const { cluster } of [a, b, c]) expect((await cluster.invitations())[3]?.guests).toEqual([]);
       expect(await a.cluster.entries()).toEqual([]);
+    }),
+  );
+
+  it(
+    'keep listing a guest that has stayed for minutes, with one message in ten seconds',
+    inTabs(async (tabs) => {
+      const members = await tabs.openThree();
+      const { guest } = await visit(tabs, await members[0].cluster.invite({}));
+      await tabs.sleep(20_000);
+      const broadcast = vi.spyOn(Topics.prototype, 'broadcast');
+      await tabs.sleep(100_000);
+      const lists = broadcast.mock.calls.filter(([topic]) => topic === 'guests');
+      broadcast.mockRestore();
+      expect(lists.length).toBeLessThanOrEqual(11);
+      for (const { cluster } of members)
+        expect(await cluster.invitations()).toMatchObject([{ guests: [{ id: guest.self.id, tabs: 1 }] }]);
     }),
   );
 
