@@ -70,7 +70,7 @@ test('addresses share the places of a full room, so one cannot keep the others o
   const left = (at: number) => ({ type: 'peer-left', peer: `${GUEST}${at}` });
 
   await joinRoom(site, `${GUEST}f`, from(2));
-  expect(await crowd[3]?.refusal()).toBe('room-full');
+  expect(await crowd[3]?.next()).toMatchObject({ code: 'room-full', reason: 'a room has at most 5 guests' });
   expect(await host.drain()).toEqual([left(3)]);
   // The addresses have three places and two. Neither gets one of the other's.
   for (const last of [1, 2])

@@ -155,6 +155,23 @@ test('a member admits no data on the server if either end has the relay off', as
   expect(await (await (await start({}, { relay: false })).connect()).member.wire.admit()).toBe(false);
 });
 
+test.each([
+  { guestHasIt: true, memberHasIt: true, attempts: 1 },
+  { guestHasIt: true, memberHasIt: false, attempts: 0 },
+  { guestHasIt: false, memberHasIt: true, attempts: 0 },
+])('a member tries WebRTC only if both ends have it: %j', async ({ guestHasIt, memberHasIt, attempts }) => {
+  const setWebRtc = (isThere: boolean) =>
+    void vi.stubGlobal('RTCPeerConnection', isThere ? vi.fn() : undefined);
+  onTestFinished(() => setWebRtc(false));
+  const iceServers = new IceServers(null, null, () => undefined);
+  const renew = vi.spyOn(iceServers, 'renew').mockReturnValue(new Promise(() => undefined));
+  setWebRtc(guestHasIt);
+  const { member } = await (await start({}, { iceServers })).connect();
+  setWebRtc(memberHasIt);
+  expect(await member.wire.admit()).toBe(true);
+  expect(renew).toHaveBeenCalledTimes(attempts);
+});
+
 test('both ends close a wire when the server goes', async () => {
   const { site, connect } = await start();
   const { guest, member, search } = await connect();
