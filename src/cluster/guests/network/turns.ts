@@ -1,13 +1,14 @@
+import { Budget } from '../../budget.ts';
+
 /** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
 export class Turns {
   readonly #waiting = new Set<() => void>();
   readonly #running = new Set<() => void>();
-  #tokens: number;
-  #tokensAtMs = performance.now();
+  readonly #budget: Budget;
   #hasTimer = false;
 
   constructor(private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
-    this.#tokens = limits.burst;
+    this.#budget = new Budget(performance, limits.perSecond, limits.burst);
   }
 
   /** The job may start within this call. It counts as running until `end`. */
@@ -24,13 +25,10 @@ export class Turns {
   }
 
   #advance(): void {
-    const { atOnce, perSecond, burst } = this.limits;
-    const nowMs = performance.now();
-    this.#tokens = Math.min(burst, this.#tokens + ((nowMs - this.#tokensAtMs) * perSecond) / 1000);
-    this.#tokensAtMs = nowMs;
+    const { atOnce, perSecond } = this.limits;
     for (const job of this.#waiting) {
       if (this.#running.size >= atOnce) return;
-      if (this.#tokens < 1) {
+      if (!this.#budget.take()) {
         if (this.#hasTimer) return;
         this.#hasTimer = true;
         setTimeout(() => {
@@ -39,7 +37,6 @@ export class Turns {
         }, 1000 / perSecond);
         return;
       }
-      this.#tokens -= 1;
       this.#waiting.delete(job);
       this.#running.add(job);
       job();
