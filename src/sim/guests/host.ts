@@ -1,10 +1,10 @@
 import { withActions } from '../../actions/index.ts';
 import { ClusterError, type Channel, type Cluster, type Rights } from '../../cluster/index.ts';
 import { drawOne } from '../../core/random.ts';
-import { Person } from '../tabs/person.ts';
+import { Member } from '../tabs/member.ts';
 import type { SimTab } from '../tabs/platform/tab.ts';
 import { disturbPageMessages } from '../tabs/user.ts';
-import { App } from '../workload/app.ts';
+import type { App } from '../workload/app.ts';
 import { CHANNELS, KEY_AREAS, keyIn, markOf, marksIn, NEIGHBOURS, PRESENCES, RIGHTS } from './areas.ts';
 import { EXPIRED, REVOKED, type Pass } from './guest-book.ts';
 import { ACTION_TIMEOUT_MS, OPTIONS, type Venue } from './venue.ts';
@@ -14,8 +14,7 @@ const CLOCK_ERROR_MS = 1000;
 const LIFETIME_MS = [4000, 20_000] as const;
 
 /** A member. It writes to all areas, and makes and revokes invitations. */
-export class Host extends Person<Cluster> {
-  #openings = 0;
+export class Host extends Member {
   #channels: Channel<string>[] = [];
 
   constructor(
@@ -26,24 +25,15 @@ export class Host extends Person<Cluster> {
     super(name, tab, venue.referee);
   }
 
-  async open(): Promise<void> {
-    const { tab, venue, referee } = this;
-    const name = `${this.name}${(this.#openings += 1)}`;
-    const cluster = await tab
-      .openCluster({ ...OPTIONS, invitation: venue.invitation })
-      .catch((error: unknown) => {
-        referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
-        return null;
-      });
-    if (cluster === null) return;
+  open(): Promise<void> {
+    return this.openApp({ ...OPTIONS, invitation: this.venue.invitation }, (app) => this.#start(app));
+  }
+
+  #start(app: App<Cluster>): void {
+    const { venue } = this;
+    const { name, cluster } = app;
     venue.invitation = cluster.invitation;
     venue.book.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
-    const app = new App(name, tab.page, cluster, referee);
-    this.app = app;
-    cluster.addEventListener('change', () => {
-      referee.note(`phase ${cluster.status.phase}`, `${name} ${cluster.status.role}`);
-      referee.setRestarting(this.name, cluster.status.phase === 'starting');
-    });
     disturbPageMessages(app, () => venue.messageDelays());
     const { version, deeds } = venue;
     const { run } = withActions(cluster, {

@@ -1,15 +1,15 @@
 import { ActionClient, seamOf, type Deploy } from '../workload/action-client.ts';
 import { readClock } from '../workload/clock-client.ts';
-import { App } from '../workload/app.ts';
+import type { App } from '../workload/app.ts';
 import { BankClient, type Tally } from '../workload/bank-client.ts';
 import { KeyClient, KEYS, stayPresent, writeBulk } from '../workload/key-client.ts';
 import { LockClient } from '../workload/lock-client.ts';
 import type { Tokens } from '../workload/tokens.ts';
-import { Person } from './person.ts';
+import { Member } from './member.ts';
 import type { SimTab } from './platform/tab.ts';
 import type { Referee } from '../workload/referee.ts';
 import { WatchClient } from '../workload/watch-client.ts';
-import { ClusterError, type Cluster, type Quorum } from '../../cluster/index.ts';
+import type { Cluster, Quorum } from '../../cluster/index.ts';
 
 /** What all users of a run share. */
 export interface Gathering extends Deploy {
@@ -25,10 +25,9 @@ export interface Gathering extends Deploy {
 }
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
-export class User extends Person<Cluster> {
+export class User extends Member {
   /** The actions of the latest opening. */
   actions: ActionClient | null = null;
-  #openings = 0;
 
   constructor(
     name: string,
@@ -38,27 +37,18 @@ export class User extends Person<Cluster> {
     super(name, tab, gathering.referee);
   }
 
-  async open(): Promise<void> {
-    const { tab, gathering } = this;
-    const { referee, tokens, hasBulk, quorum, invitation } = gathering;
-    this.#openings += 1;
-    const name = `${this.name}${this.#openings}`;
-    const cluster = await tab
-      .openCluster({ app: 'sim', signaling: '/signaling', invitation, quorum })
-      .catch((error: unknown) => {
-        referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
-        return null;
-      });
-    if (cluster === null) return;
-    gathering.invitation = cluster.invitation;
-    const app = new App(name, tab.page, cluster, referee);
-    app.isFinal = () => cluster.status.phase === 'stopped';
-    this.app = app;
-    cluster.addEventListener('change', () => {
-      const { phase, role } = cluster.status;
-      referee.note(`phase ${phase}`, `${name} ${role}`);
-      referee.setRestarting(this.name, phase === 'starting');
-    });
+  open(): Promise<void> {
+    const { invitation, quorum } = this.gathering;
+    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, quorum }, (app) =>
+      this.#start(app),
+    );
+  }
+
+  #start(app: App<Cluster>): void {
+    const { gathering } = this;
+    const { tokens, hasBulk } = gathering;
+    gathering.invitation = app.cluster.invitation;
+    app.isFinal = () => app.cluster.status.phase === 'stopped';
     if (gathering.hasActions) {
       disturbPageMessages(app, () => gathering.messageDelays());
       this.actions = new ActionClient(app, gathering);
