@@ -70,6 +70,20 @@ export interface RegisterDetail {
   readonly operation: Phases | null;
 }
 
+/** What a member's own state machine holds for one key. */
+export interface Copy {
+  readonly key: string;
+  /** The start of the value. Null: the member does not have the key. */
+  readonly value: string | null;
+}
+
+/** The names of the voters in a node's own configuration in force. */
+export interface Voters {
+  readonly current: readonly string[];
+  /** Null: the configuration is not joint. */
+  readonly outgoing: readonly string[] | null;
+}
+
 /**
  * The state of a server as the paper describes it. Members are named by their display names, or by their ids if they
  * have none.
@@ -85,6 +99,10 @@ export interface NodeDetail {
   readonly campaign?: Campaign | undefined;
   /** Absent: the node has no registers, or is of an earlier release. */
   readonly registers?: RegisterDetail | undefined;
+  /** The node's value of the last key written. Absent: nothing was written yet, or the node does not tell. */
+  readonly copy?: Copy | undefined;
+  /** Absent: the node is a real one. */
+  readonly voters?: Voters | undefined;
 }
 
 /** A node as the lab shows it. */

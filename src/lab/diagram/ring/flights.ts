@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../core/message.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { MessageFacts, TraceEvent } from '../../../trace/event.ts';
 import { firstAt } from '../../../trace/first-at.ts';
 import type { Algorithm } from '../../api.ts';
 
@@ -13,6 +13,8 @@ export interface Flight {
   readonly end: 'arrives' | 'dropped' | 'held';
   /** The part of the way that it has gone, from 0 to 1. */
   readonly progress: number;
+  /** The small fields of the message. Absent: the page does not have the event in which it was sent. */
+  readonly facts?: MessageFacts | undefined;
 }
 
 /** A message of a simulated cluster, whose whole way is known. Times are in milliseconds since the epoch. */
