@@ -8,5 +8,5 @@ test('a remembered theme is there before anything else of the page runs', async 
   await page.reload();
   const background = await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   expect(background).toBe('rgb(19, 22, 24)');
-  await expect(page.locator('meta[name="theme-color"][media="all"]')).toHaveAttribute('content', '#131618');
+  await expect(page.locator('meta[name="theme-color"][media="all"]')).toHaveAttribute('content', '#181c23');
 });

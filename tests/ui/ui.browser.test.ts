@@ -1335,13 +1335,13 @@ describe('the theme', () => {
   test('is the system’s until another is chosen, and again when it is chosen', async () => {
     await expect.element(radio('System')).toBeChecked();
     expect(colours()).toEqual({ ...LIGHT, colorScheme: 'light dark' });
-    expect(barColours()).toEqual(['#f4f2ec']);
+    expect(barColours()).toEqual(['#ffffff']);
     await radio('Dark').click();
     expect(colours()).toEqual({ ...DARK, colorScheme: 'dark' });
-    expect(barColours()).toEqual(['#131618']);
+    expect(barColours()).toEqual(['#181c23']);
     await radio('Light').click();
     expect(colours()).toEqual({ ...LIGHT, colorScheme: 'light' });
-    expect(barColours()).toEqual(['#f4f2ec']);
+    expect(barColours()).toEqual(['#ffffff']);
     await radio('System').click();
     expect(colours().colorScheme).toBe('light dark');
     expect([...metas].map(({ media }) => media)).toEqual([

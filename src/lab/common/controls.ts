@@ -191,16 +191,12 @@ export const controls = css`
     block-size: 2.1rem;
     padding: 0 0.35rem;
     border-radius: var(--radius-small);
-    font: 700 1.05rem/1 var(--mono);
+    font: 700 1rem/1 var(--font);
     background: light-dark(oklch(0.45 0.1 var(--hue)), oklch(0.8 0.1 var(--hue)));
-    color: light-dark(#fff, #131618);
+    color: light-dark(#fff, #101318);
   }
 
   section {
-    background: var(--surface);
-    border: 1px solid var(--line);
-    border-radius: var(--radius);
-    padding: var(--gap-4);
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--gap-4);
@@ -213,9 +209,10 @@ export const controls = css`
     gap: var(--gap-1) var(--gap-4);
   }
   h2 {
-    font-size: 1.0625rem;
+    font-size: 1.125rem;
     font-weight: 650;
-    letter-spacing: -0.005em;
+    line-height: 1.3;
+    letter-spacing: -0.01em;
   }
   h3 {
     font-size: 0.875rem;

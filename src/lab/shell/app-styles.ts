@@ -1,46 +1,31 @@
 import { css } from 'lit';
 
-/** The layout of the page. */
+/** The layout of the page: the header, the stage, and the panel below or beside it. */
 export const styles = css`
   :host {
-    --accent: light-dark(oklch(0.45 var(--chroma) var(--hue)), oklch(0.8 var(--chroma) var(--hue)));
-    --on-accent: light-dark(#fff, #131618);
     display: block;
-    min-block-size: 100vh;
     outline: none;
-    border-block-start: 4px solid var(--accent);
   }
-  :host([hidden]) {
-    display: none;
+  :host([hidden]),
+  [hidden] {
+    display: none !important;
   }
   .page {
-    max-inline-size: 88rem;
-    margin-inline: auto;
-    padding: var(--gap-4) clamp(1rem, 3vw, 2rem) 0;
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--gap-5);
+    display: flex;
+    flex-direction: column;
+    min-block-size: 100dvh;
   }
-  /* It is loaded after the page has appeared. */
-  tabraft-banner-list:not(:defined) {
-    display: none;
+  .starting,
+  tabraft-fatal-error {
+    margin: var(--gap-5);
   }
-  /* Visible wherever the reader is. It is the last element of the page, so that nothing moves when it appears. */
-  .notes {
-    order: 1;
-    position: sticky;
-    inset-block-end: 0;
-    z-index: 2;
-    pointer-events: none;
-  }
-  tabraft-banner-list {
-    margin-block-end: var(--gap-3);
-    pointer-events: auto;
+  .starting {
+    color: var(--ink-soft);
   }
   .skip {
     position: fixed;
-    inset-block-start: var(--gap-3);
-    z-index: 4;
+    inset: var(--gap-1) auto auto var(--gap-1);
+    z-index: 6;
     padding: var(--gap-3);
     font: inherit;
   }
@@ -51,23 +36,44 @@ export const styles = css`
     clip-path: inset(50%);
   }
   .columns,
+  .panel,
+  .scroller {
+    flex: auto;
+    display: flex;
+    flex-direction: column;
+    min-block-size: 0;
+  }
+  .panel {
+    --inset: var(--gap-4);
+    border-block-start: 1px solid var(--line);
+    background: var(--surface);
+  }
   .place {
+    flex: 1 0 auto;
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--gap-4);
     align-content: start;
+    padding: var(--gap-4) var(--inset) var(--gap-5);
   }
-  [hidden] {
-    display: none !important;
+  tabraft-footer {
+    padding-inline: var(--inset);
   }
-  /* The picture is always in sight. */
-  tabraft-cluster {
-    position: sticky;
-    inset-block-start: 0;
-    z-index: 1;
-    align-self: start;
-    max-block-size: 100dvh;
-    overflow: auto;
+  /* A banner takes room of its own, so it covers nothing. */
+  tabraft-banner-list {
+    order: -1;
+    flex: none;
+    padding: var(--gap-3) var(--inset) 0;
+  }
+  /* It is loaded after the page has appeared. */
+  tabraft-banner-list:not(:defined) {
+    display: none;
+  }
+  tabraft-report-bar {
+    position: fixed;
+    inset: auto var(--inset) 0;
+    z-index: 3;
+    pointer-events: none;
   }
   /* Each section is painted by itself. Otherwise a change in one repaints the whole page. */
   .place > *,
@@ -75,46 +81,55 @@ export const styles = css`
     isolation: isolate;
   }
   /* Room for sections that are still loading, so that nothing moves when they appear. */
-  .columns :not(:defined) {
+  .place > :not(:defined) {
     display: block;
-    min-block-size: 24rem;
+    min-block-size: 36rem;
   }
-  .columns tabraft-search:not(:defined) {
+  .place > tabraft-search:not(:defined) {
     min-block-size: var(--control);
   }
-  /* There, the picture would leave no room for anything else. */
-  @media (max-height: 37.99rem) {
-    tabraft-cluster {
-      position: static;
-      max-block-size: none;
-    }
-  }
-  tabraft-cluster[unfolded] {
-    position: static;
-    max-block-size: none;
-  }
-  /* The picture is beside what is told. So it is on a projector at 200 %, and on a phone that lies on its side. */
+  /* The panel is beside the stage. So it is on a projector at 200 %, and on a phone that lies on its side. */
   @media (min-width: 64rem), (min-width: 40rem) and (orientation: landscape) {
+    .page {
+      block-size: 100dvh;
+    }
     .columns {
-      grid-template-columns: minmax(0, 7fr) minmax(0, 6fr);
+      display: grid;
+      grid-template: minmax(0, 1fr) / minmax(0, 1fr) clamp(min(24rem, 46vw), 24vw, 29rem);
     }
     /* What is inspected is wide. */
     [data-view='inspect'] {
-      grid-template-columns: minmax(0, 5fr) minmax(0, 8fr);
+      grid-template-columns: minmax(0, 3fr) minmax(0, 4fr);
     }
-    tabraft-cluster,
-    tabraft-cluster[unfolded] {
-      position: sticky;
-      max-block-size: 100dvh;
+    tabraft-cluster {
+      block-size: 100%;
+      overflow: auto;
     }
-  }
-  @media (max-width: 40rem) {
-    .page {
-      /* The views are at the bottom. */
-      padding-block-end: calc(var(--control) + var(--gap-4));
+    .panel {
+      --inset: var(--gap-5);
+      border-block-start: 0;
+      border-inline-start: 1px solid var(--line);
     }
-    .notes {
-      inset-block-end: calc(var(--control) + var(--gap-2));
+    .scroller {
+      /* Hidden texts scroll with it, and do not make the page longer. */
+      position: relative;
+      overflow-y: auto;
+      scrollbar-width: thin;
+      scroll-padding-block: var(--gap-4);
+    }
+    .place {
+      padding-block-start: 1.25rem;
+    }
+    tabraft-banner-list {
+      order: 0;
+      max-block-size: 50%;
+      overflow-y: auto;
+      padding: var(--gap-3);
+      border-block-start: 1px solid var(--line);
+    }
+    tabraft-report-bar {
+      position: static;
+      padding-inline: var(--gap-3);
     }
   }
 `;

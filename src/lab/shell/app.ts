@@ -5,7 +5,6 @@ import { messageOf } from '../../core/error-text.ts';
 import './announcer.ts';
 import { styles } from './app-styles.ts';
 import '../diagram/cluster.ts';
-import { CoveredTop } from './covered-top.ts';
 import type { ConfirmDialog } from './confirm-dialog.ts';
 import { showInTabStrip } from './document-face.ts';
 import './fatal-error.ts';
@@ -13,11 +12,9 @@ import type { Fatal } from './fatal-error.ts';
 import './footer.ts';
 import './header.ts';
 import './library.ts';
-import './own-node.ts';
 import type { TurnToEvent } from '../learn/lesson.ts';
 import { LocalStates } from '../use/local-states.ts';
 import { LockRequests } from '../use/lock-requests.ts';
-import { chromaOf, hueOf } from '../common/names.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
 import { PageActions } from './page-actions.ts';
 import { Playback } from '../common/playback/playback.ts';
@@ -41,6 +38,9 @@ import { whenVisible } from './when-visible.ts';
 const SECTIONS = '.columns [id]';
 /** These sections grow with everything that the cluster does. */
 const LISTS = ['timeline', 'logs', 'promises'];
+
+/** A place that shows less than this is scrolled into sight. */
+const MIN_SHOWN_PX = 160;
 
 /** The controller of a simulated cluster keeps the time itself. A rewind replaces its moments. */
 interface Timekeeper {
@@ -90,7 +90,6 @@ export class App extends LitElement {
   /** A page with a simulated cluster is an element of its own, so that it shares no state with the real one. */
   constructor(private readonly isSimulated = false) {
     super();
-    new CoveredTop(this, '#cluster');
     this.#own.playback.subscribe(() => this.requestUpdate());
     new ViewSubscription(this, () => this.controller);
     this.addEventListener('tabraft-action', ({ detail }) => this.#actions.run(detail));
@@ -120,7 +119,7 @@ export class App extends LitElement {
     if (view !== null) return this.#renderPage(view);
     return html`<div class="page">
       <tabraft-header></tabraft-header>
-      ${this.fatal === null ? html`<p role="status">${text.starting}</p>` : this.#renderFatal()}
+      ${this.fatal === null ? html`<p class="starting" role="status">${text.starting}</p>` : this.#renderFatal()}
     </div>`;
   }
 
@@ -158,9 +157,6 @@ export class App extends LitElement {
     const view = this.controller?.view;
     if (view === undefined) return;
     this.#actions.class?.show(view, this.said?.at ?? 0);
-    const { name } = view.status;
-    this.style.setProperty('--hue', String(hueOf(name)));
-    this.style.setProperty('--chroma', String(chromaOf(name)));
     if (!this.isSimulated) showInTabStrip(view);
   }
 
@@ -177,13 +173,6 @@ export class App extends LitElement {
           @present=${this.#present}
         ></tabraft-header>
         ${this.#renderFatal()}
-        <div class="notes">
-          <tabraft-report-bar
-            .report=${this.#actions.report}
-            @dismiss=${() => this.#actions.tell(null)}
-          ></tabraft-report-bar>
-          ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
-        </div>
         <div class="columns" data-view=${this.#shownView.id}>
           <tabraft-cluster
             id="cluster"
@@ -191,11 +180,19 @@ export class App extends LitElement {
             .said=${this.here === 'lessons' && current.lesson !== null ? this.said : null}
             .playback=${this.#playback}
             .moments=${this.#moments}
-            ><tabraft-own-node slot="own" .view=${current}></tabraft-own-node
           ></tabraft-cluster>
-          <div class="place">${this.#nav(current)} ${this.#places(current, view)}</div>
+          <div class="panel">
+            <div class="scroller">
+              <div class="place">${this.#nav(current)} ${this.#places(current, view)}</div>
+              <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
+            </div>
+            <tabraft-report-bar
+              .report=${this.#actions.report}
+              @dismiss=${() => this.#actions.tell(null)}
+            ></tabraft-report-bar>
+            ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
+          </div>
         </div>
-        <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
       </main>
       ${
         this.isPresenting
@@ -313,16 +310,14 @@ export class App extends LitElement {
   readonly #goTo = ({ detail }: GoToEvent): void => this.showPlace(detail);
 
   showPlace(id: string): void {
-    const former = this.#shownView;
     this.here = id;
     void this.updateComplete.then(() => {
-      // A view begins with the bar of its places. Otherwise the reader would not learn of the others.
-      const bar = this.#shownView === former ? null : this.renderRoot.querySelector('tabraft-section-nav');
-      const place = bar ?? this.renderRoot.querySelector(`#${id}`);
-      const top = place?.getBoundingClientRect().top ?? 0;
-      // On a narrow screen, the place may begin beneath the picture or below the window.
-      const covered = Number.parseFloat(document.documentElement.style.scrollPaddingBlockStart) || 0;
-      if (top < covered || top > innerHeight / 2) place?.scrollIntoView();
+      const scroller = this.renderRoot.querySelector('.scroller');
+      if (scroller === null) return;
+      scroller.scrollTo(0, 0);
+      // On a narrow screen, the panel may begin above the window or at its lower edge.
+      const { top } = scroller.getBoundingClientRect();
+      if (top < 0 || top > innerHeight - MIN_SHOWN_PX) scroller.scrollIntoView();
     });
   }
 

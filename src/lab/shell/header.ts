@@ -26,9 +26,12 @@ export class Header extends LitElement {
     css`
       .bar {
         display: flex;
-        flex-wrap: wrap;
         align-items: center;
-        gap: var(--gap-2) var(--gap-4);
+        gap: var(--gap-4);
+        block-size: var(--header);
+        padding-inline: var(--gap-4);
+        border-block-end: 1px solid var(--line);
+        background: var(--surface);
       }
       .brand {
         display: flex;
