@@ -336,13 +336,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   #createLive(): LiveFeed {
     return new LiveFeed({
       snapshot: () => (this.stoppedReason === null ? this.status : null),
-      watch: (after, limit) =>
-        this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit).catch(nullIfGone)),
-      // A lesson watches from a hidden page too, which draws no logs.
-      entries: async (from, to) =>
-        document.hidden
-          ? null
-          : this.within(WATCH_TIMEOUT_MS, this.node.briefLog(from, to).catch(nullIfGone)),
+      watch: (after, limit, known) =>
+        this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit, known).catch(nullIfGone)),
       others: () => this.#drawn(),
       send: (page, message) => this.mesh?.send(page, message) ?? false,
       onChange: () => this.options.onChange(),

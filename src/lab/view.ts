@@ -212,7 +212,7 @@ export interface LiveView {
   readonly skipped: number;
   /** What these events prove about Raft's promises. */
   readonly verdicts: readonly TraceVerdict[];
-  /** The newest log entries whose content this page knows. Index and term identify an entry in every log. */
+  /** The newest entries of all members' logs. Index and term identify an entry in every log. */
   readonly entries?: readonly LogEntryView[];
   /** The newest calls of this page's client, oldest first. */
   readonly calls?: readonly ClientCall[];

@@ -2,7 +2,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { Trouble } from './follower.ts';
 import type { Scene } from './messages.ts';
-import type { Picture } from '../view.ts';
+import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
 import { controls } from '../common/controls.ts';
 import '../shell/library.ts';
@@ -116,15 +116,6 @@ function tallyOf(
         </li>`,
     )}
   </ul>`;
-}
-
-function pictureOf({ leader, members, nodes, rules, live }: Scene): Picture {
-  return {
-    status: { leader, members },
-    nodes,
-    rules,
-    live: { nodes: live.map((node) => ({ ...node, at: 0, seq: 0 })), events: [], skipped: 0, verdicts: [] },
-  };
 }
 
 declare global {

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { Id } from '../../cluster/extend.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
-import { NODE_STATES, LiveNodeSchema, Name, Rule } from '../tabs/messages.ts';
+import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
 
 /**
  * The messages between a teacher's page and its followers. Anybody with the link of the class can send them, so both
@@ -11,6 +11,8 @@ import { NODE_STATES, LiveNodeSchema, Name, Rule } from '../tabs/messages.ts';
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Text = v.pipe(v.string(), v.maxLength(2000));
 const MAX_OPTIONS = 8;
+export const MAX_SCENE_ENTRIES = 128;
+export const MAX_SCENE_CALLS = 12;
 
 /** The sentence of the lesson that the teacher looks at. */
 const LessonSceneSchema = v.object({
@@ -29,6 +31,17 @@ const LessonSceneSchema = v.object({
 });
 export type LessonScene = v.InferOutput<typeof LessonSceneSchema>;
 
+/** A call of the teacher's client. Its times are by the teacher's clock. */
+const CallSchema = v.object({
+  at: v.nullable(Name),
+  algorithm: v.picklist(['raft', 'abd']),
+  kind: v.picklist(['write', 'read', 'local-read']),
+  key: Key,
+  value: v.nullable(Name),
+  askedAt: Time,
+  answer: v.nullable(v.object({ outcome: v.picklist(['ok', 'failed', 'unknown']), at: Time })),
+});
+
 const SceneSchema = v.object({
   type: v.literal('scene'),
   leader: v.nullable(Name),
@@ -42,6 +55,9 @@ const SceneSchema = v.object({
   ),
   rules: v.pipe(v.array(Rule), v.maxLength(256)),
   live: v.pipe(v.array(v.object({ memberId: Id, ...LiveNodeSchema })), v.maxLength(MAX_MEMBERS)),
+  /** Teachers of earlier releases send no entries and no calls. */
+  entries: v.optional(v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES))),
+  calls: v.optional(v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS))),
   lesson: v.nullable(LessonSceneSchema),
 });
 /** What the teacher's page shows now. */

@@ -1,7 +1,9 @@
 import { LESSONS } from '../learn/lessons/catalog.ts';
 import { screensOf } from '../learn/lessons/screens.ts';
-import type { LessonView, PageView } from '../view.ts';
-import type { LessonScene, Scene } from './messages.ts';
+import type { BriefEntry } from '../node/contract.ts';
+import { MAX_KEY_LENGTH, shortenEntry, shortenValue, SHOWN_ENTRIES } from '../node/shorten.ts';
+import type { ClientCall, LessonView, LiveView, PageView, Picture } from '../view.ts';
+import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES, type LessonScene, type Scene } from './messages.ts';
 
 /** A question of a lesson, which the class answers with the reader. */
 export interface Question {
@@ -30,18 +32,47 @@ export function sceneOf(
     nodes: nodes.map(({ name, state }) => ({ name, state })),
     rules,
     live: live.nodes.map(({ memberId, role, term, leader, detail }) => {
-      const { votedFor, log, campaign } = detail;
+      const { votedFor, log, campaign, copy } = detail;
       const terms = log.terms.map(([first, each]): [number, number] => [first, each]);
       return {
         memberId,
         role,
         term,
         leader,
-        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [], campaign },
+        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [], campaign, copy },
       };
     }),
+    entries: entriesOf(live),
+    calls: (live.calls ?? []).slice(-MAX_SCENE_CALLS).map(shortenCall),
     lesson: lesson === null ? null : lessonScene(lesson, at, question),
   };
+}
+
+/** What a follower draws. */
+export function pictureOf({ leader, members, nodes, rules, live, entries = [], calls = [] }: Scene): Picture {
+  const reports = live.map((node) => ({ ...node, at: 0, seq: 0 }));
+  return {
+    status: { leader, members },
+    nodes,
+    rules,
+    live: { nodes: reports, events: [], skipped: 0, verdicts: [], entries, calls },
+  };
+}
+
+/** The entries that are nearest to the end of a log. */
+function entriesOf({ nodes, entries = [] }: LiveView): BriefEntry[] {
+  const ends = nodes.map(({ detail }) => detail.log.last);
+  const depthOf = (index: number): number => Math.min(...ends.filter((end) => end >= index)) - index;
+  return entries
+    .map((entry) => ({ entry, depth: depthOf(entry.index) }))
+    .filter(({ depth }) => depth < SHOWN_ENTRIES)
+    .sort((one, other) => one.depth - other.depth)
+    .slice(0, MAX_SCENE_ENTRIES)
+    .map(({ entry }) => shortenEntry(entry));
+}
+
+function shortenCall(call: ClientCall): ClientCall {
+  return { ...call, key: call.key.slice(-MAX_KEY_LENGTH), value: shortenValue(call.value) };
 }
 
 function lessonScene(

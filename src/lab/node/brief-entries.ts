@@ -1,29 +1,38 @@
-import type { LogEntryView } from '../api.ts';
-import type { Instruction } from '../../core/kv/instruction.ts';
+import type { RaftLog } from '../../core/raft/log.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
 import { uncompressedLength } from '../../core/session/envelope.ts';
+import type { BriefEntry, LogPosition } from './contract.ts';
 import { describeEntry } from './log-view.ts';
+import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 
 /** A longer command is not decoded, because the node would pay for it with each write. */
 const MAX_COMMAND_BYTES = 16_384;
-/** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
-export const MAX_TEXT_LENGTH = 32;
-/** A box shows the first change of a transaction, and whether there is another. */
-const MAX_CHANGES = 2;
+/** The entries of a log that grows faster than people can read. */
+const SHOWN_IF_BUSY = 16;
 
-/** An entry with only as much content as a box of a log can show. `data` is null for all but short transactions. */
-export function briefEntry(entry: Entry): LogEntryView {
-  const { index, term, payload } = entry;
-  if (payload.kind === 'command' && uncompressedLength(payload.command) > MAX_COMMAND_BYTES)
-    return { index, term, kind: 'transaction', data: null };
-  const { kind, data } = describeEntry(entry);
-  if (kind !== 'transaction' || !Array.isArray(data)) return { index, term, kind, data: null };
-  const changes = (data as Instruction[]).filter(({ op }) => op !== 'ELSE' && !op.startsWith('ASSERT'));
-  return { index, term, kind, data: changes.slice(0, MAX_CHANGES).map(shortened) };
+export function isTooLongToDecode({ payload }: Entry): boolean {
+  return payload.kind === 'command' && uncompressedLength(payload.command) > MAX_COMMAND_BYTES;
 }
 
-/** Keeps the end of the key and the start of the value, as the box does. */
-function shortened(instruction: Instruction): { op: string; key: string; val: string | null } {
-  const val = 'val' in instruction ? (instruction.val?.slice(0, MAX_TEXT_LENGTH) ?? null) : null;
-  return { op: instruction.op, key: instruction.key.slice(-MAX_TEXT_LENGTH), val };
+export function briefEntry(entry: Entry): BriefEntry {
+  const { index, term } = entry;
+  if (isTooLongToDecode(entry)) return { index, term, kind: 'transaction', data: null };
+  return shortenEntry(describeEntry(entry));
+}
+
+export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): Entry[] {
+  return log.range(Math.max(log.firstIndex, log.lastIndex - count + 1), log.lastIndex);
+}
+
+/** The newest entries that a page lacks, if it has seen this log end at `seen`. Null: it has not seen the log. */
+export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry[] {
+  return newestEntries(log, countAfter(log, seen)).map(briefEntry);
+}
+
+function countAfter(log: RaftLog, seen: LogPosition | null): number {
+  if (seen === null) return SHOWN_ENTRIES;
+  const added = log.lastIndex - seen.index;
+  if (added > SHOWN_ENTRIES) return SHOWN_IF_BUSY;
+  // With another term there, entries before `seen` may have been replaced too (§5.3).
+  return log.termAt(seen.index) === seen.term ? added : SHOWN_ENTRIES;
 }

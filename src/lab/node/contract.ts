@@ -73,7 +73,7 @@ export interface RegisterDetail {
 /** What a member's own state machine holds for one key. */
 export interface Copy {
   readonly key: string;
-  /** The start of the value. Null: the member does not have the key. */
+  /** A long value is shortened, and ends with an ellipsis. Null: the member does not have the key. */
   readonly value: string | null;
 }
 
@@ -123,8 +123,50 @@ export interface WatchedEvents {
   readonly now: number | null;
 }
 
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+export interface BriefChange {
+  readonly op: string;
+  readonly key: string;
+  readonly val: string | null;
+}
+
+/** An entry with only as much content as a box of a log can show. */
+export interface BriefEntry extends LogPosition {
+  readonly kind: string;
+  /** Null for all but short transactions. */
+  readonly data: readonly BriefChange[] | null;
+}
+
+/** The newest write of a user. */
+export interface LastWrite extends LogPosition {
+  /** Null: the key is too long to send with each report. */
+  readonly key: string | null;
+}
+
+/** What a page knows already when it asks a node. */
+export interface KnownContent {
+  /** The last entry of this node's log in its previous report. Null: there was none. */
+  readonly logEnd: LogPosition | null;
+  /** In the logs of all members. Null: the page knows no write. */
+  readonly lastWrite: LastWrite | null;
+}
+
+/** What a node tells of the content of its log. */
+export interface Content {
+  /** The newest entries after `KnownContent.logEnd`. */
+  readonly entries: readonly BriefEntry[];
+  /** Null: the node knows no write. */
+  readonly lastWrite: LastWrite | null;
+}
+
 /** The state of the node after these events. */
 export interface Watched extends WatchedEvents {
+  /** Null: the page that asked, or the one that answered, is of an earlier release. */
+  readonly content: Content | null;
   readonly state: Pick<LabStatus, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
 }
 
@@ -170,8 +212,6 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
 
   openSession(timeoutMs: number): Promise<SessionResult>;
   log(from: number, to: number): LogEntryView[];
-  /** The same entries, with only as much content as a box of a log can show. */
-  briefLog(from: number, to: number): LogEntryView[];
   /** The first `limit` keys that contain `filter`, each with the start of its value. It may be behind the leader. */
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
   captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure>;
@@ -179,8 +219,11 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;
   ping(name: string, timeoutMs: number): Promise<PingResult>;
 
-  /** About `limit` of this node's newest events after number `after`. Null: the node does not run yet. */
-  watchEvents(after: number, limit: number): Watched | null;
+  /**
+   * About `limit` of this node's newest events after number `after`. Without `known`, the answer has no content and no
+   * copy. Null: the node does not run yet.
+   */
+  watchEvents(after: number, limit: number, known: KnownContent | null): Watched | null;
   /**
    * One page of stored events. `after` is 0, then the `next` of the previous page. Null: the node keeps no trace.
    */

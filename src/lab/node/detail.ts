@@ -1,11 +1,11 @@
 import type { Found } from '../../core/abd/register.ts';
 import type { MemberId } from '../../core/ids.ts';
-import { findMember } from '../../core/raft/configuration.ts';
+import { electorates, findMember } from '../../core/raft/configuration.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import type { RegisterSight } from '../../instruments/register-watch.ts';
-import { MAX_TEXT_LENGTH } from './brief-entries.ts';
-import type { LogSummary, NodeDetail, RegisterDetail, Tagged } from './contract.ts';
+import type { LogSummary, NodeDetail, RegisterDetail, Tagged, Voters } from './contract.ts';
+import { MAX_TEXT_LENGTH } from './shorten.ts';
 
 /** The runs of equal terms in a summary of a log. Older runs are left out. */
 const MAX_TERM_RUNS = 64;
@@ -39,6 +39,11 @@ export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): Nod
 
 function grantedByOthers({ id, election }: Raft): MemberId[] {
   return election.votes.flatMap(({ voter, granted }) => (granted && voter !== id ? voter : []));
+}
+
+export function votersOf(raft: Raft, nameOf: (id: MemberId) => string): Voters {
+  const [current = [], outgoing] = electorates(configurationInForce(raft).configuration);
+  return { current: current.map(nameOf), outgoing: outgoing?.map(nameOf) ?? null };
 }
 
 /** A replica of ABD as the diagram shows it. */

@@ -23,12 +23,12 @@ import type { StorageError } from '../../storage/storage.ts';
 import type { Stamp, Tracer } from '../../trace/tracer.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 import { CapturedStates } from './captured-states.ts';
-import type { LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
+import type { KnownContent, LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { registerRules } from '../../instruments/rules.ts';
-import { briefEntry } from './brief-entries.ts';
+import { contentOf, type ContentAnswer } from './content.ts';
 import { describeEntry } from './log-view.ts';
 import { describeEvent } from './notices.ts';
 import { Traffic } from './traffic.ts';
@@ -137,9 +137,9 @@ export class LabNode implements HostedReplica<LabStatus> {
     return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
   }
 
-  briefLog(from: number, to: number): LogEntryView[] {
-    const { log } = this.#node.core.raft;
-    return log.range(from, Math.min(to, log.lastIndex)).map(briefEntry);
+  content(known: KnownContent): ContentAnswer {
+    const { raft, values } = this.#node.core;
+    return contentOf(raft, values, known);
   }
 
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {

@@ -12,7 +12,7 @@ import { countRun, deleteRunCount } from '../../trace/run-counter.ts';
 import { sample } from '../../trace/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../trace/store.ts';
 import { Tracer } from '../../trace/tracer.ts';
-import type { LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
+import type { KnownContent, LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
 import { BROWSER_WORKER } from '../../node/browser-platform.ts';
@@ -102,12 +102,13 @@ async function openTraceStore({
 const kind = new LabKind();
 const host = new WorkerMain<LabNode, LabStatus, PageConfig>(BROWSER_WORKER, kind, true);
 
-function watchEvents(after: number, limit: number): Watched | null {
+function watchEvents(after: number, limit: number, known: KnownContent | null): Watched | null {
   const snapshot = host.status();
   if (snapshot === null) return null;
   const { role, term, leader, detail } = snapshot;
-  const state = { role: liveRole(role), term, leader, detail };
-  return { ...kind.eventsBehind(after, limit), state };
+  const told = known === null ? null : host.node.content(known);
+  const state = { role: liveRole(role), term, leader, detail: { ...detail, copy: told?.copy } };
+  return { ...kind.eventsBehind(after, limit), state, content: told?.content ?? null };
 }
 
 const api: LabNodeApi = {
@@ -115,7 +116,6 @@ const api: LabNodeApi = {
   setSeen: (isPageVisible) => host.setSeen(isPageVisible),
   setRules: (rules) => kind.setRules(rules),
   openSession: (timeoutMs) => host.node.openSession(timeoutMs),
-  briefLog: (from, to) => host.node.briefLog(from, to),
   log: (from, to) => host.node.log(from, to),
   excerpt: (filter, limit, valueLength) => host.node.excerpt(filter, limit, valueLength),
   captureStates: (consistency, timeoutMs) => host.node.captureStates(consistency, timeoutMs),

@@ -1,6 +1,5 @@
 import { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
-import type { RaftLog } from '../../core/raft/log.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
@@ -10,20 +9,22 @@ import { findNode } from '../../sim/steered/actor.ts';
 import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
 import { nameOf } from '../../sim/world.ts';
 import type { TraceEvent } from '../../trace/event.ts';
+import { messageFacts } from '../../trace/facts.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
-import { flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
-import type { RegisterDetail } from '../node/contract.ts';
-import { detailOf, registersOf } from '../node/detail.ts';
+import { factsAt, flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
+import { newestEntries } from '../node/brief-entries.ts';
+import type { LastWrite, RegisterDetail } from '../node/contract.ts';
+import { detailOf, registersOf, votersOf } from '../node/detail.ts';
+import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
+import { newerWrite } from '../node/newer-write.ts';
 import { describeEvent } from '../node/notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
 import type { MessageView } from './contract.ts';
 
 const MAX_EVENTS = 12_000;
 const MAX_NOTICES = 200;
-/** The entries of each log whose content is shown. */
-const SHOWN_ENTRIES = 20;
 const SHOWN_CALLS = 12;
 const MOMENT_MS = 250;
 /** Moments are the largest part of a busy run's memory. A rewind reaches the older ones. */
@@ -43,6 +44,9 @@ export class WorldView {
   readonly #invariants = new TraceInvariants(true, KEPT_ENTRIES);
   #momentAt = -Infinity;
   #stopped: Transit[] = [];
+  /** Each entry is decoded once. */
+  readonly #described = new WeakMap<Entry, LogEntryView>();
+  #shownEntries: readonly LogEntryView[] = [];
 
   constructor(private readonly run: SteeredRun) {
     run.onNodeEvent = ({ id }, event) => {
@@ -64,7 +68,8 @@ export class WorldView {
       this.#invariants.feed(event);
       if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) continue;
       const { node: from, to, message: type, sent, act: end, time } = event;
-      this.#stopped.push({ from, to, type, sent, end, leftAt: time, endsAt: time + STOPPED_MS });
+      const facts = factsAt(this.#newEvents, this.#newEvents.length - 1);
+      this.#stopped.push({ from, to, type, sent, end, facts, leftAt: time, endsAt: time + STOPPED_MS });
     }
     if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
     if (run.now() < this.#momentAt + MOMENT_MS) return;
@@ -175,10 +180,11 @@ export class WorldView {
     const { run } = this;
     const epoch = run.now() - run.position[1];
     const flying = [...run.world.network.flights.values()].map(
-      ({ message: { from, to, type }, stamp, leftAt, arrivesAt }): Transit => ({
-        from,
-        to,
-        type,
+      ({ message, stamp, leftAt, arrivesAt }): Transit => ({
+        from: message.from,
+        to: message.to,
+        type: message.type,
+        facts: messageFacts(message),
         sent: stamp?.seq ?? null,
         end: 'arrives',
         leftAt: epoch + leftAt,
@@ -205,7 +211,7 @@ export class WorldView {
       rules: this.rules(),
       nodes: members.map(({ name }) => ({ name, state: stateOf(findNode(this.run.world, name)) })),
       live: {
-        nodes: this.run.world.members().map((node) => this.#liveNode(node)),
+        nodes: this.#liveNodes(),
         events: [],
         skipped: 0,
         verdicts: [],
@@ -238,11 +244,19 @@ export class WorldView {
     }));
   }
 
-  #liveNode(node: SimNode): LiveNode {
+  #liveNodes(): LiveNode[] {
+    const all = this.run.world.members().map((node) => ({ node, raft: shownRaft(node) }));
+    const lastWrite = all.map(({ node, raft }) => lastWriteOf(raft, node.values)).reduce(newerWrite, null);
+    return all.map(({ node, raft }) => this.#liveNode(node, raft, lastWrite));
+  }
+
+  #liveNode(node: SimNode, raft: Raft, lastWrite: LastWrite | null): LiveNode {
     const { id, driver, isUp } = node;
-    const raft = isUp ? node.raft : raftAfterCrash(node);
+    const copy = isUp || holdsAllApplied(raft, node.raft) ? copyOf(node.values, lastWrite) : undefined;
     const detail = {
       ...detailOf(raft, isUp ? driver.deferredTicks : 0, nameOf),
+      voters: votersOf(raft, nameOf),
+      ...(copy !== undefined && { copy }),
       ...(this.run.world.hasRegisters && { registers: registersAt(node) }),
     };
     const leader = raft.leader === null ? null : nameOf(raft.leader);
@@ -254,23 +268,36 @@ export class WorldView {
       detail:
         this.run.violation === null
           ? detail
-          : { ...detail, log: { ...detail.log, entries: newestOf(raft.log).map(describeEntry) } },
+          : { ...detail, log: { ...detail.log, entries: this.#describe(newestEntries(raft.log)) } },
       at: this.run.now(),
       seq: this.run.seqOf(id),
     };
   }
 
-  #entries(marks: Marks | null): LogEntryView[] {
-    const entries = this.run.world.members().flatMap(({ raft: { log } }) => {
-      const marked = marks?.index ?? 0;
-      return [
-        ...newestOf(log),
-        ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
-      ];
+  #entries(marks: Marks | null): readonly LogEntryView[] {
+    const marked = marks?.index ?? 0;
+    // The disk of a crashed node may have entries that its memory had replaced.
+    const rafts = this.run.world
+      .members()
+      .flatMap((node) => (node.isUp ? [node.raft] : [node.raft, shownRaft(node)]));
+    const entries = rafts.flatMap(({ log }) => [
+      ...newestEntries(log),
+      ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
+    ]);
+    const distinct = new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry]));
+    const shown = this.#describe([...distinct.values()]);
+    const before = this.#shownEntries;
+    const isSame = shown.length === before.length && shown.every((entry, place) => entry === before[place]);
+    if (!isSame) this.#shownEntries = shown;
+    return this.#shownEntries;
+  }
+
+  #describe(entries: readonly Entry[]): LogEntryView[] {
+    return entries.map((entry) => {
+      const described = this.#described.get(entry) ?? describeEntry(entry);
+      this.#described.set(entry, described);
+      return described;
     });
-    return [...new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry])).values()].map(
-      describeEntry,
-    );
   }
 
   #calls(): ClientCall[] {
@@ -291,6 +318,17 @@ export class WorldView {
   }
 }
 
+function shownRaft(node: SimNode): Raft {
+  return node.isUp ? node.raft : raftAfterCrash(node);
+}
+
+/** A node that applies entries before they are durable loses a part of its state in a crash. */
+function holdsAllApplied(stored: Raft, { log, appliedIndex }: Raft): boolean {
+  if (appliedIndex <= snapshotIndex(stored)) return true;
+  const term = stored.log.termAt(appliedIndex);
+  return term !== null && term === log.termAt(appliedIndex);
+}
+
 /** A crash leaves only what the disk holds. What was committed stays so, although the disk may not say it yet. */
 function raftAfterCrash({ raft: former, disk }: SimNode): Raft {
   const { hardState, snapshot, entries } = disk.image;
@@ -302,10 +340,6 @@ function raftAfterCrash({ raft: former, disk }: SimNode): Raft {
 function registersAt(node: SimNode): RegisterDetail {
   const { held, hasMore } = new RegisterWatch().add([...node.disk.image.registers.values()]);
   return registersOf({ held, hasMore, operation: node.isUp ? node.registerWatch.operation : null }, nameOf);
-}
-
-function newestOf(log: RaftLog): Entry[] {
-  return log.range(Math.max(log.firstIndex, log.lastIndex - SHOWN_ENTRIES + 1), log.lastIndex);
 }
 
 function stateOf(node: SimNode | undefined): NodeState {

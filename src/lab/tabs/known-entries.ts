@@ -1,40 +1,61 @@
-import type { LogEntryView } from '../api.ts';
-import { cellAt } from '../inspect/logs/grid.ts';
-import type { LogSummary } from '../node/contract.ts';
+import type {
+  BriefEntry,
+  Content,
+  KnownContent,
+  LastWrite,
+  LogPosition,
+  LogSummary,
+} from '../node/contract.ts';
+import { newerWrite } from '../node/newer-write.ts';
+import { SHOWN_ENTRIES } from '../node/shorten.ts';
 
-/** The newest entries of a log that are read. */
-const MAX_READ = 24;
-/** Entries that stay, for people who look back, and for logs that still have an entry which this one has lost. */
+/** Entries that stay for people who look back, besides those at the end of each log. */
 const MAX_KEPT = 256;
 
-/** Reads entries of this tab's own log. Null: it cannot be read now. */
-export type ReadEntries = (from: number, to: number) => Promise<readonly LogEntryView[] | null>;
+interface KnownLog {
+  readonly end: LogPosition | null;
+  readonly lastWrite: LastWrite | null;
+}
 
-/** The newest entries that this tab's log has had. Each is read once. */
+/** What this page knows of the content of all members' logs. A node tells each entry once. */
 export class KnownEntries {
-  /** In the order in which they were read. Each change creates another array. */
-  list: readonly LogEntryView[] = [];
-  #isReading = false;
+  /** In the order in which they came. Each change creates another array. */
+  list: readonly BriefEntry[] = [];
+  #ids = new Set<string>();
+  readonly #logs = new Map<string, KnownLog>();
 
-  constructor(private readonly read: ReadEntries) {}
-
-  /** Reads the unknown entries at the end of this log. True: there were some. */
-  async follow(log: LogSummary): Promise<boolean> {
-    let from = Math.max(log.first, log.last - MAX_READ + 1);
-    while (from <= log.last && this.#has(from, cellAt(log, from).term)) from += 1;
-    if (from > log.last || this.#isReading) return false;
-    this.#isReading = true;
-    try {
-      const entries = (await this.read(from, log.last)) ?? [];
-      const added = entries.filter(({ index, term }) => !this.#has(index, term));
-      if (added.length > 0) this.list = [...this.list, ...added].slice(-MAX_KEPT);
-      return added.length > 0;
-    } finally {
-      this.#isReading = false;
-    }
+  /** What the next question tells this member. */
+  knownOf(memberId: string): KnownContent {
+    const writes = [...this.#logs.values()].map(({ lastWrite }) => lastWrite);
+    return { logEnd: this.#logs.get(memberId)?.end ?? null, lastWrite: writes.reduce(newerWrite, null) };
   }
 
-  #has(index: number, term: number | null): boolean {
-    return this.list.some((entry) => entry.index === index && entry.term === term);
+  /** Takes the content that came with a report of this log. */
+  take(memberId: string, log: LogSummary, { entries, lastWrite }: Content): void {
+    const term = log.terms.at(-1)?.[1];
+    this.#logs.set(memberId, { end: term === undefined ? null : { index: log.last, term }, lastWrite });
+    const added = entries.filter((entry) => !this.#ids.has(idOf(entry)));
+    if (added.length === 0) return;
+    const all = [...this.list, ...added];
+    const oldestKept = all.length - MAX_KEPT;
+    this.list = all.filter((entry, place) => place >= oldestKept || this.#isAtAnEnd(entry));
+    this.#ids = new Set(this.list.map(idOf));
   }
+
+  /** The member has left the cluster. */
+  forget(memberId: string): void {
+    this.#logs.delete(memberId);
+  }
+
+  /** A log that has fallen behind still shows old entries. */
+  #isAtAnEnd({ index, term }: BriefEntry): boolean {
+    for (const { end } of this.#logs.values())
+      if (end !== null && term <= end.term && index <= end.index && index > end.index - SHOWN_ENTRIES)
+        return true;
+    return false;
+  }
+}
+
+function idOf({ index, term }: LogPosition): string {
+  return `${index} ${term}`;
 }

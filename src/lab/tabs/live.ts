@@ -1,5 +1,5 @@
 import { WatchTurns } from './in-turn.ts';
-import type { KnownEntries, ReadEntries } from './known-entries.ts';
+import type { KnownEntries } from './known-entries.ts';
 import type { LabMessage } from './messages.ts';
 import type { Answer, NodeTimes } from './node-times.ts';
 import type { TraceInvariants } from '../../check/trace-invariants.ts';
@@ -10,7 +10,7 @@ import type { parseTrace } from '../../trace/lines.ts';
 import { isFrequent } from '../../trace/sample.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import { stopped, type LiveNode, type LiveView } from '../view.ts';
-import type { LabStatus, Watched, WatchedEvents } from '../node/contract.ts';
+import type { KnownContent, LabStatus, Watched } from '../node/contract.ts';
 
 /** The time between two questions to the nodes. */
 const PERIOD_MS = 150;
@@ -35,8 +35,7 @@ export interface LiveDeps {
   /** Null: this tab runs no node now. */
   snapshot(): LabStatus | null;
   /** Asks this tab's node. Null: it does not answer. */
-  watch(after: number, limit: number): Promise<Watched | null>;
-  readonly entries: ReadEntries;
+  watch(after: number, limit: number, known: KnownContent | null): Promise<Watched | null>;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   send(page: string, message: LabMessage): boolean;
@@ -122,8 +121,8 @@ export class LiveFeed {
   }
 
   /** Another page watches this tab's node, and has its events up to `after`. */
-  async onWatch(page: string, { after, askedAt }: Pick<Watch, 'after' | 'askedAt'>): Promise<void> {
-    const watched = await this.deps.watch(after, this.#limit);
+  async onWatch(page: string, { after, askedAt, known }: Omit<Watch, 'type'>): Promise<void> {
+    const watched = await this.deps.watch(after, this.#limit, known);
     if (watched === null || this.deps.snapshot() === null) return;
     const { lines, untold } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
@@ -139,6 +138,7 @@ export class LiveFeed {
       last: watched.last,
       askedAt,
       now: watched.now,
+      content: watched.content,
     });
   }
 
@@ -157,8 +157,10 @@ export class LiveFeed {
     const { memberId: own, members } = this.deps.snapshot() ?? {};
     for (const [id, node] of this.#nodes) {
       if (id === own || others.includes(id)) continue;
-      if (members?.some((member) => member.id === id) === false) this.#nodes.delete(id);
-      else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
+      if (members?.some((member) => member.id === id) === false) {
+        this.#nodes.delete(id);
+        this.#entries?.forget(id);
+      } else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
       this.#times?.forget(id as MemberId);
     }
   }
@@ -174,7 +176,7 @@ export class LiveFeed {
       const { NodeTimes } = await import('./node-times.ts');
       const { KnownEntries } = await import('./known-entries.ts');
       this.#times = new NodeTimes();
-      this.#entries = new KnownEntries(this.deps.entries);
+      this.#entries = new KnownEntries();
       ({ parseTrace: this.#parse } = await import('../../trace/lines.ts'));
       const loaded = await import('../../check/trace-invariants.ts');
       const invariants = new loaded.TraceInvariants(true);
@@ -197,17 +199,20 @@ export class LiveFeed {
     const isVoter = ({ memberId }: { memberId: string }): boolean =>
       voters?.some(({ id }) => id === memberId) ?? true;
     for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))
-      if (this.#mayAsk(memberId))
-        this.deps.send(page, { type: 'watch', after: this.#takenOf(memberId), askedAt: pageTime() });
+      if (this.#mayAsk(memberId)) this.#askOther(page, memberId);
+  }
+
+  #askOther(page: string, memberId: string): void {
+    const after = this.#takenOf(memberId);
+    this.deps.send(page, { type: 'watch', after, askedAt: pageTime(), known: this.#knownOf(memberId) });
   }
 
   async #askOwn(memberId: string): Promise<void> {
     const askedAt = pageTime();
-    const watched = await this.deps.watch(this.#takenOf(memberId), this.#limit);
+    const watched = await this.deps.watch(this.#takenOf(memberId), this.#limit, this.#knownOf(memberId));
     this.#asked.delete(memberId);
     if (watched === null || this.deps.snapshot() === null || this.#timer === null) return;
     this.#take({ memberId, ...watched.state, at: pageTime() }, watched, askedAt);
-    if ((await this.#entries?.follow(watched.state.detail.log)) === true) this.deps.onChange();
   }
 
   #mayAsk(memberId: string): boolean {
@@ -229,14 +234,19 @@ export class LiveFeed {
     return this.#taken.get(memberId) ?? 0;
   }
 
-  #take(node: Omit<LiveNode, 'seq'>, watched: WatchedEvents, askedAt: Answer['askedAt']): void {
-    const { skipped, after, last, now } = watched;
+  #knownOf(memberId: string): KnownContent {
+    return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
+  }
+
+  #take(node: Omit<LiveNode, 'seq'>, watched: Omit<Watched, 'state'>, askedAt: Answer['askedAt']): void {
+    const { skipped, after, last, now, content } = watched;
     const id = node.memberId as MemberId;
     const taken = this.#takenOf(id);
     // A late answer to a question that was repeated, or one that cannot be read yet.
     if (after < taken || this.#times === null) return;
     const events = this.#times.take(id, watched.events, { askedAt, heardAt: node.at, now });
     this.#nodes.set(id, { ...node, seq: last });
+    if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
     const news = taken === after ? events : [id, ...events];

@@ -3,8 +3,9 @@ import { Id } from '../../cluster/extend.ts';
 import { parseFaultRule } from '../../config/schema.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import type { LinkTraffic, NodeAction } from '../api.ts';
-import type { LogSummary, NodeDetail } from '../node/contract.ts';
+import type { BriefEntry, LogSummary, NodeDetail } from '../node/contract.ts';
 import type { LiveRole } from '../node/live-role.ts';
+import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../node/shorten.ts';
 import { MAX_TIME_MS } from '../../trace/fields.ts';
 import { SIGHTS } from './visibility.ts';
 
@@ -16,7 +17,7 @@ import { SIGHTS } from './visibility.ts';
 /** A count, a version or a token. */
 const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** In milliseconds since the epoch, with a fraction. Pages of earlier releases do not send times. */
-const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
+export const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
 export const MAX_RULE_ENTRIES = 1024;
 
 export const Rule = v.custom<FaultRule>((input) => parseFaultRule(input).ok, 'expected a fault rule');
@@ -140,6 +141,23 @@ const RegistersSchema = v.object({
   ),
 });
 
+export const Key = v.pipe(v.string(), v.maxLength(MAX_KEY_LENGTH));
+const POSITION = { index: Index, term: Index };
+const LastWriteSchema = v.nullable(v.object({ ...POSITION, key: v.nullable(Key) }));
+const ChangeSchema = v.object({ op: Name, key: Name, val: v.nullable(Name) });
+
+export const BriefEntrySchema = v.object({
+  ...POSITION,
+  kind: Name,
+  data: v.nullable(v.pipe(v.array(ChangeSchema), v.maxLength(MAX_CHANGES), v.readonly())),
+}) satisfies v.GenericSchema<unknown, BriefEntry>;
+
+const KnownContentSchema = v.object({ logEnd: v.nullable(v.object(POSITION)), lastWrite: LastWriteSchema });
+const ContentSchema = v.object({
+  entries: v.pipe(v.array(BriefEntrySchema), v.maxLength(SHOWN_ENTRIES), v.readonly()),
+  lastWrite: LastWriteSchema,
+});
+
 const DetailSchema = v.object({
   votedFor: v.nullable(Name),
   timer: v.nullable(v.object({ elapsedMs: v.number(), timeoutMs: v.number() })),
@@ -157,6 +175,7 @@ const DetailSchema = v.object({
   ),
   campaign: v.optional(v.object({ isPreVote: v.boolean(), granted: Names })),
   registers: v.optional(RegistersSchema),
+  copy: v.optional(v.object({ key: Key, value: v.nullable(Name) })),
 }) satisfies v.GenericSchema<unknown, NodeDetail>;
 
 /** What a page tells of its node. */
@@ -197,6 +216,8 @@ const LabMessageSchema = v.variant('type', [
     after: Version,
     /** When the sender asked, by its own clock. The answer returns it. */
     askedAt: v.optional(v.nullable(Time), null),
+    /** Null: the sender runs an earlier version, which reads no content. */
+    known: v.optional(v.nullable(KnownContentSchema), null),
   }),
   /** What the sender's node does: its state, and some of its newest events as JSON lines. */
   v.object({
@@ -210,6 +231,8 @@ const LabMessageSchema = v.variant('type', [
     askedAt: v.optional(v.nullable(Time), null),
     /** The time of the node's own clock after these events. */
     now: v.optional(v.nullable(Time), null),
+    /** Null: one of the two pages runs an earlier version. */
+    content: v.optional(v.nullable(ContentSchema), null),
   }),
   /** Asks for a call. The answer returns `token`. */
   v.object({

@@ -42,6 +42,8 @@ export const FLIGHT_MS = 450;
 /** A message that took longer is drawn only from this long before its arrival. */
 const MAX_REAL_MS = 2000;
 const MAX_FLIGHTS = 48;
+/** The proxy decides at once, so few events lie between a message's `send` event and its fate. */
+const MAX_EVENTS_SINCE_SEND = 32;
 
 export function flightKind(type: MessageType): FlightKind {
   if (/vote/i.test(type) || type === 'timeoutNow') return 'vote';
@@ -79,10 +81,20 @@ export function flightsAt(events: readonly TraceEvent[], at: number, slowness: n
     if (event === undefined || event.time > at + MAX_REAL_MS) break;
     const flight = flightOf(event, at, leastMs);
     if (flight === null) continue;
-    if (flights.length < MAX_FLIGHTS) flights.push(flight);
+    if (flights.length < MAX_FLIGHTS) flights.push({ ...flight, facts: factsAt(events, place) });
     else skipped += 1;
   }
   return { flights, skipped };
+}
+
+/** The facts of the message that is received, dropped or held in the event at `place`. */
+export function factsAt(events: readonly TraceEvent[], place: number): MessageFacts | undefined {
+  const event = events[place];
+  if (event?.kind === 'receive') return event.facts;
+  if (event?.kind !== 'proxy') return undefined;
+  const before = events.slice(Math.max(0, place - MAX_EVENTS_SINCE_SEND), place);
+  const send = before.findLast(({ node, seq }) => node === event.node && seq === event.sent);
+  return send?.kind === 'send' ? send.facts : undefined;
 }
 
 function flightOf(event: TraceEvent, at: number, leastMs: number): Flight | null {

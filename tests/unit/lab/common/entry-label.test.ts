@@ -8,7 +8,7 @@ import { describeEntry } from '../../../../src/lab/node/log-view.ts';
 
 const set = (key: string, val: string | null): Instruction => ({ op: 'SET', key, val });
 
-function viewOf(instructions: Instruction[], describe = briefEntry): LogEntryView {
+function viewOf(instructions: Instruction[], describe: typeof describeEntry = briefEntry): LogEntryView {
   const command = encodeEnvelope({ kind: 'plain', command: encodeTransaction(instructions) });
   return describe({ index: 5, term: 2, payload: { kind: 'command', command, timeMs: 0 } });
 }

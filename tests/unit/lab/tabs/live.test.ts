@@ -21,7 +21,6 @@ it.each([
         asked.push([after, most]);
         return Promise.resolve(null);
       },
-      entries: () => Promise.resolve(null),
       others: () => [],
       send: () => true,
       onChange: () => undefined,
@@ -29,7 +28,7 @@ it.each([
         throw new Error(reason);
       },
     });
-    await live.onWatch('a page', { after: 7, askedAt: null });
+    await live.onWatch('a page', { after: 7, askedAt: null, known: null });
     expect(asked).toEqual([[7, limit]]);
   },
 );
@@ -50,7 +49,6 @@ it.each([
     const live: LiveFeed = new LiveFeed({
       snapshot: () => null,
       watch: () => Promise.resolve(null),
-      entries: () => Promise.resolve(null),
       others: () => others,
       send: (page) => (asked.at(-1)?.push(page) ?? 0) > 0,
       onChange: () => undefined,
@@ -99,7 +97,6 @@ it('the last report of a member whose tab has gone stays as its disk, until the 
   const live = new LiveFeed({
     snapshot: () => ({ memberId: 'own', members }) as unknown as LabStatus,
     watch: () => Promise.resolve(null),
-    entries: () => Promise.resolve(null),
     others: () => [],
     send: () => true,
     onChange: () => undefined,
@@ -120,6 +117,7 @@ it('the last report of a member whose tab has gone stays as its disk, until the 
     last: 1,
     askedAt: null,
     now: null,
+    content: null,
   };
   live.onLive('other', report as unknown as Parameters<LiveFeed['onLive']>[1]);
   live.keep(['other']);

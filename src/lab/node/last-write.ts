@@ -1,0 +1,69 @@
+import type { Instruction } from '../../core/kv/instruction.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
+import type { Entry } from '../../core/raft/log-entry.ts';
+import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
+import { isTooLongToDecode, newestEntries } from './brief-entries.ts';
+import type { Copy, LastWrite } from './contract.ts';
+import { describeEntry } from './log-view.ts';
+import { newerWrite } from './newer-write.ts';
+import { MAX_KEY_LENGTH, shortenValue } from './shorten.ts';
+
+/** How many revisions the search in the state machine's history goes back. */
+const MAX_REVISIONS = 256;
+
+/**
+ * The newest write of a user that a node knows. The history of its state machine has those that are compacted, far back
+ * in the log or too long to decode. Null: the node knows none.
+ */
+export function lastWriteOf(raft: Raft, values: KeyValueMachine): LastWrite | null {
+  const logged = lastLogged(raft);
+  if (logged !== null && logged.index >= values.revision) return logged;
+  return newerWrite(logged, lastApplied(raft, values));
+}
+
+/** What this state machine holds for the key of a write. Undefined: there is no such key. */
+export function copyOf(values: KeyValueMachine, write: LastWrite | null): Copy | undefined {
+  const key = write?.key ?? null;
+  return key === null ? undefined : { key, value: shortenValue(values.get(key)) };
+}
+
+function lastLogged({ log }: Raft): LastWrite | null {
+  for (const entry of newestEntries(log).reverse()) {
+    const key = keyWrittenBy(entry);
+    if (key !== null) return writeOf(entry.index, entry.term, key);
+  }
+  return null;
+}
+
+/** Of several keys, the first one counts: the label of the entry shows it. */
+function keyWrittenBy(entry: Entry): string | null {
+  if (isTooLongToDecode(entry)) return null;
+  const { kind, data } = describeEntry(entry);
+  if (kind !== 'transaction' || !Array.isArray(data)) return null;
+  const writes = (data as Instruction[]).filter(({ op }) => op === 'SET' || op === 'OWN');
+  return writes.find(isOfUser)?.key ?? null;
+}
+
+/** The search widens step by step, because the history decodes every change that it returns. */
+function lastApplied(raft: Raft, values: KeyValueMachine): LastWrite | null {
+  for (let count = 1; count <= MAX_REVISIONS; count *= 2) {
+    const changes = values.changesFrom(values.revision - count + 1)?.filter(isOfUser);
+    if (changes === undefined) return null;
+    const index = changes.at(-1)?.revision;
+    const first = changes.find(({ revision }) => revision === index);
+    if (first === undefined) continue;
+    // The snapshot's term stands in for that of a compacted entry.
+    const term = raft.log.termAt(first.revision) ?? raft.log.termAt(snapshotIndex(raft)) ?? 0;
+    return writeOf(first.revision, term, first.key);
+  }
+  return null;
+}
+
+function isOfUser({ key }: { readonly key: string }): boolean {
+  return !key.startsWith(RESERVED);
+}
+
+function writeOf(index: number, term: number, key: string): LastWrite {
+  return { index, term, key: key.length <= MAX_KEY_LENGTH ? key : null };
+}

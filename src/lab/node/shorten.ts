@@ -1,0 +1,30 @@
+import type { Instruction } from '../../core/kv/instruction.ts';
+import type { LogEntryView } from '../api.ts';
+import type { BriefChange, BriefEntry } from './contract.ts';
+
+/** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
+export const MAX_TEXT_LENGTH = 32;
+/** The pages ask for no member's value of a longer key. */
+export const MAX_KEY_LENGTH = 256;
+/** A box shows the first change of a transaction, and whether there is another. */
+export const MAX_CHANGES = 2;
+/** The newest entries of each log whose content is shown. */
+export const SHOWN_ENTRIES = 64;
+
+/** The start of a long value, with an ellipsis. It does not end within a surrogate pair. */
+export function shortenValue(value: string | null): string | null {
+  if (value === null || value.length <= MAX_TEXT_LENGTH) return value;
+  return `${value.slice(0, MAX_TEXT_LENGTH).replace(/[\ud800-\udbff]$/, '')}…`;
+}
+
+export function shortenEntry({ index, term, kind, data }: LogEntryView): BriefEntry {
+  if (kind !== 'transaction' || !Array.isArray(data)) return { index, term, kind, data: null };
+  const changes = (data as Instruction[]).filter(({ op }) => op !== 'ELSE' && !op.startsWith('ASSERT'));
+  return { index, term, kind, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };
+}
+
+/** Keeps the end of the key and the start of the value, as the box does. */
+function shortenChange(instruction: Instruction): BriefChange {
+  const val = 'val' in instruction ? (instruction.val?.slice(0, MAX_TEXT_LENGTH) ?? null) : null;
+  return { op: instruction.op, key: instruction.key.slice(-MAX_TEXT_LENGTH), val };
+}
