@@ -6,7 +6,7 @@ import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
 import { controls } from '../common/controls.ts';
 import '../shell/library.ts';
-import '../diagram/ring/ring.ts';
+import '../diagram/stage/stage.ts';
 
 /** The follower has chosen an answer. */
 export class AnswerEvent extends CustomEvent<{ readonly question: string; readonly option: number }> {
@@ -64,7 +64,7 @@ export class Follow extends LitElement {
     return html`<main>
       <h1>tabraft</h1>
       ${this.isHeard ? nothing : html`<p role="status">${this.#lookingFor(scene)}</p>`}
-      ${scene === null ? nothing : html`<tabraft-ring .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''}></tabraft-ring>`}
+      ${scene === null ? nothing : html`<tabraft-stage .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''}></tabraft-stage>`}
       ${scene?.lesson ? this.#lesson(scene.lesson) : nothing}
       ${scene !== null && scene.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
     </main>`;

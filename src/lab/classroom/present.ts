@@ -12,13 +12,11 @@ import type { OperationRecord } from '../use/operation.ts';
 import type { Moments } from '../common/playback/moments.ts';
 import type { Playback } from '../common/playback/playback.ts';
 import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';
-import '../diagram/ring/ring.ts';
+import '../diagram/stage/stage.ts';
 
 const KEY = 'presented';
 /** How long the answer to a write is the sentence on the screen. */
 const ANSWER_MS = 8000;
-/** The size of the diagram before it is enlarged, in CSS pixels. Many members make it higher by their rows. */
-const PICTURE = { width: 620, height: 210, ring: 80, row: 36, rows: 9 };
 
 interface Deed {
   readonly key: string;
@@ -39,13 +37,8 @@ export class Present extends LitElement {
   @state() private code: QrCode | null = null;
   @state() private isCodeShown = false;
   @state() private problem: string | null = null;
-  @state() private room = { width: 0, height: 0 };
   @query('dialog') private readonly dialog!: HTMLDialogElement;
-  @query('.picture') private readonly picture!: HTMLElement | null;
   #written = 0;
-  readonly #resized = new ResizeObserver(([entry]) => {
-    if (entry !== undefined) this.room = entry.contentRect;
-  });
 
   static override readonly styles = [
     controls,
@@ -56,7 +49,7 @@ export class Present extends LitElement {
         max-inline-size: none;
         max-block-size: none;
         margin: 0;
-        padding: 1.5vmin 2vmin;
+        padding: 3vmin 4vmin 1.5vmin;
         border: 0;
         background: var(--ground);
         color: var(--ink);
@@ -64,7 +57,8 @@ export class Present extends LitElement {
       }
       dialog[open] {
         display: grid;
-        grid-template-rows: auto minmax(0, 1fr) auto;
+        grid-template-rows: minmax(0, 1fr) auto;
+        gap: 1vmin;
       }
       dialog:focus-visible {
         outline: none;
@@ -76,10 +70,15 @@ export class Present extends LitElement {
         text-align: center;
         text-wrap: balance;
       }
-      .picture {
+      tabraft-stage {
+        --stage-em: clamp(11px, min(2.6cqi, 2.35dvh), 60px);
+        --stage-ring: 12;
+        --stage-row: 2;
+      }
+      .invitation {
         display: grid;
-        place-items: center;
-        overflow: hidden;
+        grid-template-rows: auto minmax(0, 1fr);
+        justify-items: center;
       }
       .code {
         block-size: 100%;
@@ -124,41 +123,35 @@ export class Present extends LitElement {
   override firstUpdated(): void {
     this.dialog.showModal();
     this.dialog.focus();
-    if (this.picture !== null) this.#resized.observe(this.picture);
-  }
-
-  override disconnectedCallback(): void {
-    super.disconnectedCallback();
-    this.#resized.disconnect();
   }
 
   override render(): unknown {
     const { view, code, classroom } = this;
     if (view === null) return nothing;
     const scan = text.scan(classroom?.followers ?? 0);
+    const told =
+      this.problem ?? (this.isCodeShown ? scan : (lessonSentenceOf(view) ?? answerOf(this.latest)));
     return html`<dialog
       tabindex="-1"
       aria-label=${text.presentation}
       @keydown=${this.#onKey}
       @close=${() => this.dispatchEvent(new Event('close'))}
     >
-      <p class="sentence" role="status" aria-label=${text.whatHappens}>
-        ${this.problem ?? (this.isCodeShown ? scan : sentenceOf(view, this.latest))}
-      </p>
-      <div class="picture">
-        ${
-          !this.isCodeShown || code === null
-            ? html`<tabraft-ring
-                presenting
-                .sentence=${view.lesson === null || view.lesson.now.kind === 'over' ? '' : sentenceOf(view, null)}
-                style="zoom: ${this.#zoom(view)}"
-                .view=${view}
-                .playback=${this.playback}
-                .moments=${this.moments}
-              ></tabraft-ring>`
-            : html`<div class="code">${pictureOf(code, text.codeOf(classroom?.link ?? ''))}</div>`
-        }
-      </div>
+      <p class="hidden-text" role="status" aria-label=${text.whatHappens}>${told ?? leadOf(view)}</p>
+      ${
+        !this.isCodeShown || code === null
+          ? html`<tabraft-stage
+              .headline=${told}
+              .sentence=${lessonSentenceOf(view) ?? ''}
+              .view=${view}
+              .playback=${this.playback}
+              .moments=${this.moments}
+            ></tabraft-stage>`
+          : html`<div class="invitation">
+              <p class="sentence" aria-hidden="true">${told}</p>
+              <div class="code">${pictureOf(code, text.codeOf(classroom?.link ?? ''))}</div>
+            </div>`
+      }
       <div class="keys">
         ${this.#deeds.map(
           ({ key, label, act }) =>
@@ -166,14 +159,6 @@ export class Present extends LitElement {
         )}
       </div>
     </dialog>`;
-  }
-
-  #zoom({ status }: PageView): number {
-    const { width, height } = this.room;
-    const { length } = status.members;
-    const needed =
-      PICTURE.height + (length > 3 ? PICTURE.ring : 0) + PICTURE.row * Math.min(length, PICTURE.rows);
-    return Math.max(0.6, Math.min(width / PICTURE.width, height / needed));
   }
 
   readonly #onKey = (event: KeyboardEvent): void => {
@@ -228,15 +213,22 @@ export class Present extends LitElement {
   }
 }
 
-/** What the room has to know now: the sentence of the lesson, the answer to the last write, or who leads. */
-function sentenceOf(view: PageView, latest: OperationRecord | null): string {
-  const { lesson, status } = view;
-  if (lesson !== null && lesson.now.kind !== 'over') return screensOf(lesson).at(-1)?.text ?? '';
-  if (latest?.result === null) return text.writing;
-  if (latest !== null && latest.startedAt + latest.result.durationMs + ANSWER_MS > pageTime())
-    return text.answers[latest.result.outcome.outcome];
-  if (status.leader === null) return text.noLeader;
-  return text.leads(status.leader);
+/** Null: no lesson runs. */
+function lessonSentenceOf({ lesson }: PageView): string | null {
+  return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1)?.text ?? '');
+}
+
+/** How the last write is going. Null: it is no news any more, so the stage says its own sentence. */
+function answerOf(latest: OperationRecord | null): string | null {
+  if (latest === null) return null;
+  if (latest.result === null) return text.writing;
+  const isNews = latest.startedAt + latest.result.durationMs + ANSWER_MS > pageTime();
+  return isNews ? text.answers[latest.result.outcome.outcome] : null;
+}
+
+/** A screen reader hears only of changes of the leader. */
+function leadOf({ status }: PageView): string {
+  return status.leader === null ? text.noLeader : text.leads(status.leader);
 }
 
 declare global {

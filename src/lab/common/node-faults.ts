@@ -8,7 +8,7 @@ import type { NodeState, PageView } from '../view.ts';
 import * as actions from './texts/actions.ts';
 import * as text from './texts/node-faults.ts';
 
-const LABELS: Record<NodeAction, string> = {
+export const NODE_ACTION_LABELS: Record<NodeAction, string> = {
   pause: actions.pause,
   resume: actions.resume,
   crash: actions.crash,
@@ -17,7 +17,7 @@ const LABELS: Record<NodeAction, string> = {
   wipe: actions.wipe,
 };
 
-const ACTIONS = Object.keys(LABELS) as NodeAction[];
+const ACTIONS = Object.keys(NODE_ACTION_LABELS) as NodeAction[];
 
 /** The actions that make sense for a node in each state. */
 const POSSIBLE: Record<NodeState, readonly NodeAction[]> = {
@@ -27,6 +27,10 @@ const POSSIBLE: Record<NodeState, readonly NodeAction[]> = {
   asleep: [],
   gone: [],
 };
+
+export function isPossible(action: NodeAction, now: NodeState): boolean {
+  return POSSIBLE[now].includes(action);
+}
 
 /** What can be done to the node of any tab. */
 @customElement('tabraft-node-faults')
@@ -61,7 +65,7 @@ export class NodeFaults extends LitElement {
 }
 
 /** What can be done to a node, wherever its tab is. */
-export function nodeButtons(
+function nodeButtons(
   { name, state: now }: PageView['nodes'][number],
   ask: (action: Action) => void,
 ): unknown {
@@ -71,9 +75,9 @@ export function nodeButtons(
         variant=${kind === 'wipe' ? 'danger' : 'neutral'}
         appearance="outlined"
         size="s"
-        ?disabled=${!POSSIBLE[now].includes(kind)}
+        ?disabled=${!isPossible(kind, now)}
         @click=${() => ask({ kind, name })}
-        >${label(LABELS[kind], text.actOn(LABELS[kind], name))}</wa-button
+        >${label(NODE_ACTION_LABELS[kind], text.actOn(NODE_ACTION_LABELS[kind], name))}</wa-button
       >`,
   );
 }

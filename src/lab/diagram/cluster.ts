@@ -1,17 +1,18 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import type { Moments } from '../common/playback/moments.ts';
 import type { Playback } from '../common/playback/playback.ts';
-import './ring/ring.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import type { PageView, Said } from '../view.ts';
-import * as actions from '../common/texts/actions.ts';
+import './stage/stage.ts';
+import * as ownNode from '../shell/texts/own-node.ts';
+import { statusText } from '../shell/texts/status.ts';
 import * as text from './texts/cluster.ts';
 
-/** The picture of the cluster, the way back to health, and all else about the members, folded. */
+const DETAILS_KEY = 'tabraft.details';
+
+/** The stage of the page, with the bar that controls its time, and the switch for its details. */
 @customElement('tabraft-cluster')
 export class Cluster extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -20,105 +21,138 @@ export class Cluster extends LitElement {
   /** The sentence of a lesson that the reader looks at. */
   @property({ attribute: false }) said: Said | null = null;
   readonly #memory = new TabMemory(this, 'cluster', () => ({ isOpen: this.isOpen }));
+  /** The list of members is unfolded. */
   @state() private isOpen: boolean = this.#memory.before.isOpen ?? false;
+  @state() private showsDetails = wereDetailsShown();
 
   static override readonly styles = [
     controls,
     css`
-      /* Nothing moves when it is loaded. */
-      tabraft-playback-bar:not(:defined) {
-        display: block;
-        min-block-size: 6.4rem;
+      section {
+        display: flex;
+        flex-direction: column;
+        gap: var(--gap-1);
+        min-block-size: 100%;
+        padding: clamp(0.75rem, 1.6vw, 2rem) clamp(0.75rem, 2.2vw, 3rem) var(--gap-2);
+        border: 0;
+        background: none;
       }
-      /* ABD has no roles. */
-      section:has(> tabraft-ring[abd]) {
-        --role: hidden;
+      tabraft-stage {
+        flex: 1;
+      }
+      .bar {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr) auto;
+        align-items: start;
+        gap: var(--gap-2);
+        min-block-size: var(--control);
+      }
+      .switch {
+        grid-column: 2;
+        block-size: var(--control);
+        padding-inline: var(--gap-2);
+        border: 0;
+        border-radius: var(--radius-small);
+        background: none;
+        color: var(--ink-soft);
+        font: inherit;
+        font-size: 0.875rem;
+        cursor: pointer;
+      }
+      .switch:hover,
+      .switch[aria-pressed='true'] {
+        background: color-mix(in oklab, var(--ink) 9%, transparent);
+        color: var(--ink);
+      }
+      summary {
+        inline-size: fit-content;
+        padding-block: var(--gap-1);
+        font-size: 0.875rem;
       }
       tabraft-members {
-        padding-block-start: var(--gap-4);
-      }
-      @media (max-width: 40rem) {
-        /* The picture must leave room for what stands below it. */
-        section:not([data-open]) tabraft-playback-bar {
-          display: none;
-        }
-        /* A lesson or a challenge needs the room. */
-        section[data-task]:not([data-open]) :is(slot, details),
-        section[data-task] header:not(:has(wa-button)) {
-          display: none;
-        }
-        section {
-          padding: var(--gap-2) var(--gap-3);
-          gap: var(--gap-2);
-        }
+        padding-block: var(--gap-3);
       }
     `,
   ];
 
-  /** On a small screen, the page must not hold on to a picture that is as long as this. */
-  override updated(): void {
-    const { status, live } = this.view ?? {};
-    const isLong = this.isOpen || (status?.members.length ?? 0) > 3 || live?.marks !== undefined;
-    this.toggleAttribute('unfolded', isLong);
-  }
-
   override render(): unknown {
-    const { view } = this;
+    const { view, showsDetails } = this;
     if (view === null) return null;
+    const { simulated, status } = view;
     return html`
-      <section
-        aria-labelledby="heading"
-        ?data-open=${this.isOpen}
-        ?data-task=${this.said !== null || (view.simulated?.grade ?? null) !== null}
-      >
-        <header>
-          <h2 id="heading" class="hidden-text">${text.cluster}</h2>
-          <slot name="own"></slot>
-          ${
-            isBroken(view)
-              ? html`<wa-button
-                  variant="brand"
-                  size="s"
-                  @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }))}
-                  >${actions.heal}</wa-button
-                >`
-              : nothing
-          }
-        </header>
-        <tabraft-ring
+      <section aria-labelledby="heading">
+        <h2 id="heading" class="hidden-text">${text.cluster}</h2>
+        <p class="hidden-text">${ownNode.thisNodeIs} ${status.name ?? ownNode.noName}</p>
+        <p class="hidden-text" role="status" aria-label=${ownNode.state} aria-atomic="true">
+          ${simulated?.seatText ?? statusText(view)}
+        </p>
+        <tabraft-stage
           .view=${view}
+          .showsDetails=${showsDetails}
+          .self=${simulated ? null : status.memberId}
+          .seats=${simulated ? 0 : view.targetVoters}
           .playback=${this.playback}
           .moments=${this.moments}
           .sentence=${this.said?.sentence ?? ''}
           .saidIn=${this.said?.picture ?? null}
-        ></tabraft-ring>
-        ${
-          view.simulated
-            ? html`<tabraft-time-bar .view=${view.simulated} .playback=${this.playback}></tabraft-time-bar>`
-            : html`<tabraft-playback-bar
-                .playback=${this.playback}
-                .events=${view.live.events}
-                .first=${this.moments?.first ?? null}
-              ></tabraft-playback-bar>`
-        }
-        <details .open=${this.isOpen} @toggle=${this.#onToggle}>
-          <summary>${text.members}</summary>
-          ${this.isOpen ? html`<tabraft-members .view=${view}></tabraft-members>` : nothing}
-        </details>
+        ></tabraft-stage>
+        <div class="bar">
+          ${this.#timeBar(view)}
+          <button
+            class="switch"
+            aria-pressed=${showsDetails ? 'true' : 'false'}
+            @click=${this.#toggleDetails}
+          >
+            ${text.details}
+          </button>
+        </div>
+        ${showsDetails ? this.#members(view) : nothing}
       </section>
     `;
+  }
+
+  #timeBar({ simulated, live }: PageView): unknown {
+    if (simulated)
+      return html`<tabraft-time-bar
+        .view=${simulated}
+        .playback=${this.playback}
+        .showsDetails=${this.showsDetails}
+      ></tabraft-time-bar>`;
+    return html`<tabraft-playback-bar
+      .playback=${this.playback}
+      .events=${live.events}
+      .first=${this.moments?.first ?? null}
+      .showsDetails=${this.showsDetails}
+    ></tabraft-playback-bar>`;
+  }
+
+  #members(view: PageView): unknown {
+    return html`<details .open=${this.isOpen} @toggle=${this.#onToggle}>
+      <summary>${text.members}</summary>
+      ${this.isOpen ? html`<tabraft-members .view=${view}></tabraft-members>` : nothing}
+    </details>`;
   }
 
   readonly #onToggle = (event: Event): void => {
     this.isOpen = (event.currentTarget as HTMLDetailsElement).open;
   };
+
+  readonly #toggleDetails = (): void => {
+    this.showsDetails = !this.showsDetails;
+    try {
+      localStorage.setItem(DETAILS_KEY, String(this.showsDetails));
+    } catch {
+      // The browser stores nothing for this page, so the choice lasts until a reload.
+    }
+  };
 }
 
-/** Whether there is something to heal. A lesson heals what it has broken itself. */
-function isBroken(view: PageView): boolean {
-  const { rules, nodes } = view;
-  if (isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
-  return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+function wereDetailsShown(): boolean {
+  try {
+    return localStorage.getItem(DETAILS_KEY) === 'true';
+  } catch {
+    return false;
+  }
 }
 
 declare global {

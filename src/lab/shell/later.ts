@@ -2,9 +2,7 @@
 import './confirm-dialog.ts';
 import '../diagram/members.ts';
 import '../common/playback/bar.ts';
-import '../diagram/ring/details/details.ts';
-import '../diagram/ring/link-panel.ts';
-import '../diagram/ring/member-panel.ts';
+import '../diagram/stage/parts/parts.ts';
 
 export { confirmationOf } from './texts/confirmation.ts';
 export { focusFirstControl } from './first-control.ts';

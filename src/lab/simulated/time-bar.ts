@@ -2,6 +2,7 @@ import { LitElement, css, html, noChange, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { live } from 'lit/directives/live.js';
 import { controls } from '../common/controls.ts';
+import { barStyles, timeButton } from '../common/playback/bar-parts.ts';
 import type { Playback } from '../common/playback/playback.ts';
 import type { SimulatedView } from './contract.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
@@ -16,42 +17,19 @@ const STEP_MS = 50;
 export class TimeBar extends LitElement {
   @property({ attribute: false }) view: SimulatedView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
+  /** Offers speeds and milestones too. */
+  @property({ attribute: false }) showsDetails = false;
 
   static override readonly styles = [
     controls,
+    barStyles,
     css`
-      .bar {
-        display: grid;
-        gap: var(--gap-2);
-      }
-      .row {
-        gap: var(--gap-1) var(--gap-2);
-      }
-      .toggle {
-        min-inline-size: 4.2rem;
-      }
-      select {
-        inline-size: auto;
-      }
-      input {
-        flex: 1 1 5rem;
-        min-inline-size: 0;
-        min-block-size: 1.5rem;
-        margin: 0;
-        accent-color: var(--accent);
-      }
       .time {
         min-inline-size: 7ch;
         text-align: end;
       }
       .notice.bad {
         font-weight: 600;
-      }
-      /* The picture must leave room for a lesson. */
-      @media (max-width: 40rem) {
-        .jumps:not([data-paused]) {
-          display: none;
-        }
       }
     `,
   ];
@@ -66,32 +44,34 @@ export class TimeBar extends LitElement {
       aria-label=${text.time}
       aria-busy=${view.isSeeking ? 'true' : 'false'}
     >
+      <div class="line">
+        ${
+          isPaused
+            ? timeButton('play', text.run, () => steer(this, { do: 'play' }), isOver)
+            : timeButton('pause', text.pause, () => steer(this, { do: 'pause' }), isOver)
+        }
+        ${this.#slider(view)}
+      </div>
+      ${this.playback?.mode === 'paused' ? this.#lookingBack(view, this.playback) : nothing}
+      ${this.showsDetails && this.playback?.mode !== 'paused' ? this.#steps(view) : nothing}
       <div role="status">
         <p class="notice small ${notice?.level === 'error' ? 'bad' : 'soft'}" ?hidden=${notice === null}>
           ${notice?.text}
         </p>
       </div>
-      <div class="row">
-        <wa-button
-          class="toggle"
-          variant="brand"
-          size="s"
-          ?disabled=${isOver}
-          @click=${() => steer(this, { do: isPaused ? 'play' : 'pause' })}
-          >${isPaused ? text.run : text.pause}</wa-button
-        >
-        <select
-          aria-label=${text.speed}
-          .value=${String(view.speed)}
-          @change=${(event: Event) => steer(this, { do: 'speed', speed: Number(valueOf(event)) })}
-        >
-          ${SPEEDS.map((speed) => html`<option value=${speed} ?selected=${speed === view.speed}>${text.times(speed)}</option>`)}
-        </select>
-        ${this.#slider(view)}
-      </div>
-      <div class="row jumps" ?data-paused=${isPaused || this.playback?.mode === 'paused'}>
-        ${this.playback?.mode === 'paused' ? this.#lookingBack(view, this.playback) : nextButtons(isOver)}
-      </div>
+    </div>`;
+  }
+
+  #steps(view: SimulatedView): unknown {
+    return html`<div class="row">
+      <select
+        aria-label=${text.speed}
+        .value=${String(view.speed)}
+        @change=${(event: Event) => steer(this, { do: 'speed', speed: Number(valueOf(event)) })}
+      >
+        ${SPEEDS.map((speed) => html`<option value=${speed} ?selected=${speed === view.speed}>${text.times(speed)}</option>`)}
+      </select>
+      ${nextButtons(view.isOver)}
     </div>`;
   }
 
@@ -114,10 +94,10 @@ export class TimeBar extends LitElement {
   /** The person has chosen an earlier event in the timeline. The run is still where it was. */
   #lookingBack({ ms, date }: SimulatedView, playback: Playback): unknown {
     const shownMs = Math.max(0, ms - (date - playback.at));
-    return html`${steerButton(text.rewindTo(shownMs), { do: 'seek', ms: shownMs })}
-      <wa-button appearance="outlined" size="s" @click=${() => playback.live()}
-        >${text.toPresent}</wa-button
-      >`;
+    return html`<div class="row">
+      ${steerButton(text.rewindTo(shownMs), { do: 'seek', ms: shownMs })}
+      <wa-button appearance="outlined" size="s" @click=${() => playback.live()}>${text.toPresent}</wa-button>
+    </div>`;
   }
 }
 

@@ -12,7 +12,7 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { messageFacts } from '../../trace/facts.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
 import { momentOf, Moments } from '../common/playback/moments.ts';
-import { factsAt, flightsOf, type Flight, type Transit } from '../diagram/ring/flights.ts';
+import { factsAt, flightsOf, type Flight, type Transit } from '../diagram/stage/flights.ts';
 import { newestEntries } from '../node/brief-entries.ts';
 import type { LastWrite, RegisterDetail } from '../node/contract.ts';
 import { detailOf, registersOf, votersOf } from '../node/detail.ts';

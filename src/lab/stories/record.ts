@@ -1,6 +1,6 @@
 import { judgeHistory } from '../../sim/judge.ts';
 import { SteeredRun } from '../../sim/steered/steered-run.ts';
-import type { Transit } from '../diagram/ring/flights.ts';
+import type { Transit } from '../diagram/stage/flights.ts';
 import { WorldView } from '../simulated/world-view.ts';
 import type { Picture } from '../view.ts';
 import { DISK_MS } from './cues.ts';

@@ -3,13 +3,13 @@ import { customElement, property, query, state } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
 import { isCalm } from '../common/reduced-motion.ts';
-import { flightsOf } from '../diagram/ring/flights.ts';
-import '../diagram/ring/ring.ts';
+import { flightsOf } from '../diagram/stage/flights.ts';
+import '../diagram/stage/stage.ts';
 import '../shell/library.ts';
 import { STORIES } from './catalog.ts';
-import { Fit } from './fit.ts';
 import { record, type Take } from './record.ts';
 import { Show, type Scene } from './show.ts';
+import type { Story } from './story.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/story-dialog.ts';
 
@@ -37,7 +37,6 @@ export class StoryDialog extends LitElement {
   @state() private show: Show | null = null;
   @query('dialog') private readonly dialog!: HTMLDialogElement;
   #frame: number | null = null;
-  readonly #fit = new Fit(this);
 
   static override readonly styles = [controls, styles];
 
@@ -111,10 +110,10 @@ export class StoryDialog extends LitElement {
       <div class="sides" role="group" tabindex="0" aria-label=${text.pictures}>
         ${scenes.map((scene, place) => this.#side(show, scene, isAlone ? null : place === 0 ? 'on' : 'off'))}
       </div>
-      ${isAlone && show.isOver ? this.#offers() : nothing}
       <footer class="row">
         ${button('back', text.back)} ${button('toggle', toggle)} ${button('next', text.next, !show.isOver)}
         <span class="progress soft number">${text.progress(show.step + 1, show.story.length)}</span>
+        ${isAlone && show.isOver ? this.#offers() : nothing}
       </footer>`;
   }
 
@@ -130,17 +129,15 @@ export class StoryDialog extends LitElement {
               <p>${caption}</p>
             </div>`
       }
-      <div class="picture">
-        <tabraft-ring
-          style=${this.#fit.style}
-          ?simple=${side === null}
-          .isFixed=${true}
-          .view=${frame.picture}
-          .flights=${flightsOf(frame.transits, at)}
-          .sentence=${caption ?? show.words.tell}
-        ></tabraft-ring>
-      </div>
-      ${side !== null && show.isOver ? verdictOf(take) : nothing}
+      <tabraft-stage
+        told
+        .isFixed=${true}
+        .view=${frame.picture}
+        .flights=${flightsOf(frame.transits, at)}
+        .sentence=${caption ?? show.words.tell}
+        .context=${wordsOf(show.story)}
+      ></tabraft-stage>
+      ${side === null ? nothing : html`<div class="end">${show.isOver ? verdictOf(take) : nothing}</div>`}
     </div>`;
   }
 
@@ -184,6 +181,10 @@ export class StoryDialog extends LitElement {
       this.#run(now);
     });
   }
+}
+
+function wordsOf(story: Story): string {
+  return story.flatMap(({ words: { tell, on = '', off = '' } }) => [tell, on, off]).join(' ');
 }
 
 function verdictOf({ isLinearizable, violated }: Take): unknown {

@@ -57,10 +57,14 @@ export const styles = css`
     display: flex;
     flex-direction: column;
     gap: 0.2em;
-    padding: 0.4em 0.6em;
+    inline-size: min(100%, 150dvh);
+    margin-inline: auto;
+  }
+  .on,
+  .off {
+    padding: 0.5em 0.8em 0;
     border: 1px solid var(--line);
     border-radius: var(--radius);
-    background: var(--surface);
   }
   .side.off {
     border-color: var(--bad);
@@ -76,27 +80,19 @@ export const styles = css`
   .caption h3 {
     margin-inline-end: 0.4em;
   }
-  .picture {
-    position: relative;
+  /* The stage scales with the window, so that nobody has to scroll while a story moves. */
+  tabraft-stage {
+    --stage-em: clamp(11px, min(2.6cqi, 2.3dvh), 28px);
+    --stage-ring: 9;
+    --stage-row: 2.1;
     flex: 1;
-    min-block-size: 10rem;
-    overflow: clip;
   }
-  /* The diagram does not size its room, because it is scaled to fit that room. */
-  tabraft-ring {
-    position: absolute;
-    inset-block-start: 50%;
-    inset-inline-start: 50%;
-    translate: -50% -50%;
-    inline-size: 100%;
-    padding: 0.5rem 0.2rem 0.3rem;
-    font-size: 1rem;
+  :is(.on, .off) tabraft-stage {
+    --stage-em: clamp(10px, min(2.3cqi, 1.7dvh), 26px);
   }
-  /* Two sides stay level, although their verdicts differ in length. */
-  :is(.on, .off) tabraft-ring {
-    inset-block-start: 0;
-    translate: -50% 0;
-    transform-origin: top;
+  .end {
+    min-block-size: 2.5em;
+    align-content: center;
   }
   .verdict {
     font-weight: 600;
@@ -127,6 +123,20 @@ export const styles = css`
     }
     .sentence {
       min-block-size: 3.75em;
+    }
+    tabraft-stage {
+      --stage-em: 13px;
+    }
+    :is(.on, .off) tabraft-stage {
+      --stage-em: 10px;
+      --stage-row: 1.65;
+    }
+    .on,
+    .off {
+      padding: 0.3em 0.4em 0;
+    }
+    .end {
+      min-block-size: 1.25em;
     }
   }
 `;

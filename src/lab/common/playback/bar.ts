@@ -1,4 +1,4 @@
-import { LitElement, css, html, type PropertyValues } from 'lit';
+import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { TraceEvent } from '../../../trace/event.ts';
 import { firstAt } from '../../../trace/first-at.ts';
@@ -7,6 +7,7 @@ import { controls } from '../controls.ts';
 import { label } from '../label.ts';
 import { timeLabel } from '../../inspect/timeline/scale.ts';
 import type { Span } from '../../view.ts';
+import { barStyles, timeButton } from './bar-parts.ts';
 import { electionIn } from './elections.ts';
 import { SPEEDS, type Playback } from './playback.ts';
 
@@ -22,6 +23,8 @@ export class PlaybackBar extends LitElement {
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   /** The earliest moment that can be shown. Null: there is none yet. */
   @property({ attribute: false }) first: number | null = null;
+  /** Offers stepping and speeds too. */
+  @property({ attribute: false }) showsDetails = false;
 
   #election: Span | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -29,34 +32,10 @@ export class PlaybackBar extends LitElement {
 
   static override readonly styles = [
     controls,
+    barStyles,
     css`
-      .bar {
-        display: flex;
-        flex-wrap: wrap;
-        align-items: center;
-        gap: var(--gap-2);
-      }
-      .play {
-        min-inline-size: 4.6rem;
-      }
-      select {
-        inline-size: auto;
-      }
-      input[type='range'] {
-        flex: 1 1 10rem;
-        inline-size: auto;
-        min-inline-size: 8rem;
-        padding: 0;
-        border: 0;
-        background: none;
-        accent-color: var(--accent);
-      }
-      output {
-        min-inline-size: 12ch;
-        text-align: end;
-      }
       .event {
-        flex: 0 0 100%;
+        flex: 1 1 8rem;
         min-block-size: 1lh;
         overflow: hidden;
         text-overflow: ellipsis;
@@ -73,7 +52,8 @@ export class PlaybackBar extends LitElement {
   }
 
   override willUpdate(changed: PropertyValues<this>): void {
-    if (changed.has('events')) this.#election = electionIn(this.events, EVER);
+    if (this.showsDetails && (changed.has('events') || changed.has('showsDetails')))
+      this.#election = electionIn(this.events, EVER);
     this.#unsubscribe ??= this.playback?.subscribe(() => this.requestUpdate()) ?? null;
     this.#renew(this.playback?.mode === 'playing');
   }
@@ -93,64 +73,68 @@ export class PlaybackBar extends LitElement {
     if (playback === null) return null;
     const { at, edge, mode } = playback;
     const from = Math.min(first ?? edge, edge - 1);
-    const isRunning = mode !== 'paused';
+    const isLive = mode === 'live';
     return html`
       <div class="bar" role="group" aria-label=${text.playback}>
-        <wa-button
-          variant=${mode === 'live' ? 'brand' : 'neutral'}
-          appearance=${mode === 'live' ? 'accent' : 'outlined'}
-          size="s"
-          @click=${() => playback.live()}
-          >${text.live}</wa-button
-        >
-        <wa-button
-          class="play"
-          appearance="outlined"
-          size="s"
-          @click=${() => (isRunning ? playback.pause() : playback.play())}
-          >${isRunning ? text.freeze : text.play}</wa-button
-        >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#step(-1)}
-          >${label(text.back, text.stepBack)}</wa-button
-        >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#step(1)}
-          >${label(text.forward, text.stepForward)}</wa-button
-        >
-        <wa-button
-          appearance="outlined"
-          size="s"
-          ?disabled=${this.#election === null}
-          @click=${() => this.#replay()}
-          >${text.replay}</wa-button
-        >
-        <label
-          ><span class="hidden-text">${text.speed}</span>
-          <select
-            @change=${(event: Event) => playback.play(Number((event.target as HTMLSelectElement).value))}
-          >
-            ${SPEEDS.map(
-              (slowness) =>
-                html`<option value=${slowness} ?selected=${slowness === playback.slowness}>
-                  ${slowness === 1 ? text.fullSpeed : `1/${slowness}`}
-                </option>`,
-            )}
-          </select></label
-        >
-        <input
-          type="range"
-          aria-label=${text.moment}
-          aria-valuetext=${mode === 'live' ? text.now : timeLabel(at, 1)}
-          min="0"
-          max="1000"
-          step="1"
-          .value=${String(Math.round((1000 * (at - from)) / (edge - from)))}
-          @input=${(event: Event) => this.#scrub(Number((event.target as HTMLInputElement).value), from, edge)}
-        />
-        <output class="number small">${mode === 'live' ? text.now : timeLabel(at, 1)}</output>
-        <span class="event small soft">${isRunning ? '' : this.#eventsAt(at)}</span>
+        <div class="line">
+          ${
+            mode === 'paused'
+              ? timeButton('play', text.play, () => playback.play())
+              : timeButton('pause', text.freeze, () => playback.pause())
+          }
+          <input
+            type="range"
+            aria-label=${text.moment}
+            aria-valuetext=${isLive ? text.now : timeLabel(at, 1)}
+            min="0"
+            max="1000"
+            step="1"
+            .value=${String(Math.round((1000 * (at - from)) / (edge - from)))}
+            @input=${(event: Event) => this.#scrub(Number((event.target as HTMLInputElement).value), from, edge)}
+          />
+          <output class="number small soft" aria-live="off">${isLive ? text.now : timeLabel(at, 1)}</output>
+          ${isLive ? nothing : html`<wa-button variant="brand" size="s" @click=${this.#goLive}>${text.live}</wa-button>`}
+        </div>
+        ${this.showsDetails ? this.#steps(playback) : nothing}
       </div>
     `;
   }
+
+  #steps(playback: Playback): unknown {
+    return html`<div class="row">
+      <wa-button appearance="outlined" size="s" @click=${() => this.#step(-1)}
+        >${label(text.back, text.stepBack)}</wa-button
+      >
+      <wa-button appearance="outlined" size="s" @click=${() => this.#step(1)}
+        >${label(text.forward, text.stepForward)}</wa-button
+      >
+      <wa-button
+        appearance="outlined"
+        size="s"
+        ?disabled=${this.#election === null}
+        @click=${() => this.#replay()}
+        >${text.replay}</wa-button
+      >
+      <select
+        aria-label=${text.speed}
+        @change=${(event: Event) => playback.play(Number((event.target as HTMLSelectElement).value))}
+      >
+        ${SPEEDS.map(
+          (slowness) =>
+            html`<option value=${slowness} ?selected=${slowness === playback.slowness}>
+              ${slowness === 1 ? text.fullSpeed : `1/${slowness}`}
+            </option>`,
+        )}
+      </select>
+      <span class="event small soft">${playback.mode === 'paused' ? this.#eventsAt(playback.at) : ''}</span>
+    </div>`;
+  }
+
+  /** The pressed button goes, so the focus moves to the slider. */
+  readonly #goLive = (): void => {
+    this.renderRoot.querySelector('input')?.focus();
+    this.playback?.live();
+  };
 
   #replay(): void {
     if (this.#election !== null) this.playback?.replay(this.#election);

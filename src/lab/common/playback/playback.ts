@@ -1,6 +1,6 @@
 import { pageTime } from '../../page-time.ts';
 import type { TraceEvent } from '../../../trace/event.ts';
-import { flightsAt, type Flight, type InFlight } from '../../diagram/ring/flights.ts';
+import { flightsAt, type Flight, type InFlight } from '../../diagram/stage/flights.ts';
 import type { Span } from '../../view.ts';
 
 /**
@@ -76,10 +76,10 @@ export class Playback {
   }
 
   /** The messages that are in flight at the shown moment. */
-  inFlight(events: readonly TraceEvent[]): InFlight {
+  inFlight(events: readonly TraceEvent[], isWanted: (flight: Flight) => boolean = () => true): InFlight {
     if (this.#mode === 'live' && this.present !== null)
-      return { flights: this.present.flights(), skipped: 0 };
-    return flightsAt(events, this.at, this.#slowness);
+      return { flights: this.present.flights().filter(isWanted), skipped: 0 };
+    return flightsAt(events, this.at, this.#slowness, isWanted);
   }
 
   live(): void {

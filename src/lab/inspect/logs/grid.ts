@@ -7,7 +7,7 @@ import { isInPreVote, type LiveNode } from '../../view.ts';
  *
  * - `compacted`: its effect is in the snapshot, and the entry itself is gone.
  * - `stored`: it is on this member's disk, but not known to be committed.
- * - `volatile`: it is not on the disk yet.
+ * - `volatile`: it is not on the disk yet, whether it is committed or not.
  */
 export type CellKind = 'none' | 'compacted' | 'applied' | 'committed' | 'stored' | 'volatile';
 
@@ -49,9 +49,9 @@ export function cellAt(log: LogSummary | null, index: number): Cell {
 }
 
 function kindOf({ appliedIndex, commitIndex, durableIndex }: LogSummary, index: number): CellKind {
+  if (index > durableIndex) return 'volatile';
   if (index <= appliedIndex) return 'applied';
-  if (index <= commitIndex) return 'committed';
-  return index <= durableIndex ? 'stored' : 'volatile';
+  return index <= commitIndex ? 'committed' : 'stored';
 }
 
 function termAt({ terms }: LogSummary, index: number): number | null {

@@ -8,8 +8,14 @@ export const cellStyles = css`
   .volatile,
   .compacted,
   .none {
-    --tint: light-dark(oklch(0.87 0.08 calc(var(--term) * 137.5)), oklch(0.4 0.08 calc(var(--term) * 137.5)));
-    --edge: light-dark(oklch(0.5 0.12 calc(var(--term) * 137.5)), oklch(0.76 0.1 calc(var(--term) * 137.5)));
+    --tint: light-dark(
+      oklch(0.87 0.08 calc(85 - var(--term) * 90)),
+      oklch(0.4 0.08 calc(85 - var(--term) * 90))
+    );
+    --edge: light-dark(
+      oklch(0.5 0.12 calc(85 - var(--term) * 90)),
+      oklch(0.76 0.1 calc(85 - var(--term) * 90))
+    );
     display: grid;
     place-items: center;
     border: 2px solid var(--edge);
@@ -149,8 +155,8 @@ export const gridStyles = [
     }
     .internal:is(.applied, .committed) {
       --tint: light-dark(
-        oklch(0.95 0.03 calc(var(--term) * 137.5)),
-        oklch(0.29 0.03 calc(var(--term) * 137.5))
+        oklch(0.95 0.03 calc(85 - var(--term) * 90)),
+        oklch(0.29 0.03 calc(85 - var(--term) * 90))
       );
       border-color: var(--line);
     }

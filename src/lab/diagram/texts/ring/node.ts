@@ -3,6 +3,7 @@ import { roles } from '../../../common/texts/roles.ts';
 
 export const notHeard = 'Not heard';
 export const asleep = 'Asleep';
+export const crashed = 'Crashed';
 
 export function paused(role: Role): string {
   return `${roles[role]}, paused`;
@@ -16,8 +17,3 @@ export function vote(term: number, votedFor: string | null): string {
 export const isPaused = 'Paused';
 export const replica = 'Replica';
 export const noReplica = 'No replica';
-
-/** The votes of a candidate, in a few characters. */
-export function tally(votes: number, voters: number): string {
-  return `${votes}/${voters}`;
-}

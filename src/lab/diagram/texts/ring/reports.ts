@@ -1,6 +1,6 @@
 import type { Campaign, LogSummary, ProgressView } from '../../../node/contract.ts';
 import { formatCount, plural } from '../../../common/texts/format.ts';
-import type { Box } from '../../ring/details/columns.ts';
+import type { Box } from '../../stage/parts/columns.ts';
 
 export const involved = 'Involved in the violation.';
 export const voteIsMarked = 'This vote is marked.';
@@ -14,24 +14,12 @@ const OWN_ENTRIES: Readonly<Partial<Record<string, string>>> = {
   epoch: ' It says which members hold the registers of ABD.',
 };
 
-export const index = 'index';
-export const register = 'key';
 export const commit = 'commit';
 export const match = 'match';
 export const next = 'next';
-/** After the state of a member that is away: its row shows what its disk holds. */
-export const disk = '(disk)';
-
-export function votesOf(voters: readonly string[]): string {
-  return `✓${voters.join(',')}`;
-}
 
 export function spokenVotes({ isPreVote, granted }: Campaign): string {
   return `${isPreVote ? 'These would vote for it' : 'These have voted for it'}: ${granted.join(', ')}.`;
-}
-
-export function endsAt(last: number): string {
-  return `‹ ends with entry ${formatCount(last)}`;
 }
 
 export function allRows(members: number): string {

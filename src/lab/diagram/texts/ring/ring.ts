@@ -1,8 +1,8 @@
-import type { FlightKind } from '../../ring/flights.ts';
+import type { FlightKind } from '../../stage/flights.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 
 export const nobody = 'At that moment this tab knew of no member.';
-export const hint = 'Choose a member, scissors or a message.';
+export const openTab = 'Open a tab';
 
 /** Each kind of message has its own shape as well as its own colour. */
 export const flights: Readonly<Record<FlightKind, string>> = {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { labelsOf } from '../../../../../src/lab/common/entry-label.ts';
 import { columnsOf, evenWidthOf } from '../../../../../src/lab/diagram/ring/details/columns.ts';
 import { flightNear } from '../../../../../src/lab/diagram/ring/details/draw.ts';
-import { flightsOf } from '../../../../../src/lab/diagram/ring/flights.ts';
+import { flightsOf } from '../../../../../src/lab/diagram/stage/flights.ts';
 import { namedIn } from '../../../../../src/lab/diagram/texts/ring/named.ts';
 
 describe('the columns of the logs', () => {

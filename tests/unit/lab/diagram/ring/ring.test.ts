@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceEvent } from '../../../../../src/trace/event.ts';
-import { FLIGHT_MS, flightsAt } from '../../../../../src/lab/diagram/ring/flights.ts';
+import { FLIGHT_MS, flightsAt } from '../../../../../src/lab/diagram/stage/flights.ts';
 import type { FaultRule, MemberStatus } from '../../../../../src/lab/api.ts';
 import { drawnLinks } from '../../../../../src/lab/diagram/ring/links.ts';
 import { placesOf } from '../../../../../src/lab/diagram/ring/places.ts';

@@ -1,0 +1,77 @@
+import { html, nothing } from 'lit';
+import { shortKey, shortValue } from '../../../common/entry-label.ts';
+import type { NodeDetail } from '../../../node/contract.ts';
+import type { LiveNode } from '../../../view.ts';
+import type { CardFacts } from '../card.ts';
+import type { Figure } from '../figures.ts';
+import { isLarge } from '../places.ts';
+import { spokenLog } from './logs.ts';
+import { newestRegister, spokenRegisters } from './registers.ts';
+import type { Sight } from './sight.ts';
+import { vote } from '../../texts/ring/node.ts';
+import * as reports from '../../texts/ring/reports.ts';
+import * as text from '../../texts/stage/card.ts';
+
+/** Heartbeats keep an election timer below this percentage. Such a timer is not drawn, so that a healthy cluster is still. */
+const QUIET_TIMER = 25;
+
+/** The member's term, its own value of the last key written, and its election timer. */
+export function factsOf(sight: Sight, figure: Figure): CardFacts {
+  const { live, place, name } = figure;
+  const isNamed = sight.named.members.includes(name);
+  if (live === null) return { body: nothing, spoken: '', isNamed };
+  const isAbd = sight.algorithm === 'abd';
+  const copy = isAbd ? newestRegister(sight, live) : live.detail.copy;
+  const body = isLarge(place)
+    ? html`${isAbd ? html`<span></span>` : termOf(sight, figure, live)} ${valueOf(sight, figure, copy)}`
+    : nothing;
+  return {
+    body: html`${body}${isAbd || place.card === 'dot' ? nothing : timerOf(live)}`,
+    spoken: spoken(sight, figure, live),
+    isNamed,
+  };
+}
+
+/** The term, with the tally of a candidate, or with the member's vote if votes are a topic. */
+export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNode): unknown {
+  const { picture, named, topics, figures } = sight;
+  if (detail.votedFor !== null && term === picture.live.marks?.term)
+    return html`<mark class="term">${vote(term, detail.votedFor)}</mark>`;
+  const voters = figures.filter(({ kind }) => kind === 'voter').length;
+  const usual = topics.votes ? vote(term, detail.votedFor) : text.term(term);
+  const said = detail.campaign ? text.tally(term, detail.campaign.granted.length, voters) : usual;
+  const isNamed = named.terms.includes(term) && (named.members.length === 0 || named.members.includes(name));
+  return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
+}
+
+function valueOf({ picture, algorithm }: Sight, { state }: Figure, copy: NodeDetail['copy']): unknown {
+  if (copy === undefined) {
+    const isEmpty = algorithm === 'raft' && picture.live.entries?.every(({ kind }) => kind !== 'transaction');
+    const hasNoData = isEmpty === true && state === 'running';
+    return html`<span class="value none">${hasNoData ? text.noData : nothing}</span>`;
+  }
+  const key = shortKey(copy.key);
+  if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
+  return html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`;
+}
+
+function timerOf({ detail: { timer } }: LiveNode): unknown {
+  const elapsed = timer === null ? 0 : Math.min(100, Math.round((100 * timer.elapsedMs) / timer.timeoutMs));
+  return elapsed < QUIET_TIMER ? nothing : html`<i class="timer" style="scale: ${elapsed}% 1"></i>`;
+}
+
+/** What the eye gets from a member's card and row. */
+function spoken(sight: Sight, figure: Figure, live: LiveNode): string {
+  if (figure.place.card === 'dot' && !figure.isMarked) return '';
+  if (sight.algorithm === 'abd') return spokenRegisters(live);
+  const { votedFor, campaign, copy, voters, log } = live.detail;
+  return [
+    `${vote(live.term, votedFor)}.`,
+    campaign === undefined ? '' : reports.spokenVotes(campaign),
+    votedFor !== null && live.term === sight.picture.live.marks?.term ? reports.voteIsMarked : '',
+    figure.isMarked ? reports.involved : '',
+    spokenLog(sight, figure, log),
+    sight.topics.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
+    copy === undefined ? '' : text.spokenCopy(shortKey(copy.key), copy.value),
+  ].join(' ');
+}

@@ -1,0 +1,150 @@
+import type { EntryLabel, LabelOf } from '../../../common/entry-label.ts';
+import { cellAt, type Cell } from '../../../inspect/logs/grid.ts';
+import type { LogSummary } from '../../../node/contract.ts';
+
+/** Widths in em: of a character of a label, of a digit of an index, and of what a cell has besides. */
+const CHARACTER = 0.54;
+const DIGIT = 0.47;
+const PADDING = 1.3;
+const LEAST_WIDTH = { entry: 3.9, fold: 2.7 };
+/** The page knows the content of no more entries at the end of a log. */
+const MAX_SCANNED = 256;
+
+/** An entry of one log, or the place where the log has none. */
+export interface Box extends Cell {
+  readonly label: EntryLabel;
+}
+
+/** `left` and `width` are in em. */
+interface Span {
+  readonly from: number;
+  readonly to: number;
+  readonly left: number;
+  readonly width: number;
+}
+
+/** The same index of all logs, or a run of indexes that is folded into one narrow cell. */
+export type Column =
+  | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
+  /** `isOwn`: the run has only the cluster's own entries. Otherwise it has older ones for which there is no room. */
+  | (Span & { readonly kind: 'fold'; readonly isOwn: boolean });
+
+export interface Folding {
+  /** These indexes get a column, however old they are. */
+  readonly wanted: readonly number[];
+  /** Whether an entry with this label gets a column, if there is room. */
+  isShown(label: EntryLabel): boolean;
+}
+
+type Logs = readonly (LogSummary | null)[];
+
+/**
+ * The columns that cover all indexes and fit into `room`, oldest first. The wanted indexes get their columns first, and
+ * then the newest entries that are shown. An index at which two logs conflict is always shown.
+ */
+export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): Column[] {
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  const oldestScanned = Math.max(1, last - MAX_SCANNED + 1);
+  const known = new Map<number, Box[]>();
+  const boxesAt = (index: number): Box[] => {
+    const boxes = known.get(index) ?? logs.map((log) => boxAt(log, index, labelOf));
+    known.set(index, boxes);
+    return boxes;
+  };
+  const isOwnRun = (from: number, to: number): boolean => {
+    for (let index = to; index >= from; index -= 1)
+      if (index < oldestScanned || !isOwnEntry(boxesAt(index))) return false;
+    return true;
+  };
+  const layOut = (indexes: readonly number[]): Column[] => {
+    const columns: Column[] = [];
+    const add = (column: Omit<Span, 'left'>): Span => ({ ...column, left: widthOf(columns) });
+    const foldUpTo = (to: number): void => {
+      const from = (columns.at(-1)?.to ?? 0) + 1;
+      if (from > to) return;
+      columns.push({
+        kind: 'fold',
+        isOwn: isOwnRun(from, to),
+        ...add({ from, to, width: foldWidth(from, to) }),
+      });
+    };
+    for (const index of [...new Set(indexes)].sort((one, other) => one - other)) {
+      foldUpTo(index - 1);
+      const boxes = boxesAt(index);
+      columns.push({
+        kind: 'entry',
+        boxes,
+        ...add({ from: index, to: index, width: entryWidth(index, boxes) }),
+      });
+    }
+    foldUpTo(last);
+    return columns;
+  };
+
+  const taken = folding.wanted.filter((index) => index >= 1 && index <= last);
+  for (let index = last; index >= oldestScanned; index -= 1) {
+    const held = boxesAt(index).filter(({ term }) => term !== null);
+    const conflicts = held.some(({ term }) => term !== held[0]?.term);
+    if (!conflicts && !held.some(({ label }) => folding.isShown(label))) continue;
+    if (widthOf(layOut([...taken, index])) > room) break;
+    taken.push(index);
+  }
+  return layOut(taken);
+}
+
+export function boxAt(log: LogSummary | null, index: number, labelOf: LabelOf): Box {
+  const cell = cellAt(log, index);
+  return { ...cell, label: labelOf(index, cell.term, log?.entries) };
+}
+
+function isOwnEntry(boxes: readonly Box[]): boolean {
+  const held = boxes.filter(({ term }) => term !== null);
+  return held.length > 0 && held.every(({ label }) => label.kind === 'internal');
+}
+
+function widthOf(columns: readonly Span[]): number {
+  const last = columns.at(-1);
+  return last === undefined ? 0 : last.left + last.width;
+}
+
+function entryWidth(index: number, boxes: readonly Box[]): number {
+  const characters = Math.max(...boxes.map(({ label }) => label.text.length));
+  return Math.max(LEAST_WIDTH.entry, PADDING + CHARACTER * characters, DIGIT * (String(index).length + 1));
+}
+
+function foldWidth(from: number, to: number): number {
+  return Math.max(LEAST_WIDTH.fold, DIGIT * (rangeOf({ from, to }).length + 1));
+}
+
+export function rangeOf({ from, to }: Pick<Span, 'from' | 'to'>): string {
+  return from === to ? String(from) : `${from}–${to}`;
+}
+
+/** Neighbouring columns whose entries all have one term. */
+export interface Band {
+  readonly term: number;
+  readonly left: number;
+  readonly width: number;
+}
+
+export function bandsOf(columns: readonly Column[], logs: Logs): Band[] {
+  const bands: Band[] = [];
+  let before: number | null = null;
+  for (const column of columns) {
+    const term = termOf(column, logs);
+    const open = term !== null && term === before ? bands.pop() : undefined;
+    if (term !== null)
+      bands.push({ term, left: open?.left ?? column.left, width: (open?.width ?? 0) + column.width });
+    before = term;
+  }
+  return bands;
+}
+
+/** Null: the column's entries are of several terms, or of unknown ones. Terms never decrease along a log. */
+export function termOf({ from, to }: Span, logs: Logs): number | null {
+  const ends = logs.flatMap((log) =>
+    log === null || log.last < from ? [] : [cellAt(log, from).term, cellAt(log, Math.min(to, log.last)).term],
+  );
+  const terms = new Set(from === to ? ends.filter((term) => term !== null) : ends);
+  return terms.size === 1 ? ([...terms][0] ?? null) : null;
+}

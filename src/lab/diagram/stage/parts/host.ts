@@ -1,0 +1,23 @@
+import type { LitElement } from 'lit';
+import type { Moments } from '../../../common/playback/moments.ts';
+import type { Playback } from '../../../common/playback/playback.ts';
+import type { Picture } from '../../../view.ts';
+import type { Flight } from '../flights.ts';
+import type { Size } from '../places.ts';
+
+/** The stage, as its parts see it. `Stage` explains each property. */
+export interface StageHost extends LitElement {
+  readonly view: Picture | null;
+  readonly isFixed: boolean;
+  readonly showsDetails: boolean;
+  readonly self: string | null;
+  readonly seats: number;
+  readonly playback: Playback | null;
+  readonly moments: Moments | null;
+  readonly flights: readonly Flight[];
+  readonly headline: string | null;
+  readonly sentence: string;
+  readonly context: string;
+  readonly saidIn: Picture | null;
+  readonly room: Size;
+}

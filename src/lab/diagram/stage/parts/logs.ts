@@ -1,0 +1,177 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { repeat } from 'lit/directives/repeat.js';
+import type { EntryLabel } from '../../../common/entry-label.ts';
+import { internal } from '../../../common/texts/entry-label.ts';
+import type { LogSummary, ProgressView } from '../../../node/contract.ts';
+import type { Figure } from '../figures.ts';
+import { bandsOf, boxAt, columnsOf, rangeOf, termOf, type Box, type Column } from './columns.ts';
+import type { Cells, Sight } from './sight.ts';
+import * as reports from '../../texts/ring/reports.ts';
+import { term as termText } from '../../texts/stage/card.ts';
+import * as text from '../../texts/stage/logs.ts';
+
+/** The width of a number beside a log, in em: the least, and that of a digit. */
+const NUMBER = { least: 3.1, digit: 0.56 };
+/** A screen reader hears of the newest write among so many entries. */
+const SPOKEN_ENTRIES = 24;
+const FOLDED = '⋯';
+
+/** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
+export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {
+  const { picture, named, labelOf, topics } = sight;
+  const logs = figures.map(({ live }) => live?.detail.log ?? null);
+  const marked = picture.live.marks?.index ?? null;
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  const numberWidth = topics.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
+  const wanted = [...(marked === null ? [] : [marked]), ...sight.unfolded];
+  const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
+  const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
+  const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
+    topics.indexes
+      ? html`<span class="numbers" style="--width: ${numberWidth}"
+          >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
+        >`
+      : nothing;
+  const index = (column: Column): unknown =>
+    html`<span class=${column.kind === 'entry' && named.indexes.includes(column.from) ? 'named' : ''}
+      >${rangeOf(column)}</span
+    >`;
+  const bands = bandsOf(columns, logs).map(
+    ({ term, left, width }) =>
+      html`<span class="place band" style="--left: ${left}; --width: ${width}; --term: ${term}"
+        >${width < 3.5 ? nothing : termText(term)}</span
+      >`,
+  );
+  return {
+    note: noteOf(columns, logs),
+    heading: html`<div class="track">${bands}</div>
+      <div class="track indexes">
+        ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
+      </div>`,
+    of(figure) {
+      const at = figures.indexOf(figure);
+      const log = logs[at] ?? null;
+      if (log === null) return nothing;
+      const progress = progressOf(sight, figure);
+      const cell = (column: Column): unknown =>
+        column.kind === 'fold'
+          ? foldOf(column, log, termOf(column, logs))
+          : boxOf(sight, figure, log, column, at);
+      return html`<div class="track">
+        ${placed(columns, cell)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+      </div>`;
+    },
+  };
+}
+
+function isUnfolded({ host, topics }: Sight, { kind, text: label }: EntryLabel): boolean {
+  if (kind === 'internal') return host.showsDetails || (topics.noOps && label === internal['noop']);
+  return kind === 'write' || host.showsDetails;
+}
+
+/** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
+function placed(columns: readonly Column[], content: (column: Column) => unknown): unknown {
+  return repeat(
+    columns,
+    ({ kind, from, width }) => `${kind} ${from} ${width}`,
+    (column) =>
+      html`<span
+        class="place"
+        data-index=${rangeOf(column)}
+        style="--left: ${column.left}; --width: ${column.width}"
+        >${content(column)}</span
+      >`,
+  );
+}
+
+function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefined {
+  return leader?.live?.detail.progress.find((one) => one.name === name);
+}
+
+/** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
+function foldOf(column: Column & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
+  if (log.last < column.from) return nothing;
+  const isCommitted = log.commitIndex >= column.to;
+  return html`<i
+    class="box fold ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    style="--term: ${term ?? 0}"
+    title=${text.fold(column, log.last, isCommitted)}
+    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : FOLDED}</i
+  >`;
+}
+
+function boxOf(
+  sight: Sight,
+  { name }: Figure,
+  log: LogSummary,
+  column: Column & { kind: 'entry' },
+  at: number,
+): unknown {
+  const { picture, named, unfolded } = sight;
+  const { from: index, boxes } = column;
+  const box = boxes[at];
+  const isMarked = index === picture.live.marks?.index;
+  if (box === undefined || (box.kind === 'none' && !isMarked)) return nothing;
+  const { kind, term, label } = box;
+  const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(name));
+  const isNamed = isOfNamed && (named.indexes.includes(index) || named.writes.includes(label.text));
+  const conflicts = term !== null && boxes.some((other) => other.term !== null && other.term !== term);
+  const isSpelled =
+    label.kind !== 'internal' || isMarked || unfolded.includes(index) || isUnfolded(sight, label);
+  const looks = [
+    label.kind,
+    kind === 'volatile' || kind === 'none' ? kind : '',
+    kind !== 'none' && index <= log.commitIndex ? 'committed' : '',
+    term === null ? 'termless' : '',
+    isMarked ? 'marked' : '',
+    isNamed ? 'named' : '',
+  ];
+  const caption = kind === 'volatile' ? text.inMemory : conflicts ? termText(term) : null;
+  const shown = kind === 'compacted' || !isSpelled ? FOLDED : label.text;
+  return html`<i
+    class="box ${looks.join(' ')}"
+    style="--term: ${term ?? 0}"
+    title=${entryText(index, box, log, isMarked)}
+    >${keyed(
+      `${shown} ${caption}`,
+      html`<bdi>${shown}</bdi>${caption === null ? nothing : html`<small>${caption}</small>`}`,
+    )}</i
+  >`;
+}
+
+function entryText(index: number, box: Box, log: LogSummary, isMarked: boolean): string {
+  const said = reports.entry(index, box, isMarked);
+  return box.kind === 'volatile' && index <= log.commitIndex ? `${said} ${text.committedAnyway}` : said;
+}
+
+/** How far the newest write has got. */
+function noteOf(columns: readonly Column[], logs: readonly (LogSummary | null)[]): string {
+  const isWrite = ({ label }: Box): boolean => label.kind === 'write';
+  const column = columns.findLast((one) => one.kind === 'entry' && one.boxes.some(isWrite));
+  if (column?.kind !== 'entry') return text.noWrites;
+  const [newest] = column.boxes.filter(isWrite).sort((one, other) => (other.term ?? 0) - (one.term ?? 0));
+  const copies = column.boxes.flatMap((box, at) => {
+    // Only committed entries are compacted.
+    const isCommitted = column.from <= (logs[at]?.commitIndex ?? 0);
+    const isSame =
+      box.kind === 'compacted' || (box.term === newest?.term && box.label.text === newest.label.text);
+    return isSame ? { isCommitted, isStored: box.kind !== 'volatile' } : [];
+  });
+  return text.newestWrite({
+    label: newest?.label.text ?? '',
+    isCommitted: copies.some(({ isCommitted }) => isCommitted),
+    disks: copies.filter(({ isStored }) => isStored).length,
+    members: logs.length,
+  });
+}
+
+/** The marked entry, or else the newest write, and the indexes. */
+export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
+  const at = (index: number): Box => boxAt(log, index, sight.labelOf);
+  const marked = sight.picture.live.marks?.index ?? null;
+  const newest = Array.from({ length: Math.min(SPOKEN_ENTRIES, log.last) }, (_, back) => log.last - back);
+  const index = marked ?? newest.find((one) => at(one).label.kind === 'write');
+  const entry = index === undefined ? '' : entryText(index, at(index), log, marked !== null);
+  return `${entry} ${reports.indexes(log, progressOf(sight, figure))}`;
+}

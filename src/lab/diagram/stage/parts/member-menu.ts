@@ -1,0 +1,88 @@
+import { html, nothing } from 'lit';
+import type { NodeAction } from '../../../api.ts';
+import { isolationRules } from '../../../common/action.ts';
+import { NODE_ACTION_LABELS, isPossible } from '../../../common/node-faults.ts';
+import * as actions from '../../../common/texts/actions.ts';
+import { isHeldByLesson } from '../../../learn/lessons/rule-prefix.ts';
+import { stateOf, type Picture } from '../../../view.ts';
+import type { Figure } from '../figures.ts';
+import { positionOf } from '../places.ts';
+import { buttonOf, isInLowerHalf, menuOf, type Offer } from './menu.ts';
+import type { Sight } from './sight.ts';
+import { actOn } from '../../texts/ring/member-panel.ts';
+import { openTab } from '../../texts/ring/ring.ts';
+import * as text from '../../texts/stage/menu.ts';
+
+/** From the edge of a card to the centre of the button that mends it, in em. */
+const REMEDY_DISTANCE = 1.35;
+
+/** The open menu of a member, or else the button that mends it. People act on the present, so both follow that. */
+export function atMember(sight: Sight, figure: Figure): unknown {
+  const { view, isFixed } = sight.host;
+  if (view === null || isFixed) return nothing;
+  const { name, place } = figure;
+  const about = { kind: 'member', name } as const;
+  if (sight.choice.isChosen(about))
+    return menuOf(sight, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
+  const remedy = sight.isPast || place.card === 'dot' ? null : remedyOf(sight, figure);
+  if (remedy === null) return nothing;
+  const y = place.y + (isInLowerHalf(sight, place) ? -1 : 1) * (place.height / 2 + REMEDY_DISTANCE);
+  return html`<div class="remedy" style=${positionOf({ x: place.x, y })}>
+    ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
+  </div>`;
+}
+
+function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more: Offer[] } {
+  const state = stateOf(view.nodes, name);
+  const onNode = (action: NodeAction): Offer => ({
+    ...nodeOffer(action, name),
+    isDisabled: !isPossible(action, state),
+  });
+  const promote: Offer = { label: actions.makeVoter, actions: [{ kind: 'promote', name }] };
+  const lead: Offer = {
+    label: actions.makeLeader,
+    actions: [{ kind: 'lead', name }],
+    isDisabled: name === view.status.leader,
+  };
+  const isolate: Offer = { label: actions.isolate, actions: [{ kind: 'isolate', name }] };
+  return {
+    first: [
+      onNode(state === 'stopped' ? 'restart' : 'crash'),
+      healOffer(view, name) ?? isolate,
+      onNode(state === 'paused' ? 'resume' : 'pause'),
+    ],
+    more: [
+      kind === 'learner' ? promote : lead,
+      onNode('campaign'),
+      ...(state === 'stopped' ? [] : [onNode('restart')]),
+      { ...onNode('wipe'), isDangerous: true },
+      {
+        label: actions.remove,
+        actions: [{ kind: 'remove', name }],
+        isDisabled: view.status.members.length === 1,
+        isDangerous: true,
+      },
+    ],
+  };
+}
+
+/** Null: the member works, or only its own tab or a lesson can mend it. */
+function remedyOf({ host, picture }: Sight, { name, state }: Figure): Offer | null {
+  if (isHeldByLesson(picture) || host.sentence !== '') return null;
+  if (state === 'stopped') return nodeOffer('restart', name);
+  if (state === 'paused') return nodeOffer('resume', name);
+  // A new tab becomes one of the members that this browser has stored.
+  if (state === 'gone' && host.self !== null)
+    return { label: openTab, spoken: openTab, actions: [{ kind: 'open-tab' }] };
+  return healOffer(picture, name);
+}
+
+function nodeOffer(kind: NodeAction, name: string): Offer {
+  return { label: NODE_ACTION_LABELS[kind], actions: [{ kind, name }] };
+}
+
+/** Null: the member is not isolated. */
+function healOffer({ rules }: Picture, name: string): Offer | null {
+  if (isolationRules(rules, name).length === 0) return null;
+  return { label: actions.heal, actions: [{ kind: 'heal', name }] };
+}

@@ -1,0 +1,75 @@
+import { html } from 'lit';
+import { momentAt } from '../../../common/playback/moment-at.ts';
+import { momentOf } from '../../../common/playback/moments.ts';
+import { isCalm } from '../../../common/reduced-motion.ts';
+import { timeOf, type Picture } from '../../../view.ts';
+import type { CardFacts } from '../card.ts';
+import type { Figure } from '../figures.ts';
+import { below } from './below.ts';
+import { factsOf } from './card-facts.ts';
+import { Choice } from './choice.ts';
+import { client } from './client.ts';
+import { handles } from './handles.ts';
+import type { StageHost } from './host.ts';
+import { atMember } from './member-menu.ts';
+import { Pulse } from './pulse.ts';
+import { rows } from './rows.ts';
+import { callsUntil, sightOf, type Sight } from './sight.ts';
+import { SlowMotion } from './slow-motion.ts';
+import { top } from './top.ts';
+import { Traffic } from './traffic.ts';
+
+export { styles } from './styles.ts';
+
+/** Everything on the stage that the first paint does not need. */
+export class Parts {
+  readonly choice: Choice;
+  readonly #slowMotion = new SlowMotion();
+  readonly #traffic: Traffic;
+  readonly #pulse: Pulse;
+
+  constructor(private readonly host: StageHost) {
+    this.#traffic = new Traffic(host, this.#slowMotion);
+    this.#pulse = new Pulse(host);
+    this.choice = new Choice(host, () => this.#traffic.inFlight());
+  }
+
+  /** Decides which moment the stage shows: the present, that of a lesson's sentence, or that of the playback. */
+  look(view: Picture): Sight {
+    const { host, choice } = this;
+    const { playback, moments } = host;
+    const isLive = playback === null || playback.mode === 'live';
+    const held = isLive ? choice.heldPicture() : null;
+    const picture = held ?? view;
+    const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
+    const moment = past ?? momentOf(picture, timeOf(view));
+    const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
+    // A simulated cluster is slow by itself, and a lesson replays its own steps.
+    const isTooFast = playback?.present === null && isLive && host.sentence === '' && !isCalm();
+    if (!isTooFast) this.#slowMotion.stop();
+    const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };
+    choice.follow(moment);
+    const isHeld = held !== null;
+    const sight = sightOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive });
+    this.#traffic.sight = sight;
+    this.#pulse.sight = sight;
+    return sight;
+  }
+
+  readonly top = top;
+  readonly atMember = atMember;
+  readonly rows = rows;
+  readonly below = below;
+
+  client(sight: Sight): unknown {
+    return client(sight, this.#slowMotion.isFollowing);
+  }
+
+  factsOf(sight: Sight, figure: Figure): CardFacts {
+    return factsOf(sight, figure);
+  }
+
+  onLinks(sight: Sight): unknown {
+    return html`${this.#pulse.layer}${handles(sight)}${this.#traffic.layer}`;
+  }
+}

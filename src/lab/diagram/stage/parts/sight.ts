@@ -1,0 +1,87 @@
+import type { Algorithm } from '../../../api.ts';
+import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
+import type { Moment } from '../../../common/playback/moments.ts';
+import type { ClientCall, Picture } from '../../../view.ts';
+import { figuresOf, leadersAmong, type Figure } from '../figures.ts';
+import { drawnLinks, type DrawnLink } from '../links.ts';
+import { placesOf, type Place } from '../places.ts';
+import type { Choice } from './choice.ts';
+import type { StageHost } from './host.ts';
+import { namedIn, type Named } from '../../texts/ring/named.ts';
+import { topicsIn, type Topics } from '../../texts/stage/topics.ts';
+
+interface Given {
+  readonly host: StageHost;
+  readonly choice: Choice;
+  readonly picture: Picture;
+  readonly moment: Moment;
+  /** As they were at the shown time. */
+  readonly calls: readonly ClientCall[];
+  /** The stage shows the moment of a lesson's sentence, and the cluster has changed since. */
+  readonly isHeld: boolean;
+  /** The stage shows any other moment than the present. */
+  readonly isPast: boolean;
+}
+
+/** What the parts of the stage draw. */
+export interface Sight extends Given {
+  /** One for each member, and then the empty ones. */
+  readonly places: readonly Place[];
+  readonly figures: readonly Figure[];
+  readonly links: readonly DrawnLink[];
+  readonly algorithm: Algorithm;
+  /** What the current sentence of a story or a lesson names. */
+  readonly named: Named;
+  /** The indexes that any sentence of it names. */
+  readonly unfolded: readonly number[];
+  /** The details that are switched on. */
+  readonly topics: Topics;
+  /** The leader of the highest term. */
+  readonly leader: Figure | null;
+  readonly labelOf: LabelOf;
+}
+
+export function sightOf(given: Given): Sight {
+  const { host, picture, moment, calls, choice } = given;
+  const places = placesOf(moment.members, host.seats, host.room);
+  const figures = figuresOf(moment, places, picture.live.marks);
+  const names = figures.map(({ name }) => name);
+  const named = namedIn(host.sentence, names);
+  const told = `${host.sentence} ${host.context}`;
+  const topics = topicsIn(told);
+  const setup = picture.simulated?.setup;
+  const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;
+  const inUse = named.algorithm ?? calls.at(-1)?.algorithm ?? (busyWith === 'abd' ? 'abd' : 'raft');
+  return {
+    ...given,
+    places,
+    figures,
+    links: drawnLinks(moment, figures),
+    algorithm: choice.algorithmFor(inUse),
+    named,
+    unfolded: namedIn(told, names).indexes,
+    topics: {
+      ...topics,
+      votes: topics.votes || host.showsDetails || (picture.live.marks?.term ?? null) !== null,
+      indexes: topics.indexes || host.showsDetails,
+      heartbeats: topics.heartbeats || host.showsDetails,
+    },
+    leader: leadersAmong(figures)[0] ?? null,
+    labelOf: labelsOf(picture.live.entries),
+  };
+}
+
+/** The calls that were made by `until`, with the answers that had come by then. */
+export function callsUntil(calls: readonly ClientCall[], until: number): ClientCall[] {
+  return calls
+    .filter(({ askedAt }) => askedAt <= until)
+    .map((call) => ((call.answer?.at ?? 0) > until ? { ...call, answer: null } : call));
+}
+
+/** The cells of all rows, and the lines above them. */
+export interface Cells {
+  /** One sentence about what the rows show. */
+  readonly note: string;
+  readonly heading: unknown;
+  of(figure: Figure): unknown;
+}

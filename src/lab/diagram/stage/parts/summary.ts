@@ -1,0 +1,149 @@
+import type { Algorithm, FaultRule } from '../../../api.ts';
+import { cellAt } from '../../../inspect/logs/grid.ts';
+import type { LiveNode } from '../../../view.ts';
+import { leadersAmong, type Figure } from '../figures.ts';
+import type { DrawnLink } from '../links.ts';
+import { faultOf, passes, type LinkFault } from './link-faults.ts';
+
+interface BrokenLink extends Pick<DrawnLink, 'ends'> {
+  /** `mixed`: its two directions differ. */
+  readonly fault: LinkFault['kind'] | 'mixed';
+}
+
+/** What is broken, by the names of the members. */
+export interface Damage {
+  readonly crashed: readonly string[];
+  readonly paused: readonly string[];
+  /** Their tabs are closed, asleep or out of reach. */
+  readonly silent: readonly string[];
+  /** They run, and each of their links to another running member is cut. */
+  readonly cutOff: readonly string[];
+  /** The broken links between all other members. */
+  readonly links: readonly BrokenLink[];
+}
+
+export type Lead =
+  /** The leader of the highest term comes first. */
+  | { readonly kind: 'leaders'; readonly names: readonly string[] }
+  | { readonly kind: 'candidates'; readonly names: readonly string[] }
+  | { readonly kind: 'alone'; readonly name: string }
+  | { readonly kind: 'nobody' | 'not-needed' };
+
+/** What follows for the data. */
+export type Outlook =
+  /** The cluster has one voter, and `seats` are wanted. */
+  | { readonly kind: 'few-tabs'; readonly seats: number; readonly members: number }
+  | { readonly kind: 'agree'; readonly members: number }
+  | { readonly kind: 'catching-up' | 'differ' | 'writable' }
+  /** `able` voters take part in a write, and these are a majority. */
+  | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
+  /** No leader reaches a majority, but a majority reaches each other. */
+  | { readonly kind: 'electable' }
+  | { readonly kind: 'no-majority'; readonly needed: number; readonly voters: number };
+
+export interface Summary {
+  readonly damage: Damage;
+  readonly lead: Lead;
+  readonly outlook: Outlook;
+}
+
+interface Cluster {
+  readonly figures: readonly Figure[];
+  readonly links: readonly DrawnLink[];
+  readonly rules: readonly FaultRule[];
+  readonly algorithm: Algorithm;
+  readonly seats: number;
+}
+
+/** The messages that a write or an election needs, there and back. */
+const EXCHANGES = {
+  raft: ['appendRequest', 'appendResponse'],
+  abd: ['registerStore', 'registerStoreResponse'],
+  election: ['voteRequest', 'voteResponse'],
+} as const;
+
+/** The facts of the stage's sentence. They follow from the members' own reports, and from the fault rules. */
+export function summaryOf(cluster: Cluster): Summary {
+  const running = cluster.figures.filter(({ state }) => state === 'running');
+  return {
+    damage: damageOf(cluster, running),
+    lead: leadOf(cluster, running),
+    outlook: outlookOf(cluster, running),
+  };
+}
+
+function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]): Damage {
+  const namesIn = (...states: Figure['state'][]): string[] =>
+    figures.flatMap(({ name, state }) => (states.includes(state) ? name : []));
+  const present = links.filter(({ state }) => state !== 'absent');
+  const isCutOff = ({ name }: Figure): boolean => {
+    const own = present.filter(({ ends }) => ends.includes(name));
+    return own.length > 1 && own.every(({ state }) => state === 'cut');
+  };
+  const cutOff = running.filter(isCutOff).map(({ name }) => name);
+  return {
+    crashed: namesIn('stopped'),
+    paused: namesIn('paused'),
+    silent: namesIn('gone', 'asleep'),
+    cutOff,
+    links: present
+      .filter(({ state, ends }) => state !== 'open' && !ends.some((end) => cutOff.includes(end)))
+      .map(({ ends }) => brokenLink(rules, ends)),
+  };
+}
+
+function brokenLink(rules: readonly FaultRule[], ends: DrawnLink['ends']): BrokenLink {
+  const [one, other] = ends;
+  const there = faultOf(rules, one, other)?.kind;
+  return { ends, fault: there !== undefined && there === faultOf(rules, other, one)?.kind ? there : 'mixed' };
+}
+
+function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[]): Lead {
+  if (algorithm === 'abd') return { kind: 'not-needed' };
+  const leaders = leadersAmong(running).map(({ name }) => name);
+  const [first] = leaders;
+  if (first !== undefined)
+    return figures.length === 1 ? { kind: 'alone', name: first } : { kind: 'leaders', names: leaders };
+  const names = running.flatMap(({ name, role }) => (role === 'candidate' ? name : []));
+  return names.length === 0 ? { kind: 'nobody' } : { kind: 'candidates', names };
+}
+
+function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: readonly Figure[]): Outlook {
+  const voters = figures.filter(({ kind }) => kind === 'voter').length;
+  const needed = Math.floor(voters / 2) + 1;
+  const awake = running.filter(({ kind }) => kind === 'voter');
+  const reachedBy = (one: Figure, exchange: keyof typeof EXCHANGES): Figure[] => {
+    const [request, response] = EXCHANGES[exchange];
+    const answers = ({ name }: Figure): boolean =>
+      passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
+    return awake.filter((other) => other === one || answers(other));
+  };
+  // A member of a later term rejects the leader.
+  const followersOf = (leader: Figure): Figure[] =>
+    reachedBy(leader, 'raft').filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
+  const groups =
+    algorithm === 'abd' ? awake.map((one) => reachedBy(one, 'abd')) : leadersAmong(running).map(followersOf);
+  const able = Math.max(0, ...groups.map(({ length }) => length));
+  if (able < needed) {
+    const canElect = algorithm === 'raft' && awake.some((one) => reachedBy(one, 'election').length >= needed);
+    return canElect ? { kind: 'electable' } : { kind: 'no-majority', needed, voters };
+  }
+  if (voters === 1 && seats > figures.length) return { kind: 'few-tabs', seats, members: figures.length };
+  if (able < voters || algorithm === 'abd') return { kind: 'majority', able, voters };
+  return agreementOf(figures);
+}
+
+function agreementOf(figures: readonly Figure[]): Outlook {
+  const reports = figures.flatMap(({ live, state }) => (live !== null && state === 'running' ? live : []));
+  const [first] = reports;
+  if (first === undefined || reports.length < figures.length) return { kind: 'writable' };
+  if (reports.some((other) => progressOf(other) !== progressOf(first))) return { kind: 'catching-up' };
+  const { key, value } = first.detail.copy ?? {};
+  const differs = reports.some(({ detail: { copy } }) => copy?.key === key && copy?.value !== value);
+  return differs ? { kind: 'differ' } : { kind: 'agree', members: figures.length };
+}
+
+function progressOf({ detail: { log } }: LiveNode): string {
+  // A log that ends in a snapshot does not tell its last term. It has only committed entries then.
+  return String([log.last, log.appliedIndex, log.appliedIndex < log.last && cellAt(log, log.last).term]);
+}

@@ -1,0 +1,52 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { ActionEvent } from '../../../common/action.ts';
+import { isHeldByLesson, isOfLesson } from '../../../learn/lessons/rule-prefix.ts';
+import type { Picture } from '../../../view.ts';
+import type { Sight } from './sight.ts';
+import { summaryOf } from './summary.ts';
+import * as belowText from '../../texts/ring/below.ts';
+import { nobody } from '../../texts/ring/ring.ts';
+import * as text from '../../texts/stage/summary.ts';
+
+/** The sentence, and the button that leads back to health or to the present. */
+export function top(sight: Sight): unknown {
+  const { head, tail } = sentenceOf(sight);
+  const isViolated = sight.picture.live.marks !== undefined;
+  // A changed sentence gets new nodes. Otherwise the browser takes its second half for one that has moved.
+  return html`<p class="say" aria-live=${isViolated ? 'polite' : 'off'}>
+      ${keyed(head + tail, html`<strong>${head}</strong> <span class=${isViolated ? 'bad' : 'soft'}>${tail}</span>`)}
+    </p>
+    ${buttonOf(sight)}`;
+}
+
+function sentenceOf(sight: Sight): { head: string; tail: string } {
+  const { figures, links, moment, algorithm, host, picture } = sight;
+  if (host.headline !== null) return { head: host.headline, tail: '' };
+  if (figures.length === 0)
+    return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
+  const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
+  const head = `${text.damage(summary.damage)} ${text.lead(summary.lead)}`.trim();
+  if (picture.live.marks !== undefined) return { head, tail: belowText.marked(picture.live.marks) };
+  return { head, tail: sight.isHeld ? belowText.isHeld : text.outlook(summary.outlook) };
+}
+
+function buttonOf({ host, choice, isHeld }: Sight): unknown {
+  if (host.isFixed || host.view === null) return nothing;
+  if (isHeld)
+    return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
+  if (!isBroken(host.view)) return nothing;
+  const heal = (): void => {
+    // The button goes when all is healed, and the focus must not go with it.
+    host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
+    host.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
+  };
+  return html`<button class="tool" @click=${heal}>${text.healAll}</button>`;
+}
+
+/** Whether there is something to heal. A lesson heals what it has broken itself. */
+function isBroken(view: Picture): boolean {
+  const { rules, nodes } = view;
+  if (isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
+  return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+}

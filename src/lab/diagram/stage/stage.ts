@@ -1,0 +1,176 @@
+import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { repeat } from 'lit/directives/repeat.js';
+import { ActionEvent } from '../../common/action.ts';
+import { controls } from '../../common/controls.ts';
+import { icon } from '../../common/icons.ts';
+import { momentOf, type Moments } from '../../common/playback/moments.ts';
+import type { Playback } from '../../common/playback/playback.ts';
+import { whenVisible } from '../../shell/when-visible.ts';
+import { timeOf, type Picture } from '../../view.ts';
+import type { Flight } from './flights.ts';
+import { boxOf, cardOf } from './card.ts';
+import { figuresOf, type Figure } from './figures.ts';
+import { drawnLinks, type DrawnLink } from './links.ts';
+import type { Parts } from './parts/parts.ts';
+import type { Sight } from './parts/sight.ts';
+import { edgeOf, placesOf, type Place, type Size } from './places.ts';
+import { styles } from './styles.ts';
+import * as text from '../texts/ring/ring.ts';
+
+/** The cluster: one sentence, the client, the members with their links and messages, and the logs or registers. */
+@customElement('tabraft-stage')
+export class Stage extends LitElement {
+  @property({ attribute: false }) view: Picture | null = null;
+  /** Nobody can act on what is drawn. */
+  @property({ attribute: false }) isFixed = false;
+  /** Shows every entry, the commit, match and next indexes, each heartbeat, and the legend. */
+  @property({ attribute: false }) showsDetails = false;
+  /** The id of this tab's member. Null: the members are not this browser's tabs. */
+  @property({ attribute: false }) self: string | null = null;
+  /** How many members the cluster wants. Missing ones are empty places that open a tab. */
+  @property({ attribute: false }) seats = 0;
+  @property({ attribute: false }) playback: Playback | null = null;
+  @property({ attribute: false }) moments: Moments | null = null;
+  /** The messages in flight, where no playback tells them. */
+  @property({ attribute: false }) flights: readonly Flight[] = [];
+  /** Stands in place of the stage's own sentence. The attribute `told` leaves the sentence out. */
+  @property({ attribute: false }) headline: string | null = null;
+  /** A sentence of a story or a lesson. The stage marks what it names. */
+  @property({ attribute: false }) sentence = '';
+  /** The other sentences of the same story. The stage shows what they talk about from the first step on. */
+  @property({ attribute: false }) context = '';
+  /** The cluster when the sentence was said. The stage shows it in place of a present that differs. */
+  @property({ attribute: false }) saidIn: Picture | null = null;
+  /** Null: not loaded yet. */
+  @state() private parts: Parts | null = null;
+  /** The room of the members. A hidden page is never measured. */
+  @state() room: Size = { width: 56, height: 26 };
+
+  #unsubscribe: (() => void) | null = null;
+  readonly #resized = new ResizeObserver(([entry]) => {
+    if (entry === undefined || entry.contentRect.width === 0) return;
+    const em = Number.parseFloat(getComputedStyle(entry.target).fontSize);
+    this.room = { width: entry.contentRect.width / em, height: entry.contentRect.height / em };
+  });
+
+  static override readonly styles = [controls, styles];
+
+  override connectedCallback(): void {
+    super.connectedCallback();
+    this.#subscribe();
+    void this.updateComplete.then(() => {
+      const ring = this.renderRoot.querySelector('.ring');
+      if (ring !== null && this.isConnected) this.#resized.observe(ring);
+    });
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#unsubscribe?.();
+    this.#resized.disconnect();
+  }
+
+  override willUpdate(changed: Map<PropertyKey, unknown>): void {
+    if (changed.has('playback') && this.isConnected) this.#subscribe();
+  }
+
+  override firstUpdated(): void {
+    whenVisible(() => void this.#load());
+  }
+
+  override render(): unknown {
+    const { view, parts, room } = this;
+    const sight = view === null ? undefined : parts?.look(view);
+    const { places, figures, links } = sight ?? this.#bareSight();
+    // A moment with fewer members takes the room of the present, so that the slider below stays where it is.
+    const present = placesOf(view?.status.members ?? [], this.seats, room);
+    const rows = Math.max(...[places, present].map((all) => all.filter(({ card }) => card !== 'dot').length));
+    return html`<div
+      class="stage ${sight?.isPast === true ? 'past' : ''} ${rows > 5 ? 'many' : ''}"
+      style="--rows: ${rows}; --room: ${room.width}"
+      @keydown=${parts?.choice.onKey ?? nothing}
+    >
+      <div class="top">${sight && parts?.top(sight)}</div>
+      <div class="client">${sight && parts?.client(sight)}</div>
+      <div class="ring">
+        <svg viewBox="0 0 ${room.width} ${room.height}" preserveAspectRatio="none" aria-hidden="true">
+          ${links.map(lineOf)} ${emptyLinks(places, figures.length).map(lineOf)}
+        </svg>
+        ${repeat(
+          figures,
+          ({ id }) => id,
+          (figure) => html`${this.#card(figure, sight)}${sight && parts?.atMember(sight, figure)}`,
+        )}
+        ${places.slice(figures.length).map((place) => this.#seat(place, figures.length > 0))}
+        ${sight && parts?.onLinks(sight)}
+      </div>
+      <div class="logs">${sight && parts?.rows(sight)}</div>
+      ${sight && parts?.below(sight)}
+    </div>`;
+  }
+
+  /** The members of the present, which is all that the first paint shows. */
+  #bareSight(): Pick<Sight, 'places' | 'figures' | 'links'> {
+    const { view } = this;
+    const places = placesOf(view?.status.members ?? [], this.seats, this.room);
+    if (view === null) return { places, figures: [], links: [] };
+    const moment = momentOf(view, timeOf(view));
+    const figures = figuresOf(moment, places);
+    return { places, figures, links: drawnLinks(moment, figures) };
+  }
+
+  #card(figure: Figure, sight: Sight | undefined): unknown {
+    const { parts } = this;
+    return cardOf(figure, {
+      isAbd: sight?.algorithm === 'abd',
+      isSelf: figure.id === this.self,
+      isChosen: parts?.choice.isChosen({ kind: 'member', name: figure.name }) === true,
+      facts: sight && parts?.factsOf(sight, figure),
+      onChoose: this.isFixed ? null : () => this.parts?.choice.choose({ kind: 'member', name: figure.name }),
+    });
+  }
+
+  /** `isOffered`: this tab knows its cluster, so another tab can join it. */
+  #seat(place: Place, isOffered: boolean): unknown {
+    const open = (): boolean => this.dispatchEvent(new ActionEvent({ kind: 'open-tab' }));
+    if (!isOffered) return html`<div class="seat" style=${boxOf(place)}></div>`;
+    return html`<button class="seat" style=${boxOf(place)} @click=${open}>
+      <span>${icon('add')}${text.openTab}</span>
+    </button>`;
+  }
+
+  #subscribe(): void {
+    this.#unsubscribe?.();
+    this.#unsubscribe = this.playback?.subscribe(() => this.requestUpdate()) ?? null;
+  }
+
+  async #load(): Promise<void> {
+    // The page loads them too, and tells the person if that fails.
+    const loaded = await import('./parts/parts.ts').catch(() => null);
+    if (loaded === null) return;
+    adoptStyles(this.renderRoot as ShadowRoot, [...Stage.elementStyles, ...loaded.styles]);
+    this.parts = new loaded.Parts(this);
+  }
+}
+
+type Line = Pick<DrawnLink, 'a' | 'b' | 'state'>;
+
+function lineOf({ state: look, a, b }: Line): unknown {
+  return svg`<line class=${look} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`;
+}
+
+/** The links that the members of the empty places will have. */
+function emptyLinks(places: readonly Place[], taken: number): Line[] {
+  return places.flatMap((one, at) =>
+    places
+      .slice(Math.max(at + 1, taken))
+      .map((other) => ({ a: edgeOf(one, other), b: edgeOf(other, one), state: 'absent' })),
+  );
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-stage': Stage;
+  }
+}

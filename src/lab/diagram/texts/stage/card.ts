@@ -1,0 +1,26 @@
+import type { NodeDetail } from '../../../node/contract.ts';
+
+export const noData = 'No data yet';
+
+export function term(number: number): string {
+  return `term ${number}`;
+}
+
+export function tally(inTerm: number, votes: number, all: number): string {
+  return `term ${inTerm}, ${votes}/${all} votes`;
+}
+
+/** The member does not have this key. */
+export function lacks(key: string): string {
+  return `No value for ${key}`;
+}
+
+export function spokenCopy(key: string, value: string | null): string {
+  return value === null ? `It has no value for ${key}.` : `Its value of ${key} is ${value}.`;
+}
+
+/** The voters that a member knows. While they change, a decision needs a majority of the old and of the new ones. */
+export function voters({ current, outgoing }: NonNullable<NodeDetail['voters']>): string {
+  if (outgoing === null) return `voters ${current.join(' ')}`;
+  return `old ${outgoing.join(' ')}, new ${current.join(' ')}`;
+}

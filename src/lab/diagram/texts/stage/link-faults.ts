@@ -1,0 +1,41 @@
+import type { LinkFault } from '../../stage/parts/link-faults.ts';
+
+/** What a link that drops only some types of messages does not carry. */
+const CARGO: readonly (readonly [RegExp, string])[] = [
+  [/^appendRequest$/, 'entries'],
+  [/vote/i, 'votes'],
+  [/^heartbeat$/, 'heartbeats'],
+  [/Response$/, 'answers'],
+];
+
+/** The tag of a link. A fault of one direction names that direction. Empty: the link works. */
+export function faultsOfLink(
+  [one, other]: readonly [string, string],
+  there: LinkFault | null,
+  back: LinkFault | null,
+): string {
+  const forward = there === null ? '' : wordsOf(there);
+  const backward = back === null ? '' : wordsOf(back);
+  if (forward === backward) return forward;
+  const lines = [forward && `${forward} ${one}→${other}`, backward && `${backward} ${other}→${one}`];
+  return lines.filter((line) => line !== '').join('\n');
+}
+
+function wordsOf(fault: LinkFault): string {
+  switch (fault.kind) {
+    case 'cut':
+      return 'cut';
+    case 'holding':
+      return 'held back';
+    case 'shuffled':
+      return 'mixed up';
+    case 'lossy':
+      return `loses ${Math.round(100 * fault.share)} %`;
+    case 'slow':
+      return `slow: ${Math.round(fault.meanMs)} ms`;
+    case 'filtered': {
+      const cargo = new Set(fault.messages.map((type) => CARGO.find(([types]) => types.test(type))?.[1]));
+      return cargo.has(undefined) || cargo.size > 2 ? 'drops some' : `no ${[...cargo].join(', ')}`;
+    }
+  }
+}

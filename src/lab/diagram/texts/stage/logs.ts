@@ -1,0 +1,43 @@
+import { formatCount } from '../../../common/texts/format.ts';
+
+export const logs = 'Logs';
+export const registers = 'Registers';
+export const noWrites = 'Writes will appear here, in each member’s log.';
+export const inMemory = 'no disk';
+/** After the description of an entry that is not on disk. */
+export const committedAnyway = 'This member counts it as committed.';
+
+interface NewestWrite {
+  readonly label: string;
+  readonly isCommitted: boolean;
+  readonly disks: number;
+  readonly members: number;
+}
+
+export function newestWrite({ label, isCommitted, disks, members }: NewestWrite): string {
+  const where = members === 1 ? (disks === 1 ? 'on disk' : 'not on disk') : `on ${disks} of ${members} disks`;
+  return `${label} is ${where}, and ${isCommitted ? 'committed' : 'not committed yet'}.`;
+}
+
+/** In a folded cell of a log that ends within it. */
+export function upTo(last: number): string {
+  return `≤ ${last}`;
+}
+
+/** `last`: the index at which this log ends. */
+export function fold(
+  { from, to, isOwn }: { readonly from: number; readonly to: number; readonly isOwn: boolean },
+  last: number,
+  isCommitted: boolean,
+): string {
+  const range =
+    from === to ? `Entry ${formatCount(from)}` : `Entries ${formatCount(from)} to ${formatCount(to)}`;
+  const what = isOwn ? 'the cluster’s own, shown under Details' : 'folded, shown under Inspect';
+  const state =
+    last < to
+      ? `This log ends with entry ${formatCount(last)}.`
+      : isCommitted
+        ? 'Committed.'
+        : 'Not committed yet.';
+  return `${range}: ${what}. ${state}`;
+}
