@@ -1,3 +1,4 @@
+import type { StoredChange } from '../../core/kv/history.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
@@ -45,19 +46,31 @@ function keyWrittenBy(entry: Entry): string | null {
   return writes.find(isOfUser)?.key ?? null;
 }
 
-/** The search widens step by step, because the history decodes every change that it returns. */
 function lastApplied(raft: Raft, values: KeyValueMachine): LastWrite | null {
-  for (let count = 1; count <= MAX_REVISIONS; count *= 2) {
+  const changes = newestChanges(values);
+  const index = changes.at(-1)?.revision;
+  const first = changes.find(({ revision }) => revision === index);
+  if (first === undefined) return null;
+  // The snapshot's term stands in for that of a compacted entry.
+  const term = raft.log.termAt(first.revision) ?? raft.log.termAt(snapshotIndex(raft)) ?? 0;
+  return writeOf(first.revision, term, first.key);
+}
+
+/**
+ * Some of the users' newest changes. The search widens step by step, because the history decodes every change that it
+ * returns. It narrows again if it reaches changes that the history has forgotten.
+ */
+function newestChanges(values: KeyValueMachine): StoredChange[] {
+  let tooFew = 0;
+  let tooMany = MAX_REVISIONS + 1;
+  while (tooFew + 1 < tooMany) {
+    const count = Math.min(2 * tooFew + 1, (tooFew + tooMany) >> 1);
     const changes = values.changesFrom(values.revision - count + 1)?.filter(isOfUser);
-    if (changes === undefined) return null;
-    const index = changes.at(-1)?.revision;
-    const first = changes.find(({ revision }) => revision === index);
-    if (first === undefined) continue;
-    // The snapshot's term stands in for that of a compacted entry.
-    const term = raft.log.termAt(first.revision) ?? raft.log.termAt(snapshotIndex(raft)) ?? 0;
-    return writeOf(first.revision, term, first.key);
+    if (changes === undefined) tooMany = count;
+    else if (changes.length === 0) tooFew = count;
+    else return changes;
   }
-  return null;
+  return [];
 }
 
 function isOfUser({ key }: { readonly key: string }): boolean {

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import { parseToFollower, type Scene } from '../../../../src/lab/classroom/messages.ts';
+import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
+import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
+import type { LiveView } from '../../../../src/lab/view.ts';
+import { readyView } from '../../../ui/fake-controller.ts';
+import { isolate, Played, SETTLE_MS, write } from '../node/played.ts';
+
+function sceneFrom(played: Played): Scene {
+  return sceneOf({ ...readyView(), live: played.view.picture().live }, 0, null);
+}
+
+/** What a follower draws after it has received this message. Null: it rejects the message. */
+function received(message: object): LiveView | null {
+  const parsed = parseToFollower(JSON.parse(JSON.stringify(message)) as object);
+  return parsed?.type === 'scene' ? pictureOf(parsed).live : null;
+}
+
+it('a follower sees the labels, the copies and the calls', async () => {
+  const played = await Played.start();
+  await played.play(isolate('C'), write('x', '1'), SETTLE_MS);
+  const live = received(sceneFrom(played));
+  const { lastIndex, lastTerm } = played.node('A').raft.log;
+  expect(labelsOf(live?.entries)(lastIndex, lastTerm)).toEqual({ kind: 'write', text: 'x=1' });
+  expect(live?.nodes.map(({ detail }) => detail.copy?.value)).toEqual(['1', '1', null]);
+  expect(live?.calls).toMatchObject([{ kind: 'write', key: 'x', value: '1', answer: { outcome: 'ok' } }]);
+});
+
+it('a scene stays small with many long writes, and has the end of each log', async () => {
+  const played = await Played.start();
+  const writes = Array.from({ length: 200 }, () => write('k'.repeat(1000), 'v'.repeat(1000)));
+  await played.play(write('x', '1'), SETTLE_MS, isolate('C'), ...writes, 2 * SETTLE_MS);
+  const scene = sceneFrom(played);
+  expect(JSON.stringify(scene).length).toBeLessThan(20_000);
+  const labelOf = labelsOf(received(scene)?.entries);
+  const logs = ['A', 'C'].map((name) => played.node(name).raft.log);
+  expect(logs.map((log) => labelOf(log.lastIndex, log.lastTerm).text)).toEqual(['…kkkk=vvvvv…', 'x=1']);
+});
+
+it('a follower draws the scene of a teacher of 0.3.0, which has no entries and no calls', async () => {
+  const scene = { ...sceneFrom(await Played.start()), entries: undefined, calls: undefined };
+  expect(received(scene)).toMatchObject({ nodes: { length: 3 }, entries: [], calls: [] });
+});
+
+const NOOP = { index: 1, term: 1, kind: 'noop', data: null };
+const CALL = { at: 'A', algorithm: 'raft', kind: 'read', key: 'x', value: null, askedAt: 1, answer: null };
+
+it.each([
+  ['too many entries', { entries: Array.from({ length: 129 }, () => NOOP) }],
+  ['a change without a key', { entries: [{ ...NOOP, data: [{ op: 'SET', val: '1' }] }] }],
+  ['too many calls', { calls: Array.from({ length: 13 }, () => CALL) }],
+  ['a long value', { calls: [{ ...CALL, value: 'v'.repeat(65) }] }],
+])('a follower rejects a scene with %s', async (_, change) => {
+  const scene = { ...sceneFrom(await Played.start()), entries: [NOOP], calls: [CALL] };
+  expect(received(scene)).not.toBeNull();
+  expect(received({ ...scene, ...change })).toBeNull();
+});

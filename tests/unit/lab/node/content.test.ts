@@ -1,0 +1,126 @@
+import { describe, expect, it } from 'vitest';
+import { RESERVED } from '../../../../src/core/kv/reserved.ts';
+import { contentOf, type ContentAnswer } from '../../../../src/lab/node/content.ts';
+import type { KnownContent, LogPosition } from '../../../../src/lab/node/contract.ts';
+import type { Act } from '../../../../src/sim/steered/script.ts';
+import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
+import { HEAL, isolate, Played, SETTLE_MS, write } from './played.ts';
+
+function ask(played: Played, name: string, known: Partial<KnownContent> = {}): ContentAnswer {
+  const { raft, values } = played.node(name);
+  return contentOf(raft, values, { logEnd: null, lastWrite: null, ...known });
+}
+
+function endOf(played: Played, name: string): LogPosition {
+  const { log } = played.node(name).raft;
+  return { index: log.lastIndex, term: log.lastTerm };
+}
+
+const writes = (count: number, key = 'x'): Act[] =>
+  Array.from({ length: count }, (_, at) => write(key, String(at)));
+
+describe('the entries in an answer', () => {
+  it('are those after the end that the page has seen', async () => {
+    const played = await Played.start();
+    const logEnd = endOf(played, 'B');
+    expect(ask(played, 'B', { logEnd }).content.entries).toEqual([]);
+    await played.play(write('x', '1'), SETTLE_MS);
+    expect(ask(played, 'B', { logEnd }).content.entries).toEqual([
+      { ...endOf(played, 'B'), kind: 'transaction', data: [{ op: 'SET', key: 'x', val: '1' }] },
+    ]);
+  });
+
+  it('are 64 at most, and 16 of a log that has grown by more', async () => {
+    const played = await Played.start();
+    const logEnd = endOf(played, 'A');
+    await played.play(...writes(64), SETTLE_MS);
+    expect(ask(played, 'A', { logEnd }).content.entries).toHaveLength(64);
+    await played.play(write('x', 'last'), SETTLE_MS);
+    const { entries } = ask(played, 'A', { logEnd }).content;
+    expect(entries).toHaveLength(16);
+    expect(entries.at(-1)).toMatchObject(endOf(played, 'A'));
+    expect(ask(played, 'A').content.entries).toHaveLength(64);
+  });
+
+  it('include those that have replaced what the page has seen', async () => {
+    const played = await Played.start();
+    await played.play(isolate('A'), ...writes(3), SETTLE_MS);
+    const logEnd = endOf(played, 'A');
+    await played.play(['campaign', 'B'], SETTLE_MS, write('y', '2', 'B'), HEAL, 2 * SETTLE_MS);
+    expect(endOf(played, 'A').index).toBeLessThan(logEnd.index);
+    expect(ask(played, 'A', { logEnd }).content.entries).toEqual(ask(played, 'B').content.entries);
+  });
+});
+
+describe('the copy in an answer', () => {
+  it('is absent until a user has written', async () => {
+    const played = await Played.start();
+    await played.play(write(`${RESERVED}door`, '1'), SETTLE_MS);
+    expect(played.node('A').values.get(`${RESERVED}door`)).toBe('1');
+    expect(ask(played, 'A')).toMatchObject({ copy: undefined, content: { lastWrite: null } });
+  });
+
+  it('is what the node has applied, not what its log has', async () => {
+    const played = await Played.start();
+    await played.play(write('x', '1'), SETTLE_MS, isolate('A'), write('x', '2'), SETTLE_MS);
+    expect(ask(played, 'A')).toMatchObject({
+      copy: { key: 'x', value: '1' },
+      content: { lastWrite: { ...endOf(played, 'A'), key: 'x' } },
+    });
+  });
+
+  it('is of the newer of two writes: the one that the page knows, and the node’s own', async () => {
+    const played = await Played.start();
+    await played.play(write('x', '1'), SETTLE_MS, isolate('C'), write('y', '2'), SETTLE_MS);
+    const older = ask(played, 'C').content.lastWrite;
+    const newer = ask(played, 'A').content.lastWrite;
+    expect(ask(played, 'A', { lastWrite: older }).copy).toEqual({ key: 'y', value: '2' });
+    expect(ask(played, 'C', { lastWrite: newer }).copy).toEqual({ key: 'y', value: null });
+  });
+
+  it('has a long key in full, and is absent for a key that is too long to send', async () => {
+    const played = await Played.start();
+    const key = 'k'.repeat(256);
+    await played.play(write(key.slice(-32), 'other'), write(key, '1'), SETTLE_MS);
+    expect(ask(played, 'A').copy).toEqual({ key, value: '1' });
+    await played.play(write(`${key}k`, '2'), SETTLE_MS);
+    expect(ask(played, 'A')).toMatchObject({ copy: undefined, content: { lastWrite: { key: null } } });
+  });
+
+  it.each([
+    ['v'.repeat(32), 'v'.repeat(32)],
+    ['v'.repeat(33), `${'v'.repeat(32)}…`],
+    [`${'v'.repeat(31)}🙂`, `${'v'.repeat(31)}…`],
+  ])('shows the value %s as %s', async (value, shown) => {
+    const played = await Played.start();
+    await played.play(write('x', value), SETTLE_MS);
+    expect(ask(played, 'A').copy).toEqual({ key: 'x', value: shown });
+  });
+
+  it('is of a write whose entry is too long to decode', async () => {
+    const played = await Played.start();
+    await played.play(write('x', '1'), write('large', 'v'.repeat(20_000)), SETTLE_MS);
+    expect(ask(played, 'A').copy?.key).toBe('large');
+  });
+
+  it('is still there after many entries of the cluster’s own', async () => {
+    const played = await Played.start();
+    await played.play(write('x', '1'), ...writes(100, `${RESERVED}own`), SETTLE_MS);
+    expect(ask(played, 'A').copy).toEqual({ key: 'x', value: '1' });
+  });
+
+  it('is still there after a restart from a snapshot, without the entry', async () => {
+    // The snapshots of a plain run have no history.
+    const played = new Played(
+      new SteeredRun({ kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null }),
+    );
+    await played.play(10 * SETTLE_MS, write('x', '1'), SETTLE_MS);
+    const written = endOf(played, 'B');
+    await played.play(['snapshot', 'B'], SETTLE_MS, ['restart', 'B'], SETTLE_MS);
+    played.node('B').raft.log.reset(written);
+    expect(ask(played, 'B')).toEqual({
+      copy: { key: 'x', value: '1' },
+      content: { entries: [], lastWrite: { ...written, key: 'x' } },
+    });
+  });
+});
