@@ -59,6 +59,7 @@ export const styles = css`
     gap: 0.2em;
     inline-size: min(100%, 150dvh);
     margin-inline: auto;
+    padding: 0.4em;
   }
   .on,
   .off {
@@ -91,7 +92,7 @@ export const styles = css`
     --stage-em: clamp(10px, min(2.3cqi, 1.7dvh), 26px);
   }
   .end {
-    min-block-size: 2.5em;
+    min-block-size: 2.7em;
     align-content: center;
   }
   .verdict {
@@ -136,7 +137,8 @@ export const styles = css`
       padding: 0.3em 0.4em 0;
     }
     .end {
-      min-block-size: 1.25em;
+      min-block-size: 2.5em;
+      font-size: 0.85em;
     }
   }
 `;

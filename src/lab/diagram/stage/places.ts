@@ -34,7 +34,7 @@ const CARDS = [
 const LETTER = { card: 'letter', width: 2.3, height: 2.3 } as const;
 /** Two cards leave this much room for the link between them, side by side or one above the other. */
 const LINK_ROOM = { width: 3.6, height: 2 };
-/** The ring is at most so many times wider than it is high. */
+/** The ring is at most so many times wider than it is high, unless its cards need more room. */
 const MAX_STRETCH = 2.15;
 /** So many members have room on one circle. */
 const MAX_ON_CIRCLE = 9;
@@ -55,7 +55,7 @@ export function isCrowd(members: Members): boolean {
  */
 export function placesOf(members: Members, seats: number, room: Size): readonly Place[] {
   const centre = { x: room.width / 2, y: room.height / 2 };
-  const ring = { width: Math.min(room.width, MAX_STRETCH * room.height), height: room.height };
+  const ring = { width: room.width, height: Math.min(room.height, room.width) };
   if (!isCrowd(members)) return largestCards(Math.max(members.length, seats), centre, ring);
   const voterCount = members.filter(({ kind }) => kind === 'voter').length;
   const otherCount = members.length - voterCount;
@@ -69,7 +69,8 @@ export function placesOf(members: Members, seats: number, room: Size): readonly 
 
 function largestCards(count: number, centre: Point, ring: Size): Place[] {
   const corners = polygon(count);
-  const choices = CARDS.map((card) => spread(corners, card, centre, ring));
+  const narrow = { ...ring, width: Math.min(ring.width, MAX_STRETCH * ring.height) };
+  const choices = CARDS.flatMap((card) => [narrow, ring].map((size) => spread(corners, card, centre, size)));
   return choices.find((places) => haveRoom(places, ring)) ?? spread(corners, LETTER, centre, ring);
 }
 

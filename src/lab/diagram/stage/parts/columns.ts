@@ -4,9 +4,11 @@ import type { LogSummary } from '../../../node/contract.ts';
 
 /** Widths in em: of a character of a label, of a digit of an index, and of what a cell has besides. */
 const CHARACTER = 0.54;
+/** What a cell takes besides, to say its term. */
+const TERM = 2.9;
 const DIGIT = 0.47;
 const PADDING = 1.3;
-const LEAST_WIDTH = { entry: 3.9, fold: 2.7 };
+const LEAST_WIDTH = { entry: 3.9, fold: 3.3 };
 /** The page knows the content of no more entries at the end of a log. */
 const MAX_SCANNED = 256;
 
@@ -83,9 +85,9 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
 
   const taken = folding.wanted.filter((index) => index >= 1 && index <= last);
   for (let index = last; index >= oldestScanned; index -= 1) {
-    const held = boxesAt(index).filter(({ term }) => term !== null);
-    const conflicts = held.some(({ term }) => term !== held[0]?.term);
-    if (!conflicts && !held.some(({ label }) => folding.isShown(label))) continue;
+    const boxes = boxesAt(index);
+    if (!conflict(boxes) && !boxes.some(({ term, label }) => term !== null && folding.isShown(label)))
+      continue;
     if (widthOf(layOut([...taken, index])) > room) break;
     taken.push(index);
   }
@@ -97,19 +99,28 @@ export function boxAt(log: LogSummary | null, index: number, labelOf: LabelOf): 
   return { ...cell, label: labelOf(index, cell.term, log?.entries) };
 }
 
+/** Whether two logs have entries of different terms at this index. */
+export function conflict(boxes: readonly Box[]): boolean {
+  return new Set(boxes.flatMap(({ term }) => term ?? [])).size > 1;
+}
+
 function isOwnEntry(boxes: readonly Box[]): boolean {
   const held = boxes.filter(({ term }) => term !== null);
   return held.length > 0 && held.every(({ label }) => label.kind === 'internal');
 }
 
-function widthOf(columns: readonly Span[]): number {
+export function widthOf(columns: readonly Span[]): number {
   const last = columns.at(-1);
   return last === undefined ? 0 : last.left + last.width;
 }
 
 function entryWidth(index: number, boxes: readonly Box[]): number {
   const characters = Math.max(...boxes.map(({ label }) => label.text.length));
-  return Math.max(LEAST_WIDTH.entry, PADDING + CHARACTER * characters, DIGIT * (String(index).length + 1));
+  return Math.max(
+    LEAST_WIDTH.entry,
+    PADDING + CHARACTER * characters + (conflict(boxes) ? TERM : 0),
+    DIGIT * (String(index).length + 1),
+  );
 }
 
 function foldWidth(from: number, to: number): number {

@@ -65,9 +65,9 @@ export function handles(sight: Sight): unknown {
   );
 }
 
-function isSqueezed({ figures }: Sight, { a, b }: DrawnLink): boolean {
+function isSqueezed({ figures, host }: Sight, { a, b }: DrawnLink): boolean {
   const isLevel = Math.abs(a.y - b.y) < 1;
-  return figures.length <= 3 && isLevel && Math.abs(a.x - b.x) < LEAST_LENGTH;
+  return !host.isFixed && figures.length <= 3 && isLevel && Math.abs(a.x - b.x) < LEAST_LENGTH;
 }
 
 function handleOf(sight: Sight, { ends, state, path }: DrawnLink, at: Point): unknown {

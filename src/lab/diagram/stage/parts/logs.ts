@@ -5,7 +5,17 @@ import type { EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import type { Figure } from '../figures.ts';
-import { bandsOf, boxAt, columnsOf, rangeOf, termOf, type Box, type Column } from './columns.ts';
+import {
+  bandsOf,
+  boxAt,
+  columnsOf,
+  conflict,
+  rangeOf,
+  termOf,
+  widthOf,
+  type Box,
+  type Column,
+} from './columns.ts';
 import type { Cells, Sight } from './sight.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { term as termText } from '../../texts/stage/card.ts';
@@ -15,6 +25,8 @@ import * as text from '../../texts/stage/logs.ts';
 const NUMBER = { least: 3.1, digit: 0.56 };
 /** A screen reader hears of the newest write among so many entries. */
 const SPOKEN_ENTRIES = 24;
+/** In em. */
+const NOTE_WIDTH = 7;
 const FOLDED = '⋯';
 
 /** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
@@ -40,7 +52,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
   const bands = bandsOf(columns, logs).map(
     ({ term, left, width }) =>
       html`<span class="place band" style="--left: ${left}; --width: ${width}; --term: ${term}"
-        >${width < 3.5 ? nothing : termText(term)}</span
+        >${termText(term)}</span
       >`,
   );
   return {
@@ -59,15 +71,17 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
           ? foldOf(column, log, termOf(column, logs))
           : boxOf(sight, figure, log, column, at);
       return html`<div class="track">
-        ${placed(columns, cell)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+        ${placed(columns, cell)}${memoryNote(log, columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
       </div>`;
     },
   };
 }
 
 function isUnfolded({ host, topics }: Sight, { kind, text: label }: EntryLabel): boolean {
-  if (kind === 'internal') return host.showsDetails || (topics.noOps && label === internal['noop']);
-  return kind === 'write' || host.showsDetails;
+  if (kind === 'write' || host.showsDetails) return true;
+  return (
+    (topics.noOps && label === internal['noop']) || (topics.voters && label === internal['configuration'])
+  );
 }
 
 /** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
@@ -87,6 +101,13 @@ function placed(columns: readonly Column[], content: (column: Column) => unknown
 
 function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefined {
   return leader?.live?.detail.progress.find((one) => one.name === name);
+}
+
+/** Says after a log that its end is not on disk, if there is room for that. */
+function memoryNote({ last, durableIndex }: LogSummary, columns: readonly Column[], room: number): unknown {
+  const left = widthOf(columns.filter(({ from }) => from <= last));
+  if (durableIndex >= last || left + NOTE_WIDTH > room) return nothing;
+  return html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
 /** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
@@ -116,7 +137,6 @@ function boxOf(
   const { kind, term, label } = box;
   const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(name));
   const isNamed = isOfNamed && (named.indexes.includes(index) || named.writes.includes(label.text));
-  const conflicts = term !== null && boxes.some((other) => other.term !== null && other.term !== term);
   const isSpelled =
     label.kind !== 'internal' || isMarked || unfolded.includes(index) || isUnfolded(sight, label);
   const looks = [
@@ -127,7 +147,7 @@ function boxOf(
     isMarked ? 'marked' : '',
     isNamed ? 'named' : '',
   ];
-  const caption = kind === 'volatile' ? text.inMemory : conflicts ? termText(term) : null;
+  const caption = term !== null && conflict(boxes) ? termText(term) : null;
   const shown = kind === 'compacted' || !isSpelled ? FOLDED : label.text;
   return html`<i
     class="box ${looks.join(' ')}"

@@ -7,7 +7,7 @@ import { tag } from '../../texts/ring/below.ts';
 import * as text from '../../texts/ring/registers.ts';
 
 /** In em. */
-const REGISTER_WIDTH = 6.4;
+const REGISTER_WIDTH = 7.4;
 const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
 
 /** Each replica's registers with their tags, and both phases of its newest operation. */

@@ -499,6 +499,7 @@ const rowStyles = css`
     font-size: 0.9em;
   }
   .place,
+  .memory,
   .phases {
     position: absolute;
     inset: 0 auto 0 0;
@@ -510,6 +511,12 @@ const rowStyles = css`
     inline-size: calc(var(--width) * var(--em));
     padding: 0.17em;
     text-align: center;
+  }
+  .memory {
+    padding-inline-start: 0.3em;
+    color: var(--doubt);
+    font-size: 0.82em;
+    font-weight: 600;
   }
   .band {
     inline-size: calc((var(--width) - 0.34) * var(--em));
@@ -536,8 +543,10 @@ const rowStyles = css`
 
 const boxStyles = css`
   .box {
-    display: grid;
-    align-content: center;
+    display: flex;
+    align-items: center;
+    justify-content: center;
+    gap: 0.4em;
     block-size: 100%;
     min-block-size: 0;
     overflow: hidden;
@@ -549,11 +558,12 @@ const boxStyles = css`
     forced-color-adjust: none;
   }
   .box bdi {
+    min-inline-size: 0;
     overflow: clip visible;
     text-overflow: ellipsis;
   }
   .box small {
-    font: 0.76em/1 var(--font);
+    font: 0.85em/1 var(--font);
   }
   .box.committed {
     border: 1.5px solid color-mix(in oklab, var(--edge) 45%, var(--tint));

@@ -3,7 +3,7 @@ import { formatCount } from '../../../common/texts/format.ts';
 export const logs = 'Logs';
 export const registers = 'Registers';
 export const noWrites = 'Writes will appear here, in each member’s log.';
-export const inMemory = 'no disk';
+export const inMemory = '← only in memory';
 /** After the description of an entry that is not on disk. */
 export const committedAnyway = 'This member counts it as committed.';
 
