@@ -82,7 +82,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'src/lab/{shell,common,diagram,learn,use,inspect,invite,classroom,challenges,simulated,stories}/**/*.ts',
+      'src/lab/{shell,common,diagram,start,learn,use,inspect,invite,classroom,challenges,simulated,stories}/**/*.ts',
     ],
     ignores: ['src/lab/*/texts/**', 'src/lab/classroom/{follower,link,messages,page,signature,teacher}.ts'],
     plugins: { lab: { rules: { 'texts-apart': textsApart } } },

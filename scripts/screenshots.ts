@@ -111,6 +111,7 @@ async function takeAll(page: Page, directory: string): Promise<void> {
     }
   }
   await page.emulateMedia({ colorScheme: 'light' });
+  await page.getByRole('button', { name: 'Menu', exact: true }).click();
   await page.getByRole('button', { name: 'Present', exact: true }).click();
   await take('present');
   await page.keyboard.press('Escape');

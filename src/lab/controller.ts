@@ -189,7 +189,7 @@ export class LabController implements PageController {
       isFounding: () => this.tab.supervisor.isFounding,
       restart: (wipe) => this.tab.supervisor.restart(wipe),
       startAnew: () => this.tab.supervisor.startAnew(),
-      isTesting: () => (this.#tests.running ?? this.#lessons.running) !== null || this.#testers().length > 0,
+      isTesting: () => this.#isScripted,
       tests: () => this.#tests,
       onWarning: (text) => this.#notify({ level: 'warning', text }),
       onChange: (listener) => {
@@ -265,10 +265,15 @@ export class LabController implements PageController {
       targetVoters: this.config.servers.length,
       test: this.#tests.view,
       lesson: this.#lessons.view,
+      isScripted: this.#isScripted,
       keeping: this.#keeping.view,
       wasDiscarded: this.#wasDiscarded,
       calls: this.#calls.list,
     });
+  }
+
+  get #isScripted(): boolean {
+    return (this.#tests.running ?? this.#lessons.running) !== null || this.#testers().length > 0;
   }
 
   #ruleIds(): string[] {

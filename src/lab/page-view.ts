@@ -9,7 +9,15 @@ const NOTHING_LIVE: LiveView = { nodes: [], events: [], skipped: 0, verdicts: []
 /** The parts of the view that do not come from the member. */
 export interface PageFacts extends Pick<
   PageView,
-  'joinLink' | 'notices' | 'offline' | 'targetVoters' | 'test' | 'lesson' | 'keeping' | 'wasDiscarded'
+  | 'joinLink'
+  | 'notices'
+  | 'offline'
+  | 'targetVoters'
+  | 'test'
+  | 'lesson'
+  | 'isScripted'
+  | 'keeping'
+  | 'wasDiscarded'
 > {
   readonly calls?: readonly ClientCall[];
   readonly clusterId: string;

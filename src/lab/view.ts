@@ -266,6 +266,8 @@ export interface PageView {
   test: TestView | null;
   /** The last lesson of this page. Null: there was none. */
   lesson: LessonView | null;
+  /** A test or a lesson runs, in any tab. Absent: the nodes are simulated. */
+  isScripted?: boolean;
   live: LiveView;
   keeping: PersistenceView;
   /** The browser had discarded this tab, and the person has not been told yet. */

@@ -29,6 +29,7 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
   await tab.show();
   const { page } = tab;
   await page.setViewportSize({ width: 1920, height: 1080 });
+  await page.getByRole('button', { name: 'Menu' }).click();
   await page.getByRole('button', { name: 'Present' }).click();
   const says = page.getByRole('status', { name: 'What happens' });
   await expect(says).toHaveText(`${(await leading.status()).name} leads. All writes go through it.`);

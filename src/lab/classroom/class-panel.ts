@@ -34,7 +34,7 @@ export class ClassPanel extends LitElement {
           <h2 id="heading">${text.heading}</h2>
           ${view === null ? nothing : html`<span class="small soft number" role="status">${text.followers(view.followers)}</span>`}
         </header>
-        <p>${text.about}</p>
+        <p class="small soft">${text.about}</p>
         ${view === null ? this.#button(text.open, { kind: 'open-class' }) : this.#open(view)}
       </section>
       <tabraft-qr-dialog follows></tabraft-qr-dialog>`;

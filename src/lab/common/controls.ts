@@ -33,6 +33,7 @@ export const controls = css`
 
   select {
     font: inherit;
+    font-size: 0.9375rem;
     color: inherit;
     inline-size: 100%;
     min-inline-size: 0;
@@ -40,7 +41,17 @@ export const controls = css`
     border: 1px solid var(--line-strong);
     border-radius: var(--radius-small);
     background: var(--surface);
-    padding: 0 var(--gap-1) 0 var(--gap-3);
+    padding: 0 1.75rem 0 var(--gap-3);
+    appearance: none;
+    /* Two gradients draw the arrow, which then has the text's colour. */
+    background-image:
+      linear-gradient(45deg, transparent 50%, currentColor 50%),
+      linear-gradient(135deg, currentColor 50%, transparent 50%);
+    background-position:
+      right 0.875rem center,
+      right calc(0.875rem - 4px) center;
+    background-size: 4px 4px;
+    background-repeat: no-repeat;
   }
   /* Hidden text within it is placed relative to it. */
   wa-button {
@@ -78,6 +89,11 @@ export const controls = css`
     overflow: visible;
     min-inline-size: 0;
   }
+  @media (forced-colors: active) {
+    select {
+      appearance: auto;
+    }
+  }
   select:disabled {
     cursor: not-allowed;
     opacity: 0.5;
@@ -99,6 +115,31 @@ export const controls = css`
     outline: none;
   }
 
+  /* A button that looks like a link. */
+  button.link {
+    display: inline-flex;
+    align-items: center;
+    gap: 0.375rem;
+    min-block-size: 1.5rem;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--ink);
+    font: 500 0.875rem var(--font);
+    text-decoration: underline var(--line-strong);
+    text-underline-offset: 0.25em;
+    cursor: pointer;
+  }
+  button.link:hover {
+    text-decoration-color: currentColor;
+  }
+  summary {
+    cursor: pointer;
+  }
+  summary::marker {
+    font-size: 0.75em;
+    color: var(--ink-soft);
+  }
   .field {
     display: grid;
     gap: 0.2rem;
@@ -223,7 +264,7 @@ export const controls = css`
     overscroll-behavior: contain;
     border: 1px solid var(--line);
     border-radius: var(--radius-small);
-    background: var(--sunken);
+    background: var(--ground);
   }
 
   @media (prefers-reduced-motion: reduce) {

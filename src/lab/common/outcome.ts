@@ -8,7 +8,7 @@ import type { OperationRecord } from '../use/operation.ts';
 import { RevealEvent } from './reveal.ts';
 import * as text from './texts/outcome.ts';
 
-const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
+export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
 /** How an operation ended: an icon, the word, its result, and the time that it took. */
 export function outcomeView({ result }: OperationRecord): TemplateResult {
   if (result === null) return html`<span class="mark soft">${icon('running')}${text.running}</span>`;

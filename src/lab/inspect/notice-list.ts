@@ -51,6 +51,10 @@ export class NoticeList extends LitElement {
         min-block-size: 20rem;
         padding: var(--gap-1) var(--gap-3);
       }
+      .scroller:not(:has(li)) {
+        contain: none;
+        min-block-size: 0;
+      }
       li {
         display: grid;
         grid-template-columns: 4.6rem 5.4rem minmax(0, 1fr);

@@ -116,7 +116,7 @@ export class Join extends LitElement {
               </p>`
         }
         ${isHereOnly ? HERE_ONLY : null}
-        <p class="soft">${text.trust}</p>
+        <p class="small soft">${text.trust}</p>
         <div class="row ends">
           <wa-button variant="brand" @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'open-tab' }))}
             >${icon('add', 'start')}${text.openTab}</wa-button

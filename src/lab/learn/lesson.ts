@@ -68,13 +68,14 @@ export class Lesson extends LitElement {
       }
       /* The earlier sentences take the room that is left, so that the buttons below stay where they are. */
       .screen {
-        block-size: clamp(9rem, 100dvh - 21rem, 30rem);
+        block-size: clamp(9rem, 100dvh - 21rem, 26rem);
         display: grid;
         grid-template-rows: minmax(0, auto);
         grid-auto-rows: max-content;
         align-content: start;
         gap: var(--gap-3);
         overflow-wrap: anywhere;
+        scroll-margin-block-end: calc(var(--control) + var(--gap-5));
       }
       /* It starts at its end. */
       .earlier {
@@ -88,7 +89,7 @@ export class Lesson extends LitElement {
       }
       .text {
         max-inline-size: 48ch;
-        font-size: 1.25rem;
+        font-size: 1.125rem;
         line-height: 1.45;
       }
       .text .mark {
@@ -129,6 +130,8 @@ export class Lesson extends LitElement {
         }
       }
       .foot {
+        position: sticky;
+        inset-block-end: 0;
         display: flex;
         justify-content: space-between;
         gap: var(--gap-4);
@@ -136,29 +139,29 @@ export class Lesson extends LitElement {
         border-block-start: 1px solid var(--line);
         background: var(--surface);
       }
-      @media (max-width: 40rem) {
+      /* The lesson fills the room below the stage. */
+      @media (width < 40rem), (width < 64rem) and (orientation: portrait) {
         :host {
+          grid-template-rows: auto 1fr auto;
           gap: var(--gap-2);
         }
         .screen {
           gap: var(--gap-2);
         }
         .foot {
-          padding-block: var(--gap-2) 0;
-          /* The views are at the bottom. */
-          scroll-margin-block-end: calc(var(--control) + var(--gap-4));
+          padding-block: var(--gap-2);
         }
         .text {
-          font-size: 1.0625rem;
+          font-size: 1rem;
         }
       }
-      /* There is no room to reserve. The page scrolls to the buttons instead. */
-      @media (max-width: 40rem), (max-height: 38rem) {
+      /* There is no room to reserve. The panel scrolls to the sentence instead. */
+      @media (width < 40rem), (width < 64rem) and (orientation: portrait), (max-height: 38rem) {
         .screen {
           block-size: auto;
         }
         .earlier {
-          max-block-size: 3lh;
+          max-block-size: 2lh;
         }
       }
     `,
@@ -236,7 +239,11 @@ export class Lesson extends LitElement {
     );
     await target?.updateComplete;
     if (takesFocus) target?.focus({ preventScroll: true });
-    requestAnimationFrame(() => this.renderRoot.querySelector('.foot')?.scrollIntoView({ block: 'nearest' }));
+    requestAnimationFrame(() => {
+      // The buttons stick to the lower edge. If the sentence and its answers do not fit, its start wins.
+      for (const part of ['.screen', '.text'])
+        this.renderRoot.querySelector(part)?.scrollIntoView({ block: 'nearest' });
+    });
   }
 
   #turn(screens: 1 | -1): void {

@@ -8,9 +8,9 @@ import { icon } from '../common/icons.ts';
 import { label } from '../common/label.ts';
 import type { LessonView, PageView } from '../view.ts';
 import { TurnToEvent } from './lesson.ts';
+import { openingLink } from './opening-link.ts';
 import { rememberLesson, seenLessons } from './seen.ts';
 import * as text from './texts/lessons/lessons.ts';
-import { openTab } from '../common/texts/actions.ts';
 import * as views from '../shell/texts/views.ts';
 
 const COURSES = [
@@ -40,36 +40,29 @@ export class Lessons extends LitElement {
         grid-template-columns: minmax(0, 1fr);
         gap: var(--gap-4);
       }
-      .welcome {
-        gap: var(--gap-3);
+      .intro {
+        display: grid;
+        justify-items: start;
+        gap: var(--gap-1);
+        margin-block-start: calc(var(--gap-2) * -1);
       }
-      .welcome h2 {
-        font-size: 1.375rem;
-        line-height: 1.2;
-      }
-      .welcome wa-button {
-        flex: 1 1 9rem;
-        --wa-form-control-height: 2.875rem;
-      }
-      /* Room for the longest text, so that nothing moves when lessons become impossible. */
+      /* Room for the longest usual text, so that nothing moves when lessons become impossible. */
       .state {
         min-block-size: 2lh;
       }
-      @media (max-width: 40rem) {
-        .state {
-          min-block-size: 3lh;
+      /* A running lesson has its own heading, and a phone has no room for two. */
+      @media (width < 40rem), (width < 64rem) and (orientation: portrait) {
+        section:has(tabraft-lesson) > header {
+          display: none;
         }
       }
       /* “Begin” and “Simulate” leave the same room for the text beside them. */
       li wa-button {
-        min-inline-size: 6.2rem;
-      }
-      h3 {
-        font-size: 1rem;
+        min-inline-size: 5.25rem;
       }
       .course {
         display: flex;
-        align-items: baseline;
+        align-items: center;
         justify-content: space-between;
         gap: var(--gap-3);
       }
@@ -80,7 +73,7 @@ export class Lessons extends LitElement {
       li {
         counter-increment: lesson;
         display: grid;
-        grid-template-columns: 1.5rem minmax(0, 1fr) auto;
+        grid-template-columns: 1rem minmax(0, 1fr) auto;
         align-items: center;
         gap: var(--gap-2);
         padding-block: var(--gap-2);
@@ -91,7 +84,7 @@ export class Lessons extends LitElement {
       li::before {
         content: counter(lesson);
         align-self: start;
-        font: 600 0.8125rem/1.7 var(--mono);
+        font: 600 0.8125rem/1.7 var(--font);
         color: var(--ink-soft);
       }
       .title {
@@ -104,7 +97,7 @@ export class Lessons extends LitElement {
         font-weight: 600;
       }
       .source {
-        white-space: nowrap;
+        display: block;
       }
       a {
         color: inherit;
@@ -144,12 +137,12 @@ export class Lessons extends LitElement {
     // A simulated cluster starts anew for a lesson, so nothing hinders it.
     const hindrance = view.simulated ? null : hindranceOf(view);
     return html`
-      ${isListed ? this.#welcome(view, hindrance) : nothing}
       <section aria-labelledby="heading">
         <header>
           <h2 id="heading">${views.lessons}</h2>
           <span class="small soft">${text.seenOf(count, LESSONS.length)}</span>
         </header>
+        ${isListed ? this.#intro(view, hindrance) : nothing}
         ${isListed ? this.#list(hindrance) : this.#lesson(lesson)}
       </section>
     `;
@@ -157,16 +150,14 @@ export class Lessons extends LitElement {
 
   #lesson(lesson: LessonView): unknown {
     const at = LESSONS.findIndex(({ name }) => name === lesson.name);
-    return html`<div>
-      <tabraft-lesson
-        .lesson=${lesson}
-        .about=${LESSONS[at] ?? null}
-        .next=${LESSONS[at + 1] ?? null}
-        .follows=${this.#isFollowed || this.view?.simulated !== undefined}
-        .tally=${this.tally}
-        @tabraft-close-lesson=${() => void this.#close(lesson)}
-      ></tabraft-lesson>
-    </div>`;
+    return html`<tabraft-lesson
+      .lesson=${lesson}
+      .about=${LESSONS[at] ?? null}
+      .next=${LESSONS[at + 1] ?? null}
+      .follows=${this.#isFollowed || this.view?.simulated !== undefined}
+      .tally=${this.tally}
+      @tabraft-close-lesson=${() => void this.#close(lesson)}
+    ></tabraft-lesson>`;
   }
 
   async #close(lesson: LessonView): Promise<void> {
@@ -177,19 +168,12 @@ export class Lessons extends LitElement {
     this.renderRoot.querySelector<HTMLElement>('li wa-button')?.focus({ preventScroll: true });
   }
 
-  /** What consensus is for, and the two ways to begin. */
-  #welcome({ simulated }: PageView, hindrance: string | null): unknown {
-    return html`<section class="welcome" aria-labelledby="welcome">
-      <h2 id="welcome">${text.welcome}</h2>
-      <p>${text.whyConsensus}</p>
-      <div class="row">
-        <wa-button variant="brand" @click=${this.#ask({ kind: 'story', name: 'opening' })}
-          >${text.watch}</wa-button
-        >
-        ${simulated ? nothing : html`<wa-button variant="brand" appearance="outlined" @click=${this.#ask({ kind: 'open-tab' })}>${openTab}</wa-button>`}
-      </div>
+  /** The opening story, and whether a lesson can begin. */
+  #intro({ simulated }: PageView, hindrance: string | null): unknown {
+    return html`<div class="intro">
       <p class="state small soft">${simulated ? text.aboutSimulated : (hindrance ?? text.ready)}</p>
-    </section>`;
+      ${openingLink()}
+    </div>`;
   }
 
   #ask(action: Action): () => void {
@@ -200,7 +184,7 @@ export class Lessons extends LitElement {
     const elsewhere = (title: string, button: string, place: string): unknown =>
       html`<div class="course">
         <h3>${title}</h3>
-        <wa-button appearance="outlined" @click=${this.#ask({ kind: 'simulate', place })}
+        <wa-button appearance="outlined" size="s" @click=${this.#ask({ kind: 'simulate', place })}
           >${button}</wa-button
         >
       </div>`;
@@ -237,6 +221,7 @@ export class Lessons extends LitElement {
       </div>
       <wa-button
         appearance="outlined"
+        size="s"
         @click=${() => {
           this.#isFollowed = true;
           this.dispatchEvent(

@@ -54,7 +54,7 @@ export const styles = css`
     grid-template-columns: minmax(0, 1fr);
     gap: var(--gap-4);
     align-content: start;
-    padding: var(--gap-4) var(--inset) var(--gap-5);
+    padding: var(--gap-4) var(--inset);
   }
   tabraft-footer {
     padding-inline: var(--inset);
@@ -87,6 +87,28 @@ export const styles = css`
   }
   .place > tabraft-search:not(:defined) {
     min-block-size: var(--control);
+  }
+  /* On a phone, a lesson or a challenge shares the window with the stage, and each scrolls by itself. */
+  @media (width < 40rem) and (height >= 30rem),
+    (width < 64rem) and (orientation: portrait) and (height >= 30rem) {
+    .page[data-task] {
+      block-size: 100dvh;
+    }
+    [data-task] .columns {
+      display: grid;
+      grid-template: minmax(0, auto) minmax(min(18rem, 45%), 1fr) / minmax(0, 1fr);
+    }
+    [data-task] :is(tabraft-cluster, .scroller) {
+      position: relative;
+      overflow: auto;
+    }
+    [data-task] .place {
+      align-content: stretch;
+      padding-block: var(--gap-2) 0;
+    }
+    [data-task] tabraft-footer {
+      display: none;
+    }
   }
   /* The panel is beside the stage. So it is on a projector at 200 %, and on a phone that lies on its side. */
   @media (min-width: 64rem), (min-width: 40rem) and (orientation: landscape) {

@@ -12,6 +12,7 @@ import type { Fatal } from './fatal-error.ts';
 import './footer.ts';
 import './header.ts';
 import './library.ts';
+import type { TourRecorder } from '../start/tour-recorder.ts';
 import type { TurnToEvent } from '../learn/lesson.ts';
 import { LocalStates } from '../use/local-states.ts';
 import { LockRequests } from '../use/lock-requests.ts';
@@ -22,7 +23,6 @@ import './report-bar.ts';
 import type { EventPlace } from '../common/reveal.ts';
 import { saveText } from '../common/save.ts';
 import './section-nav.ts';
-import type { GoToEvent } from './header.ts';
 import { SectionViews } from './section-views.ts';
 import type { FilterKeysEvent } from '../use/states-table.ts';
 import type { TimelineSection } from '../inspect/timeline/section.ts';
@@ -32,7 +32,7 @@ import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import * as text from './texts/app.ts';
 import { canStartAnew, type OpenPairing, type PageController, type PageView, type Span } from '../view.ts';
-import { FIRST_PLACE, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
+import { firstPlace, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
 import { whenVisible } from './when-visible.ts';
 
 const SECTIONS = '.columns [id]';
@@ -73,7 +73,7 @@ export class App extends LitElement {
     here: this.here,
   }));
   /** The id of the place that shows. */
-  @state() here: string = this.#memory.before.here ?? FIRST_PLACE;
+  @state() here: string = this.#memory.before.here ?? firstPlace(this.isSimulated);
   #recorded: PageView | null = null;
   readonly #actions = new PageActions(this, this.#locks, {
     controller: () => this.controller,
@@ -84,6 +84,8 @@ export class App extends LitElement {
   @state() private wanted = '';
   /** The screen of the lesson that shows. Null: none does. */
   @state() private said: TurnToEvent['detail'] = null;
+  /** Null: it is not loaded yet, or the cluster is simulated. */
+  #tour: TourRecorder | null = null;
   #isSeen = false;
   #isExporting = false;
 
@@ -93,6 +95,7 @@ export class App extends LitElement {
     this.#own.playback.subscribe(() => this.requestUpdate());
     new ViewSubscription(this, () => this.controller);
     this.addEventListener('tabraft-action', ({ detail }) => this.#actions.run(detail));
+    this.addEventListener('tabraft-go-to', ({ detail }) => this.showPlace(detail));
     this.addEventListener('tabraft-reveal', ({ detail }) => void this.#reveal(detail));
     this.addEventListener('tabraft-search-for', ({ detail }) => void this.#searchFor(detail));
     this.addEventListener('tabraft-why', ({ detail }) => void this.#actions.tellStory(detail));
@@ -125,12 +128,17 @@ export class App extends LitElement {
 
   /** Loads the shown view after the first update, and once somebody sees the page. It is not needed to join. */
   override firstUpdated(): void {
-    // Notices also tell that the server is gone, so they cannot wait for it until somebody sees the page.
-    void this.#load(() => import('./banner-list.ts'));
+    // The server may be gone by the time that somebody sees the page, and the tour counts steps in hidden tabs too.
+    if (!this.isSimulated) void this.#load(() => this.#watch());
     whenVisible(() => {
       this.#isSeen = true;
       void this.#load();
     });
+  }
+
+  async #watch(): Promise<void> {
+    const loaded = await import('./watchers.ts');
+    this.#tour = new loaded.TourRecorder(this, () => this.controller?.view ?? null);
   }
 
   async #load(
@@ -164,14 +172,9 @@ export class App extends LitElement {
     const view = (id: string): PageView => this.#views.of(id, current);
     return html`
       <tabraft-announcer .view=${current}></tabraft-announcer>
-      <main class="page">
+      <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
-        <tabraft-header
-          .view=${current}
-          .here=${this.here}
-          @tabraft-go-to=${this.#goTo}
-          @present=${this.#present}
-        ></tabraft-header>
+        <tabraft-header .view=${current} .here=${this.here} @present=${this.#present}></tabraft-header>
         ${this.#renderFatal()}
         <div class="columns" data-view=${this.#shownView.id}>
           <tabraft-cluster
@@ -190,7 +193,7 @@ export class App extends LitElement {
               .report=${this.#actions.report}
               @dismiss=${() => this.#actions.tell(null)}
             ></tabraft-report-bar>
-            ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current} .place=${this.here}></tabraft-banner-list>`}
+            ${this.isSimulated ? nothing : html`<tabraft-banner-list .view=${current}></tabraft-banner-list>`}
           </div>
         </div>
       </main>
@@ -210,14 +213,16 @@ export class App extends LitElement {
     `;
   }
 
+  /** A lesson or a challenge shows. Its reader needs the stage and the panel at the same time. */
+  #hasTask({ lesson, simulated }: PageView): boolean {
+    if (this.here === 'lessons') return lesson !== null && this.said !== null;
+    return this.here === 'challenges' && (simulated?.grade ?? null) !== null;
+  }
+
   #nav({ live }: PageView): unknown {
     const { id, places } = this.#shownView;
     if (places.length === 1) return nothing;
-    return html`<tabraft-section-nav
-        .places=${places}
-        .here=${this.here}
-        @tabraft-go-to=${this.#goTo}
-      ></tabraft-section-nav>
+    return html`<tabraft-section-nav .places=${places} .here=${this.here}></tabraft-section-nav>
       <tabraft-search
         ?hidden=${id !== 'inspect'}
         .events=${live.events}
@@ -230,6 +235,7 @@ export class App extends LitElement {
   #places(current: PageView, view: (id: string) => PageView): unknown {
     const isElsewhere = (id: string): boolean => id !== this.here;
     return html`
+      ${this.isSimulated ? nothing : html`<tabraft-start id="start" ?hidden=${isElsewhere('start')} .view=${view('start')} .records=${this.#actions.operations.list} .progress=${this.#tour?.progress}></tabraft-start>`}
       <tabraft-lessons
         id="lessons"
         ?hidden=${isElsewhere('lessons')}
@@ -306,8 +312,6 @@ export class App extends LitElement {
       ? nothing
       : html`<tabraft-fatal-error .fatal=${this.fatal}></tabraft-fatal-error>`;
   }
-
-  readonly #goTo = ({ detail }: GoToEvent): void => this.showPlace(detail);
 
   showPlace(id: string): void {
     this.here = id;

@@ -16,4 +16,6 @@ export interface Banner extends Words {
   readonly otherwise?: Offer;
   /** Whether a person may hide it. By default, only a banner without an action is closable. */
   readonly isClosable?: boolean;
+  /** The state usually ends in a moment, so its banner shows only if it lasts. */
+  readonly isPassing?: boolean;
 }

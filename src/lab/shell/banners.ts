@@ -2,11 +2,12 @@ import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/ex
 import { openTab } from '../common/texts/actions.ts';
 import { hasEnded, type PageView } from '../view.ts';
 import type { Banner, Offer } from './banner.ts';
-import { quorumBanner } from './quorum-banner.ts';
+import { isBrokenOnPurpose, quorumBanner } from './quorum-banner.ts';
 import * as text from './texts/banners.ts';
 
-const FEW_TABS = ['alone', 'one-voter'];
 const RELOAD: Offer = { label: text.reload, action: { kind: 'reload' } };
+const RESTART: Offer = { label: text.restartNode, action: { kind: 'restart' } };
+const OPEN_TAB: Offer = { label: openTab, action: { kind: 'open-tab' } };
 
 const PAUSED = warning('paused', text.paused, { label: text.resumeNode, action: { kind: 'resume' } });
 const REMOVED = warning('removed', text.removed, { label: text.rejoin, action: { kind: 'rejoin' } });
@@ -27,23 +28,18 @@ const UPDATES: Readonly<Record<NonNullable<PageView['offline']['update']>, Banne
   configuration: info('new-configuration', text.newConfiguration, RELOAD),
 };
 
-/** What the person at this place of the page should know and could do about it, the most serious first. */
-export function bannersOf(view: PageView, place = ''): Banner[] {
-  const banners = allBanners(view);
-  // The lessons say themselves how many tabs are missing, and have a button that opens one.
-  return place === 'lessons' ? banners.filter(({ id }) => !FEW_TABS.includes(id)) : banners;
-}
-
-function allBanners(view: PageView): Banner[] {
+/**
+ * What the person should know and could do about it, the most serious first. States that the stage shows and mends
+ * have no banner.
+ */
+export function bannersOf(view: PageView): Banner[] {
   if (hasEnded(view.phase)) return phaseBanners(view);
   // The lesson itself explains what it has broken.
   const isInLesson = view.lesson !== null && view.lesson.now.kind !== 'over';
   return [
-    ...(view.paused && !isInLesson ? [PAUSED] : []),
+    ...(view.paused && !isOnStage(view) ? [PAUSED] : []),
     ...phaseBanners(view).filter(({ id }) => !(isInLesson && id === 'no-quorum')),
     ...spaceBanners(view),
-    ...(view.isReplaced ? [info('replaced', text.replaced)] : []),
-    ...(view.wasDiscarded ? [DISCARDED] : []),
     ...signalingBanners(view),
     ...(view.blockedBy === null ? [] : [BLOCKED[view.blockedBy]]),
     // A reload would end a test or a lesson.
@@ -53,32 +49,40 @@ function allBanners(view: PageView): Banner[] {
   ];
 }
 
+/** The states in which everything works. They get a small mark in the header, and no banner. */
+export function marksOf(view: PageView): Banner[] {
+  const { phase, status, signaling } = view;
+  if (hasEnded(phase)) return [];
+  const isObserver = phase === 'ready' && status.role === 'observer';
+  return [
+    ...(signaling.state === 'lost' ? [serverLost(view)] : []),
+    ...(isObserver ? [info('observer', text.observer(status.members.length))] : []),
+    ...(view.isReplaced ? [info('replaced', text.replaced)] : []),
+    ...(view.wasDiscarded ? [DISCARDED] : []),
+  ];
+}
+
+/** Only a member has a card, with the button that resumes or restarts it. */
+function isOnStage({ status }: PageView): boolean {
+  return status.members.some(({ id }) => id === status.memberId);
+}
+
 function phaseBanners(view: PageView): Banner[] {
-  const { phaseDetail, status } = view;
   switch (view.phase) {
     case 'starting':
-      return [info('starting', text.starting(phaseDetail))];
-    case 'joining':
-      return [joining(view)];
     case 'alone':
-      return [alone(view)];
+    case 'ready':
+      return [];
+    case 'joining':
+      return [{ ...joining(view), isPassing: !view.isRefused }];
     case 'no-quorum':
-      return [quorumBanner(view)];
+      return isBrokenOnPurpose(view) ? [] : [{ ...quorumBanner(view), isPassing: true }];
     case 'stopped':
       return [stopped(view)];
     case 'crashed':
-      return [
-        warning('crashed', text.crashed(phaseDetail), {
-          label: text.restartNode,
-          action: { kind: 'restart' },
-        }),
-      ];
+      return isOnStage(view) ? [] : [warning('crashed', text.crashed(view.phaseDetail), RESTART)];
     case 'removed':
       return [REMOVED];
-    case 'ready':
-      return status.role === 'observer'
-        ? [info('observer', text.observer(status.members.length))]
-        : oneVoter(view);
   }
 }
 
@@ -104,24 +108,6 @@ function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
   return { id: 'stopped', level: 'error', ...words, action: RELOAD };
 }
 
-function alone({ targetVoters }: PageView): Banner {
-  return info('alone', text.alone(targetVoters), tabOffer(text.openSecond));
-}
-
-/** A second tab gets no vote before a third one comes (docs/decisions/0029). */
-function oneVoter(view: PageView): Banner[] {
-  const { targetVoters, status } = view;
-  const voters = status.members.filter(({ kind }) => kind === 'voter');
-  const [voter] = voters;
-  if (voters.length !== 1 || voter === undefined || targetVoters < 2) return [];
-  const isOwn = voter.id === status.memberId;
-  const others = status.members.filter(({ id, reachable }) => reachable && id !== status.memberId);
-  if (isOwn && others.length === 0) return [alone(view)];
-  return [
-    info('one-voter', text.oneVoter(isOwn ? null : voter.name, targetVoters), tabOffer(text.openThird)),
-  ];
-}
-
 /** This browser or that of another member has little space left for this site. */
 function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
   if (room === 'short') return [warning('space', text.noSpace)];
@@ -129,26 +115,28 @@ function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
   return room === 'low' ? [warning('space', text.littleSpace)] : [];
 }
 
-function signalingBanners({ phase, signaling: { state, detail, url } }: PageView): Banner[] {
+function signalingBanners(view: PageView): Banner[] {
+  const { state, detail } = view.signaling;
   if (state === 'refused') return [warning('signaling-refused', text.signalingRefused(detail))];
   if (state === 'full') return [warning('cluster-full', text.clusterFull(detail))];
-  if (state !== 'lost') return [];
+  // The lost server may be why this tab finds no cluster.
+  if (state === 'lost' && view.phase === 'joining')
+    return [{ ...serverLost(view), isClosable: true, isPassing: true }];
+  return [];
+}
+
+function serverLost({ phase, signaling: { detail, url } }: PageView): Banner {
   const isMember = phase === 'ready' || phase === 'no-quorum';
   // A certificate that the browser no longer takes looks like a lost server. The browser does not tell them apart.
-  const banner = hasOwnCertificate(url)
-    ? warning('signaling-lost', text.certificateForgotten(detail, isMember), tabOffer(openTab))
+  return hasOwnCertificate(url)
+    ? warning('signaling-lost', text.certificateForgotten(detail, isMember), OPEN_TAB)
     : warning('signaling-lost', text.signalingLost(detail, isMember));
-  return [{ ...banner, isClosable: true }];
 }
 
 /** No public authority confirms a name of a local network, so its server has made its own certificate. */
 function hasOwnCertificate(url: string): boolean {
   const { protocol, hostname } = new URL(url);
   return protocol === 'wss:' && isLocalHost(hostname);
-}
-
-function tabOffer(label: string): Offer {
-  return { label, action: { kind: 'open-tab' } };
 }
 
 function info(id: string, words: text.Words, action: Offer | null = null): Banner {

@@ -12,6 +12,16 @@ interface Lack {
   readonly closed: number;
 }
 
+/** Whether healing the user's faults would give this member a majority. The stage shows those faults. */
+export function isBrokenOnPurpose({ rules, nodes, status }: PageView): boolean {
+  const states = status.members
+    .filter(({ kind }) => kind === 'voter')
+    .map(({ name }) => stateOf(nodes, name));
+  const hasFaults = rules.length > 0 || states.includes('paused') || states.includes('stopped');
+  const { length: open } = states.filter((state) => state !== 'gone' && state !== 'asleep');
+  return hasFaults && !rules.some(isOfLesson) && 2 * open > states.length;
+}
+
 /** Explains why this member cannot commit. The likeliest cause shows, and the rest is folded. */
 export function quorumBanner(view: PageView): Banner {
   const { rules, phaseDetail } = view;

@@ -1,4 +1,4 @@
-import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
+import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
 import { GoToEvent } from './header.ts';
@@ -17,48 +17,42 @@ export class SectionNav extends LitElement {
     css`
       ul {
         display: flex;
-        gap: var(--gap-1);
-        overflow-x: auto;
-        scrollbar-width: none;
-        padding: 2px 1.5rem 2px 2px;
-        /* More sections are to the right. */
-        mask-image: linear-gradient(to left, transparent, #000 1.5rem);
+        flex-wrap: wrap;
+        gap: var(--gap-1) 2px;
       }
-      li {
-        border-block-end: 2px solid transparent;
+      button {
+        block-size: calc(var(--control) - 0.25rem);
+        padding: 0 0.625rem;
+        border: 0;
+        border-radius: var(--radius-small);
+        background: none;
+        color: var(--ink-soft);
+        font: 500 0.875rem var(--font);
+        cursor: pointer;
       }
-      li.here {
-        border-color: var(--accent);
+      button:hover {
+        color: var(--ink);
       }
-      @media (max-width: 40rem) {
-        wa-button::part(base) {
-          padding-inline: var(--gap-1);
+      [aria-current] button {
+        background: var(--sunken);
+        box-shadow: inset 0 0 0 1px var(--line-strong);
+        color: var(--ink);
+      }
+      @media (forced-colors: active) {
+        [aria-current] button {
+          text-decoration: underline;
         }
       }
     `,
   ];
-
-  /** On a narrow screen the bar is wider than the window, so it scrolls to its mark. */
-  override updated(changed: PropertyValues<this>): void {
-    if (!changed.has('here')) return;
-    const list = this.renderRoot.querySelector('ul');
-    const mark = this.renderRoot.querySelector<HTMLElement>('li.here');
-    if (list !== null && mark !== null)
-      list.scrollTo({ left: mark.offsetLeft - list.offsetLeft - 24, behavior: 'instant' });
-  }
 
   override render(): unknown {
     return html`<nav aria-label=${text.places}>
       <ul>
         ${this.places.map(
           ({ id, label }) =>
-            html`<li
-              class=${id === this.here ? 'here' : ''}
-              aria-current=${id === this.here ? 'true' : nothing}
-            >
-              <wa-button appearance="plain" size="s" @click=${() => this.dispatchEvent(new GoToEvent(id))}
-                >${label}</wa-button
-              >
+            html`<li aria-current=${id === this.here ? 'true' : nothing}>
+              <button @click=${() => this.dispatchEvent(new GoToEvent(id))}>${label}</button>
             </li>`,
         )}
       </ul>

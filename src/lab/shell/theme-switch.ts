@@ -27,13 +27,20 @@ export class ThemeSwitch extends LitElement {
   static override readonly styles = [
     controls,
     css`
+      :host {
+        display: flex;
+        align-items: center;
+        justify-content: space-between;
+        gap: var(--gap-4);
+        padding-inline-start: var(--gap-3);
+        font: 500 0.875rem var(--font);
+      }
       fieldset {
         display: flex;
-        gap: 2px;
         margin: 0;
         padding: 2px;
-        border: 1px solid var(--line);
-        border-radius: var(--radius);
+        border: 0;
+        border-radius: var(--radius-small);
         background: var(--sunken);
       }
       label {
@@ -42,7 +49,7 @@ export class ThemeSwitch extends LitElement {
         place-items: center;
         inline-size: var(--control);
         block-size: calc(var(--control) - 0.375rem);
-        border-radius: var(--radius-small);
+        border-radius: 0.375rem;
         color: var(--ink-soft);
         cursor: pointer;
         touch-action: manipulation;
@@ -94,10 +101,8 @@ export class ThemeSwitch extends LitElement {
 
   override render(): unknown {
     return html`
-      <fieldset>
-        <legend class="hidden-text">${text.theme}</legend>
-        ${THEMES.map((theme) => this.#renderChoice(theme))}
-      </fieldset>
+      <span id="name">${text.theme}</span>
+      <fieldset aria-labelledby="name">${THEMES.map((theme) => this.#renderChoice(theme))}</fieldset>
     `;
   }
 

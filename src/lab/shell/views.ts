@@ -13,6 +13,13 @@ export interface View extends Place {
   readonly load: () => Promise<unknown>;
 }
 
+const START: View = {
+  id: 'start',
+  label: text.start,
+  places: [{ id: 'start', label: text.start }],
+  load: () => import('../start/start.ts'),
+};
+
 const LEARN: View = {
   id: 'learn',
   label: text.learn,
@@ -22,6 +29,7 @@ const LEARN: View = {
 
 /** In the order of the page and of the Tab key. */
 export const VIEWS: readonly View[] = [
+  START,
   LEARN,
   {
     id: 'use',
@@ -51,8 +59,8 @@ export const VIEWS: readonly View[] = [
   },
 ];
 
-/** A simulated cluster has no other devices to invite, and no tabs to test. */
-export const SIMULATED_VIEWS: readonly View[] = VIEWS.map((view) =>
+/** A simulated cluster has no tour, no other devices to invite, and no tabs to test. */
+export const SIMULATED_VIEWS: readonly View[] = VIEWS.filter((view) => view !== START).map((view) =>
   view.id === 'invite'
     ? {
         id: 'play',
@@ -67,7 +75,9 @@ export const SIMULATED_VIEWS: readonly View[] = VIEWS.map((view) =>
     : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [Place] },
 );
 
-export const FIRST_PLACE = LEARN.places[0].id;
+export function firstPlace(isSimulated: boolean): string {
+  return (isSimulated ? LEARN : START).places[0].id;
+}
 
 export function viewOf(place: string, views = VIEWS): View {
   return views.find(({ places }) => places.some(({ id }) => id === place)) ?? LEARN;

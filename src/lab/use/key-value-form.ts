@@ -70,6 +70,7 @@ export class KeyValueForm extends LitElement {
       }
       .read select {
         inline-size: auto;
+        border-color: var(--wa-color-neutral-border-loud);
         border-inline-start: none;
         border-start-start-radius: 0;
         border-end-start-radius: 0;
@@ -113,7 +114,7 @@ export class KeyValueForm extends LitElement {
               <option value="local" ?selected=${consistency === 'local'}>${text.local}</option>
             </select>
           </div>
-          <wa-button type="submit" appearance="outlined" value="put">${text.put}</wa-button>
+          <wa-button type="submit" variant="brand" value="put">${text.put}</wa-button>
           <wa-button type="submit" variant="danger" appearance="outlined" value="delete"
             >${text.remove}</wa-button
           >

@@ -18,12 +18,11 @@ export class OperationHistory extends LitElement {
     css`
       :host {
         display: grid;
-        grid-template-rows: auto 1fr;
+        align-content: start;
         gap: var(--gap-2);
       }
       .scroller {
-        contain: size;
-        min-block-size: 12rem;
+        max-block-size: 15rem;
         padding: var(--gap-1) var(--gap-3);
       }
       li {

@@ -25,6 +25,7 @@ export class StatesTable extends LitElement {
     css`
       :host {
         display: grid;
+        align-content: start;
         gap: var(--gap-2);
       }
       .head {
@@ -43,7 +44,7 @@ export class StatesTable extends LitElement {
         min-block-size: 1lh;
       }
       .scroller {
-        block-size: 15rem;
+        max-block-size: 15rem;
       }
       table {
         inline-size: 100%;
@@ -64,7 +65,7 @@ export class StatesTable extends LitElement {
       thead th {
         position: sticky;
         inset-block-start: 0;
-        background: var(--sunken);
+        background: var(--ground);
         box-shadow: 0 1px var(--line);
         color: var(--ink-soft);
       }
@@ -75,7 +76,7 @@ export class StatesTable extends LitElement {
         border-block-start: 1px solid var(--line);
       }
       .nothing {
-        padding: var(--gap-2) var(--gap-3);
+        padding: var(--gap-1) var(--gap-3);
       }
     `,
   ];

@@ -39,9 +39,11 @@ export class TransactionForm extends LitElement {
       }
       li {
         display: grid;
-        grid-template-columns: 6.5rem minmax(0, 1fr) minmax(0, 1fr) auto auto;
+        grid-template-columns: 6.5rem minmax(0, 1fr) auto;
         gap: var(--gap-2);
         align-items: center;
+        padding-block-end: var(--gap-2);
+        border-block-end: 1px solid var(--line);
       }
       ol {
         display: grid;
@@ -50,20 +52,11 @@ export class TransactionForm extends LitElement {
       .remove {
         --wa-form-control-padding-inline: 0;
         inline-size: var(--control);
+        grid-column: 3;
+        grid-row: 1;
       }
-      @media (max-width: 40rem) {
-        li {
-          grid-template-columns: 6.5rem minmax(0, 1fr) auto;
-          padding-block-end: var(--gap-2);
-          border-block-end: 1px solid var(--line);
-        }
-        .value {
-          grid-column: 1 / 3;
-        }
-        .remove {
-          grid-column: 3;
-          grid-row: 1;
-        }
+      .value {
+        grid-column: 1 / 3;
       }
     `,
   ];

@@ -85,6 +85,7 @@ export class ScriptedTab {
 
 /** The views of the page, and what each shows beside the picture of the cluster. */
 export const PLACES = {
+  Start: [null],
   Learn: [null],
   Use: [null],
   Inspect: ['Timeline', 'Logs', 'Faults', 'Tests', 'Curves', 'Promises', 'Events'],

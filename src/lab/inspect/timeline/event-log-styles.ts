@@ -24,6 +24,9 @@ export const styles = css`
     overflow-anchor: none;
     contain: strict;
   }
+  .box:has(.empty) .scroller {
+    block-size: 2rem;
+  }
   .empty {
     position: absolute;
     inset: 0;

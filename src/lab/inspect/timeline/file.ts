@@ -22,10 +22,6 @@ export class TraceFile extends LitElement {
   static override readonly styles = [
     controls,
     css`
-      :host {
-        --accent: light-dark(#2b5c8a, #93c3ef);
-        --on-accent: light-dark(#fff, #131618);
-      }
       main {
         display: grid;
         grid-template-columns: minmax(0, 1fr);

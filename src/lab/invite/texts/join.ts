@@ -28,7 +28,7 @@ export function noDialog(reason: string): string {
 /** `command`: shows a command. */
 export function hereOnly(command: (line: string) => TemplateResult): TemplateResult {
   return html`Another device cannot open this link: its address means the device itself, on every device. For
-  phones and other computers, start the server with ${command('npm start -- --https --host 0.0.0.0')} (in an
-  app with the package: ${command('npx tabraft --https --host 0.0.0.0')}) and open the page at an address that
-  it prints.`;
+  phones and other computers, start the server with ${command('npm start -- --https --host 0.0.0.0')} In an
+  app with the package, start it with ${command('npx tabraft --https --host 0.0.0.0')} Then open the page at
+  an address that it prints.`;
 }

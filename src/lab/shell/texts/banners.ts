@@ -17,8 +17,6 @@ export const restartNode = 'Restart this node';
 export const reload = 'Reload this tab';
 export const rejoin = 'Join as a new member';
 export const dismiss = 'Got it';
-export const openSecond = 'Open a second tab';
-export const openThird = 'Open a third tab';
 export const startAnew = 'Start anew…';
 
 /** The button opens one tab, however many are missing. */
@@ -32,10 +30,6 @@ function said(detail: string | null): string {
 }
 
 // ── This node ───────────────────────────────────────────────────────────────────────────────────
-
-export function starting(detail: string | null): Words {
-  return { title: 'Starting', text: said(detail) };
-}
 
 export const paused: Words = {
   title: 'Paused',
@@ -129,28 +123,6 @@ export const removed: Words = {
   more: 'It comes back only as a new member, which gets the data from them.',
 };
 
-export function alone(targetVoters: number): Words {
-  const text = 'It works, but only this tab holds the data.';
-  return { title: 'A cluster of one', text, more: withAllTabs(targetVoters) };
-}
-
-/** `voter`: the name of the only voter. Null: it is this tab. */
-export function oneVoter(voter: string | null, targetVoters: number): Words {
-  return {
-    title: `${voter ?? 'This tab'} keeps the cluster`,
-    text: `Other tabs may come and go, but without ${voter ?? 'this one'} the cluster waits.`,
-    more: `${voter === null ? 'This tab' : `The tab of ${voter}`} alone confirms writes, and other tabs have them a moment later. ${withAllTabs(targetVoters)}`,
-  };
-}
-
-function withAllTabs(targetVoters: number): string {
-  const lost =
-    targetVoters < 5
-      ? 'one of them is closed, crashes or loses its network'
-      : 'two of them are closed, crash or lose their network';
-  return `With ${plural(Math.max(3, targetVoters), 'tab')} open, it keeps working when any ${lost}.`;
-}
-
 // ── No quorum: single sentences, of which the page chooses some ─────────────────────────────────
 
 export const noQuorum = 'No quorum';
@@ -173,7 +145,7 @@ export function waitsForMajority(majority: number, voters: number): string {
 }
 
 export function faultsBroke(faults: number): string {
-  return `${plural(faults, 'fault')} may be the cause: press Heal.`;
+  return `${plural(faults, 'fault')} may be the cause: press Heal all.`;
 }
 
 export function asleep(names: readonly string[]): string {

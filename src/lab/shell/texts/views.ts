@@ -1,5 +1,7 @@
 /** The names of the views and of their places. A place has its name as its heading. */
 
+export const start = 'Start';
+
 export const learn = 'Learn';
 export const lessons = 'Lessons';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Banner } from '../../../../src/lab/shell/banner.ts';
-import { bannersOf } from '../../../../src/lab/shell/banners.ts';
+import { bannersOf, marksOf } from '../../../../src/lab/shell/banners.ts';
 import { statusText } from '../../../../src/lab/shell/texts/status.ts';
-import type { PageView } from '../../../../src/lab/view.ts';
-import { readyView } from '../../../ui/fake-controller.ts';
+import type { NodeState, PageView } from '../../../../src/lab/view.ts';
+import { member, readyView } from '../../../ui/fake-controller.ts';
 
 type Status = PageView['status'];
 
@@ -32,11 +32,62 @@ const voters = (text: string): Status['members'] =>
     return { id: name, name, kind: 'voter', reachable: !word.endsWith('!') };
   });
 
-describe('a cluster of one', () => {
-  it('is not explained where the lessons offer the same tabs', () => {
-    const view = { ...readyView(), phase: 'alone' as const };
-    expect(bannersOf(view, 'data').map(({ id }) => id)).toEqual(['alone']);
-    expect(bannersOf(view, 'lessons')).toEqual([]);
+describe('a state that the stage shows and mends', () => {
+  const { status } = readyView();
+  const states = (...all: NodeState[]): PageView['nodes'] =>
+    all.map((state, at) => ({ name: 'ABC'.charAt(at), state }));
+  const idsOf = (change: Partial<PageView>): string[] =>
+    bannersOf({ ...readyView(), ...change }).map(({ id }) => id);
+  const cut = { id: 'mine', kind: 'drop' } as const;
+
+  it.each<[string, Partial<PageView>]>([
+    ['a start', { phase: 'starting' }],
+    ['a cluster of one', { phase: 'alone' }],
+    ['a single voter', { status: { ...status, members: [member('A'), member('B', { kind: 'learner' })] } }],
+    ['a paused member', { paused: true }],
+    ['a crashed member', { phase: 'crashed' }],
+    ['a majority that the user has cut off', { phase: 'no-quorum', rules: [cut] }],
+    [
+      'a majority that the user has halted',
+      { phase: 'no-quorum', nodes: states('running', 'paused', 'stopped') },
+    ],
+    ['a crash beside one closed tab', { phase: 'no-quorum', nodes: states('running', 'stopped', 'gone') }],
+  ])('has no banner: %s', (_, change) => {
+    expect(idsOf(change)).toEqual([]);
+  });
+
+  it('has a banner if healing would not bring the majority back', () => {
+    const nodes = states('running', 'gone', 'asleep');
+    expect(idsOf({ phase: 'no-quorum', nodes, rules: [cut] })).toEqual(['no-quorum']);
+  });
+
+  it('has a banner if a lesson in another tab has caused it', () => {
+    expect(idsOf({ phase: 'no-quorum', rules: [{ ...cut, id: 'lesson:cut' }] })).toEqual(['no-quorum']);
+  });
+
+  it('has a banner in a tab that has no card on the stage', () => {
+    const observing = { ...status, memberId: 'observer', name: null };
+    expect(idsOf({ status: observing, paused: true })).toEqual(['paused']);
+    expect(idsOf({ status: observing, phase: 'crashed' })).toEqual(['crashed']);
+  });
+});
+
+describe('a lost server', () => {
+  const view: PageView = {
+    ...readyView(),
+    signaling: { state: 'lost', url: 'ws://localhost/', detail: null },
+  };
+
+  it('gets a mark and no banner while the cluster works', () => {
+    expect(bannersOf(view)).toEqual([]);
+    expect(marksOf(view).map(({ id }) => id)).toEqual(['signaling-lost']);
+  });
+
+  it('gets a banner in a tab that finds no cluster', () => {
+    expect(bannersOf({ ...view, phase: 'joining' }).map(({ id }) => id)).toEqual([
+      'joining',
+      'signaling-lost',
+    ]);
   });
 });
 
@@ -64,7 +115,7 @@ describe('a tab for which the cluster has no room', () => {
     const status = { ...view.status, role: 'observer', name: null, leader: 'A' } as const;
     const observing: PageView = { ...view, phase: 'ready', status };
     expect(statusText(observing)).toBe('Ready: A leads, this tab observes');
-    expect(bannersOf(observing, 'data').map(({ title }) => title)).toEqual(['This tab observes']);
+    expect(marksOf(observing).map(({ title }) => title)).toEqual(['This tab observes']);
   });
 });
 

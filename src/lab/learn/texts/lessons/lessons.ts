@@ -1,12 +1,12 @@
 import { html, type TemplateResult } from 'lit';
 
-export const ready = 'Enough tabs are open, and nothing is broken. Choose a lesson.';
+export const ready = 'Enough tabs are open, and nothing is broken.';
 export const firstCourse = 'First course';
 export const secondCourse = 'Second course';
 export const welcome = 'Many computers, one answer';
 export const whyConsensus =
-  'One server can fail, and several can disagree. Consensus lets them act as one that keeps working. Here, each browser tab is such a server, and you can break it.';
-export const watch = 'Watch how: 1 minute';
+  'One server can fail, and several can disagree. Raft lets them act as one that keeps working.';
+export const watch = 'Watch how, in one minute';
 export const challenges = 'Five challenges';
 export const solve = 'Solve one';
 export const aboutSimulated =

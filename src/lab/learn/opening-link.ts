@@ -1,0 +1,12 @@
+import { html, type TemplateResult } from 'lit';
+import { ActionEvent } from '../common/action.ts';
+import { icon } from '../common/icons.ts';
+import { watch } from './texts/lessons/lessons.ts';
+
+/** Plays the opening story. */
+export function openingLink(): TemplateResult {
+  const play = ({ currentTarget }: Event): void => {
+    currentTarget?.dispatchEvent(new ActionEvent({ kind: 'story', name: 'opening' }));
+  };
+  return html`<button class="link" @click=${play}>${icon('watch')}${watch}</button>`;
+}

@@ -1,0 +1,138 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import type { TestRunOptions } from '../api.ts';
+import { ActionEvent } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import { cancel } from '../common/texts/actions.ts';
+import { sentence } from '../common/texts/format.ts';
+import { GoToEvent } from '../shell/header.ts';
+import type { PageView, TestView } from '../view.ts';
+import { haltedIn, openTabsIn, TOUR_TABS, type Verdict } from './evidence.ts';
+import { startStyles } from './styles.ts';
+import * as text from './texts/check.ts';
+
+/** The last fault and the recovery from it take about three more seconds. */
+const SHORT_TEST: TestRunOptions = { durationMs: 7000, faults: ['isolate', 'crash'] };
+
+export const VERDICT_TONES = { passed: 'good', inconclusive: 'doubt', failed: 'bad' } as const;
+
+/** The last step of the tour: it runs a short consistency test, and shows its progress and its verdict. */
+@customElement('tabraft-check')
+export class Check extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) verdict: Verdict | null = null;
+  /** The tour has come to this step. */
+  @property({ attribute: false }) isCurrent = false;
+
+  static override readonly styles = [
+    controls,
+    startStyles,
+    css`
+      .row {
+        gap: var(--gap-2) var(--gap-4);
+      }
+      .row:has(*) {
+        margin-block-start: var(--gap-2);
+      }
+      p {
+        overflow-wrap: anywhere;
+      }
+      .now {
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+      .track {
+        block-size: 0.375rem;
+        margin-block: var(--gap-2);
+        border-radius: 1rem;
+        background: var(--line);
+        overflow: hidden;
+      }
+      .track div {
+        block-size: 100%;
+        background: var(--accent);
+        transition: inline-size 2s linear;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { view, verdict } = this;
+    if (view === null) return nothing;
+    const running = view.test?.report === null ? view.test : null;
+    const hindrance = running === null ? hindranceOf(view) : null;
+    const hint = running === null && verdict === null && this.isCurrent ? (hindrance ?? text.about) : null;
+    const shown = running === null ? verdict : null;
+    return html`
+      ${hint === null ? nothing : html`<p class="hint">${hint}</p>`}
+      ${running === null ? nothing : progressView(running)}
+      <p class="hint" role="status" aria-label=${text.verdict}>
+        ${shown === null ? nothing : verdictView(shown)}
+      </p>
+      <div class="row">
+        ${hindrance === null ? this.#button(view, running) : nothing}
+        ${shown === null ? nothing : this.#detailsLink(view)}
+      </div>
+    `;
+  }
+
+  /** One button runs and cancels the test, so that it keeps the focus. */
+  #button(view: PageView, running: TestView | null): unknown {
+    const isLoud = this.isCurrent && running === null;
+    const label = isBroken(view) ? text.healAndRun : this.verdict === null ? text.run : text.again;
+    return html`<wa-button
+      size="s"
+      variant=${isLoud ? 'brand' : 'neutral'}
+      appearance=${isLoud ? 'accent' : 'outlined'}
+      @click=${() => (running === null ? this.#run(view) : this.#cancel())}
+      >${running === null ? label : cancel}</wa-button
+    >`;
+  }
+
+  /** Only the page that ran the test has its history. */
+  #detailsLink({ test }: PageView): unknown {
+    return html`<button class="link" @click=${() => this.dispatchEvent(new GoToEvent('tests'))}>
+      ${(test?.check ?? null) === null ? text.moreTests : text.details}
+    </button>`;
+  }
+
+  /** The test waits until the cluster has recovered. */
+  #run(view: PageView): void {
+    if (isBroken(view)) this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
+    this.dispatchEvent(new ActionEvent({ kind: 'run-test', name: 'nemesis', options: SHORT_TEST }));
+  }
+
+  #cancel(): void {
+    this.dispatchEvent(new ActionEvent({ kind: 'cancel-test' }));
+  }
+}
+
+function isBroken(view: PageView): boolean {
+  return view.rules.length > 0 || haltedIn(view).length > 0;
+}
+
+/** Why the test cannot begin now. Null: it can. */
+function hindranceOf(view: PageView): string | null {
+  if (view.isScripted === true) return text.busy;
+  return openTabsIn(view) < TOUR_TABS ? text.needsTabs : null;
+}
+
+function progressView({ progress }: TestView): unknown {
+  const percent = Math.round(100 * progress.fraction);
+  return html`<div class="track" role="progressbar" aria-label=${text.progress} aria-valuenow=${percent}>
+      <div style="inline-size: ${Math.max(4, percent)}%"></div>
+    </div>
+    <p class="hint now number">${progress.text}</p>`;
+}
+
+function verdictView({ end, operations, faults, error }: Verdict): unknown {
+  return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
+    ${error === null ? text.passed(operations, faults) : sentence(error.charAt(0).toUpperCase() + error.slice(1))}`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-check': Check;
+  }
+}

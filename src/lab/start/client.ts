@@ -1,0 +1,148 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, query } from 'lit/decorators.js';
+import { repeat } from 'lit/directives/repeat.js';
+import { ActionEvent } from '../common/action.ts';
+import { controls } from '../common/controls.ts';
+import { TONES } from '../common/outcome.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import { formatMs } from '../common/texts/format.ts';
+import { meanings } from '../common/texts/outcome.ts';
+import type { Operation, OperationRecord } from '../use/operation.ts';
+import * as form from '../use/texts/key-value-form.ts';
+import { describeOperation } from '../use/texts/operation.ts';
+import { startStyles } from './styles.ts';
+import * as text from './texts/client.ts';
+
+const SHOWN_CALLS = 3;
+const FIRST_KEY = 'x';
+const FIRST_VALUE = 'hello';
+
+/** Put and Get, and the newest calls of this tab. */
+@customElement('tabraft-client')
+export class Client extends LitElement {
+  /** The newest comes first. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @query('.key') private readonly keyField?: HTMLInputElement;
+  @query('.value') private readonly valueField?: HTMLInputElement;
+
+  readonly #memory = new TabMemory(this, 'client', () => this.#typed);
+
+  static override readonly styles = [
+    controls,
+    startStyles,
+    css`
+      form {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr) minmax(0, 2fr) auto auto;
+        gap: 0.375rem;
+      }
+      input {
+        min-inline-size: 0;
+        padding: 0 0.625rem;
+        border: 1px solid var(--line-strong);
+        border-radius: var(--radius-small);
+        background: var(--surface);
+        color: inherit;
+        font: 0.875rem var(--mono);
+      }
+      input::placeholder {
+        color: var(--ink-soft);
+      }
+      /* A phone zooms into a field with smaller letters. */
+      @media (pointer: coarse) {
+        input {
+          font-size: 1rem;
+        }
+      }
+      /* The room for three calls is reserved, so that the tour stays where it is. */
+      .calls {
+        min-block-size: 3lh;
+        line-height: 1.5rem;
+      }
+      li {
+        display: flex;
+        justify-content: space-between;
+        gap: var(--gap-3);
+        block-size: 1lh;
+        white-space: nowrap;
+        animation: arrive 200ms ease-out;
+      }
+      .call {
+        overflow: hidden;
+        text-overflow: ellipsis;
+        font-family: var(--mono);
+      }
+      strong {
+        font-weight: 600;
+      }
+      @keyframes arrive {
+        from {
+          translate: 0 -0.375rem;
+        }
+      }
+    `,
+  ];
+
+  get #typed(): { key: string; value: string } {
+    return { key: this.keyField?.value ?? FIRST_KEY, value: this.valueField?.value ?? FIRST_VALUE };
+  }
+
+  override render(): unknown {
+    const { key = FIRST_KEY, value = FIRST_VALUE } = this.#memory.before;
+    const shown = this.records.slice(0, SHOWN_CALLS);
+    return html`<section aria-labelledby="heading">
+      <h2 id="heading">${text.client}</h2>
+      <form autocomplete="off" autocapitalize="off" spellcheck="false" @submit=${this.#submit}>
+        <input class="key" aria-label=${form.key} placeholder=${form.key} required value=${key} />
+        <input class="value" aria-label=${form.value} placeholder=${form.value} value=${value} />
+        <wa-button type="submit" variant="brand" value="put">${form.put}</wa-button>
+        <wa-button type="submit" appearance="outlined" value="get">${form.get}</wa-button>
+        <!-- Enter submits a form with two fields only through a native button. -->
+        <button hidden value="put"></button>
+      </form>
+      <div class="calls small" role="log" aria-label=${text.calls}>
+        ${
+          shown.length === 0
+            ? html`<p class="soft">${text.noCalls}</p>`
+            : html`<ol>
+                ${repeat(shown, ({ id }) => id, callRow)}
+              </ol>`
+        }
+      </div>
+    </section>`;
+  }
+
+  /** The library's buttons submit through a native button that has their value. */
+  readonly #submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    const { key, value } = this.#typed;
+    const isGet = event.submitter instanceof HTMLButtonElement && event.submitter.value === 'get';
+    const operation: Operation = isGet
+      ? { kind: 'get', algorithm: 'raft', key, consistency: 'linearizable' }
+      : { kind: 'put', algorithm: 'raft', key, value };
+    this.dispatchEvent(new ActionEvent({ kind: 'operation', operation }));
+  };
+}
+
+function callRow({ operation, result }: OperationRecord): unknown {
+  const outcome = result?.outcome;
+  const found = outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
+  return html`<li aria-atomic="true">
+    <span class="call">${describeOperation(operation)} ${found}</span>
+    ${result === null ? html`<span class="soft">${text.waits}</span>` : resultView(result)}
+  </li>`;
+}
+
+function resultView({ outcome, durationMs }: NonNullable<OperationRecord['result']>): unknown {
+  const word = outcome.outcome;
+  const meaning = outcome.outcome === 'ok' ? meanings.ok : `${meanings[word]}. ${outcome.reason}`;
+  return html`<span class="number ${TONES[word]}" title=${meaning}
+    ><strong>${word}</strong> · ${formatMs(durationMs)}</span
+  >`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-client': Client;
+  }
+}

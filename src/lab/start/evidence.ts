@@ -1,0 +1,108 @@
+/** Reads from a view which steps of the tour the cluster has really done. */
+import type { LogEntryView, TestReport } from '../api.ts';
+import { LESSON_KEY } from '../common/entry-label.ts';
+import { isTestKey, RULE_PREFIX } from '../consistency/tests/catalog.ts';
+import { cellAt } from '../inspect/logs/grid.ts';
+import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
+import { isAway, type LiveNode, type PageView } from '../view.ts';
+
+/** The smallest cluster that can lose a member. */
+export const TOUR_TABS = 3;
+
+/** What the tour keeps of a consistency test. */
+export interface Verdict {
+  readonly end: 'passed' | 'inconclusive' | 'failed';
+  /** False: the test ended before the checker had a history to judge. */
+  readonly isJudged: boolean;
+  readonly operations: number;
+  readonly faults: number;
+  /** Why the test did not pass. */
+  readonly error: string | null;
+}
+
+export function hasThreeRunning({ nodes }: Pick<PageView, 'nodes'>): boolean {
+  return nodes.filter(({ state }) => state === 'running').length >= TOUR_TABS;
+}
+
+/** Counts the members whose tabs are open. A crashed member still has its tab. */
+export function openTabsIn({ nodes }: Pick<PageView, 'nodes'>): number {
+  return nodes.filter(({ state }) => state === 'stopped' || !isAway(state)).length;
+}
+
+/** Whether a user's write was acknowledged or committed. The writes of lessons and tests do not count. */
+export function hasUserWrite({ live }: Pick<PageView, 'live'>): boolean {
+  const { calls = [], entries = [], nodes } = live;
+  return (
+    calls.some(({ kind, key, answer }) => kind === 'write' && answer?.outcome === 'ok' && isUserKey(key)) ||
+    entries.some((entry) => setsUserKey(entry) && nodes.some((node) => hasCommitted(node, entry))) ||
+    nodes.some(hasWrittenRegister)
+  );
+}
+
+function isUserKey(key: string): boolean {
+  return !key.startsWith(LESSON_KEY) && !isTestKey(key);
+}
+
+function setsUserKey({ kind, data }: LogEntryView): boolean {
+  if (kind !== 'transaction' || !Array.isArray(data)) return false;
+  const instructions = data as readonly { readonly op: string; readonly key: string }[];
+  return instructions.some(({ op, key }) => (op === 'SET' || op === 'OWN') && isUserKey(key));
+}
+
+/** Another entry may have been committed at the same index, so the term must match (§5.3). */
+function hasCommitted({ detail: { log } }: LiveNode, { index, term }: LogEntryView): boolean {
+  return index <= log.commitIndex && cellAt(log, index).term === term;
+}
+
+function hasWrittenRegister({ detail }: LiveNode): boolean {
+  const operation = detail.registers?.operation;
+  return operation?.kind === 'write' && operation.outcome === 'ok' && isUserKey(operation.key);
+}
+
+/** The names of the members that are crashed or paused. */
+export function haltedIn({ nodes }: Pick<PageView, 'nodes'>): string[] {
+  return nodes.filter(({ state }) => state === 'paused' || state === 'stopped').map(({ name }) => name);
+}
+
+/**
+ * The members that a test or a lesson has halted. `before`: the result for the previous view. The report of a member's
+ * return may come after the test's end, so a member stays in the list until it runs.
+ */
+export function haltedByScript(
+  view: Pick<PageView, 'nodes' | 'isScripted'>,
+  before: readonly string[],
+): string[] {
+  return haltedIn(view).filter((name) => view.isScripted === true || before.includes(name));
+}
+
+/** Whether a fault of the user is in force. `byScript`: the result of `haltedByScript`. */
+export function hasUserFault(view: Pick<PageView, 'nodes' | 'rules'>, byScript: readonly string[]): boolean {
+  return (
+    view.rules.some((rule) => !isOfLesson(rule) && !rule.id.startsWith(RULE_PREFIX)) ||
+    haltedIn(view).some((name) => !byScript.includes(name))
+  );
+}
+
+/** `formerId`: this tab's member before it was reloaded. Null: the page was not loaded by a reload. */
+export function isBackAfterReload(
+  { phase, status }: Pick<PageView, 'phase' | 'status'>,
+  formerId: string | null,
+): boolean {
+  const isMember = status.members.some(({ id }) => id === status.memberId);
+  const isRunning = phase === 'ready' || phase === 'alone' || phase === 'no-quorum';
+  return isMember && isRunning && status.memberId === formerId;
+}
+
+/** Null: the test was cancelled, or it only measured. */
+export function verdictOf(report: TestReport): Verdict | null {
+  const isJudged = report.verdict !== null;
+  if (report.cancelled === true || (report.passed && !isJudged)) return null;
+  const failure = report.inconclusive === true ? 'inconclusive' : 'failed';
+  return {
+    end: report.passed ? 'passed' : failure,
+    isJudged,
+    operations: report.completed,
+    faults: Object.values(report.faults).reduce((sum, count) => sum + count, 0),
+    error: report.error ?? null,
+  };
+}

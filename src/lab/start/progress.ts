@@ -1,0 +1,65 @@
+import type { Verdict } from './evidence.ts';
+
+export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;
+export type Step = (typeof STEPS)[number];
+
+/** How far the tour of one cluster is. */
+export interface Progress {
+  readonly done: readonly Step[];
+  /** The newest consistency test. Null: none has ended. */
+  readonly verdict: Verdict | null;
+}
+
+export const NO_PROGRESS: Progress = { done: [], verdict: null };
+
+/** Each step has its own key, so that two tabs never overwrite each other's ticks. */
+function keyOf(clusterId: string, part: Step | 'verdict'): string {
+  return `tabraft.tour.${clusterId}.${part}`;
+}
+
+/** Adds what this browser's tabs have stored to what this tab knows. */
+export function withStored(known: Progress, clusterId: string): Progress {
+  return {
+    done: STEPS.filter((step) => known.done.includes(step) || read(keyOf(clusterId, step)) === true),
+    verdict: parseVerdict(read(keyOf(clusterId, 'verdict'))) ?? known.verdict,
+  };
+}
+
+export function storeStep(clusterId: string, step: Step): void {
+  write(keyOf(clusterId, step), true);
+}
+
+export function storeVerdict(clusterId: string, verdict: Verdict): void {
+  write(keyOf(clusterId, 'verdict'), verdict);
+}
+
+function parseVerdict(stored: unknown): Verdict | null {
+  const { end, isJudged, operations, faults, error } = (stored ?? {}) as Record<string, unknown>;
+  if (end !== 'passed' && end !== 'inconclusive' && end !== 'failed') return null;
+  if (typeof operations !== 'number' || typeof faults !== 'number') return null;
+  return {
+    end,
+    isJudged: isJudged === true,
+    operations,
+    faults,
+    error: typeof error === 'string' ? error : null,
+  };
+}
+
+function read(key: string): unknown {
+  try {
+    return JSON.parse(localStorage.getItem(key) ?? 'null');
+  } catch {
+    return null; // the browser stores nothing for this page, or the stored value is not ours
+  }
+}
+
+function write(key: string, value: unknown): void {
+  try {
+    // If the storage is full, an older value must not stay in place of this one.
+    localStorage.removeItem(key);
+    localStorage.setItem(key, JSON.stringify(value));
+  } catch {
+    // Without storage, the progress lasts until the page is closed.
+  }
+}

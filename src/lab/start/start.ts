@@ -1,0 +1,66 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { controls } from '../common/controls.ts';
+import { openingLink } from '../learn/opening-link.ts';
+import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
+import type { OperationRecord } from '../use/operation.ts';
+import type { PageView } from '../view.ts';
+import './client.ts';
+import { NO_PROGRESS, type Progress } from './progress.ts';
+import './tour.ts';
+
+/** The view Start, which is loaded when it is opened: the welcome, a client, and the tour. */
+@customElement('tabraft-start')
+export class Start extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** The newest comes first. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  /** Undefined: it is not known yet. */
+  @property({ attribute: false }) progress: Progress | undefined;
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-3);
+      }
+      section {
+        gap: 0.375rem;
+        justify-items: start;
+        margin-block-end: var(--gap-2);
+      }
+      h2 {
+        font-size: 1.25rem;
+      }
+      p {
+        font-size: 0.875rem;
+      }
+      /* Below the stage, Put must be on the first screen. */
+      @media (width < 40rem), (width < 64rem) and (orientation: portrait) {
+        tabraft-client {
+          order: -1;
+        }
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    return html`
+      <section aria-labelledby="welcome">
+        <h2 id="welcome">${welcome}</h2>
+        <p class="soft">${whyConsensus}</p>
+        ${openingLink()}
+      </section>
+      <tabraft-client .records=${this.records}></tabraft-client>
+      <tabraft-tour .view=${this.view} .progress=${this.progress ?? NO_PROGRESS}></tabraft-tour>
+    `;
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-start': Start;
+  }
+}

@@ -1,0 +1,26 @@
+export const tour = 'Tour';
+export const done = ', done';
+
+export const titles = {
+  tabs: 'Open three tabs',
+  write: 'Write a value',
+  fault: 'Break something',
+  reload: 'Reload a tab',
+  check: 'Check consistency',
+} as const;
+
+export const hints = {
+  tabs: 'Each tab is a server with its own disk.',
+  write: 'Press Put, and watch the value reach each log.',
+  fault: 'Click the leader, and choose Crash.',
+  reload: 'It returns with its data, even without the server.',
+} as const;
+
+export const openTab = 'Open a tab';
+export const reload = 'Reload this tab';
+export const finished = 'That was the tour.';
+export const learn = 'Learn why it works';
+
+export function doneOf(count: number, all: number): string {
+  return `${count} of ${all} done`;
+}
