@@ -15,6 +15,8 @@ export const DISK_MS = 20;
 export const VOTES_MS = 300;
 /** From a timeout until all followers know that the new leader's no-op is committed. */
 export const ELECTION_MS = 700;
+/** From a write until the leader has committed it, but no follower knows that. */
+export const COMMIT_MS = 250;
 /** From a call until it is answered, and the followers know of its commit. */
 export const CALL_MS = 450;
 /** A heartbeat reaches a node, which then repairs its log and finishes its calls. */
@@ -56,6 +58,15 @@ export function cut(group: string, others: string): Fault[] {
 
 export function drop(from: string, to: string, ...messages: string[]): Fault {
   return { kind: 'drop', from: from.split(''), to: to.split(''), ...(messages.length > 0 && { messages }) };
+}
+
+/** Loses the messages of a member that are in flight. A crash alone would let them arrive. */
+export function loseMessagesOf(name: string): Cue {
+  return async (run) => {
+    const sender = nodeOf(run, name).id;
+    const flights = [...run.world.network.flights.values()].filter(({ message }) => message.from === sender);
+    for (const { id } of flights) await run.perform(['drop', id]);
+  };
 }
 
 /** No write that begins on a slow disk ends within the story. */

@@ -20,11 +20,13 @@ export const commitIndexAssigned: Story = [
     cues: [
       network({ kind: 'reorder', from: 'A', to: 'B', messages: ['heartbeat'], delayMs: [900, 900] }),
       400,
-      network(),
     ],
   },
-  { words: text.written, cues: [write('A', 'x', 1), CALL_MS, localRead('B'), 50] },
-  { words: text.arrives, cues: [network(cut('AC', 'B')), 600] },
-  { words: text.restarted, cues: [timeOut('B'), GLANCE_MS, crash('B'), GLANCE_MS, restart('B'), GLANCE_MS] },
+  { words: text.written, cues: [network(), write('A', 'x', 1), CALL_MS, localRead('B'), 50] },
+  { words: text.arrives, cues: [600] },
+  {
+    words: text.restarted,
+    cues: [network(cut('AC', 'B')), timeOut('B'), GLANCE_MS, crash('B'), GLANCE_MS, restart('B'), GLANCE_MS],
+  },
   { words: text.asked, cues: [localRead('B'), GLANCE_MS] },
 ];

@@ -6,6 +6,7 @@ import {
   crash,
   cut,
   drop,
+  loseMessagesOf,
   network,
   read,
   restart,
@@ -15,11 +16,21 @@ import {
 import type { Step, Story } from '../story.ts';
 import * as text from '../texts/plots/commit-older-term.ts';
 
-const partC: Step = { words: text.partC, cues: [300, network(drop('A', 'BCDE')), 200] };
+/** Ends when A has heard that C and D store x=1. Entry 4 is then on its way to them. */
+const partC: Step = { words: text.partC, cues: [400] };
 
 const partD: Step = {
   words: text.partD,
-  cues: [crash('A'), network(), restart('E'), timeOut('E'), VOTES_MS, timeOut('E'), REPAIR_MS],
+  cues: [
+    crash('A'),
+    loseMessagesOf('A'),
+    network(),
+    restart('E'),
+    timeOut('E'),
+    VOTES_MS,
+    timeOut('E'),
+    REPAIR_MS,
+  ],
 };
 
 /**

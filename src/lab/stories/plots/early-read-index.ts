@@ -1,10 +1,12 @@
 import {
   CALL_MS,
+  COMMIT_MS,
   ELECTION_MS,
   GLANCE_MS,
   REPAIR_MS,
   crash,
   drop,
+  loseMessagesOf,
   network,
   read,
   timeOut,
@@ -17,7 +19,7 @@ export const earlyReadIndex: Story = [
   { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
   {
     words: text.written,
-    cues: [write('A', 'x', 1), 150, network(drop('A', 'BC')), 150, crash('A'), GLANCE_MS],
+    cues: [write('A', 'x', 1), COMMIT_MS, crash('A'), loseMessagesOf('A'), GLANCE_MS],
   },
   { words: text.newLeader, cues: [network(drop('B', 'C', 'appendRequest')), timeOut('B'), CALL_MS] },
   { words: text.asked, cues: [read('B'), CALL_MS] },

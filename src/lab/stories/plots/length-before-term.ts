@@ -5,7 +5,7 @@ import {
   VOTES_MS,
   crash,
   cut,
-  drop,
+  loseMessagesOf,
   network,
   read,
   timeOut,
@@ -30,9 +30,9 @@ export const lengthBeforeTerm: Story = [
   },
   {
     words: text.written,
-    cues: [timeOut('B'), write('B', 'x', 1), VOTES_MS, network(cut('A', 'BC'), drop('B', 'C')), 250],
+    cues: [timeOut('B'), write('B', 'x', 1), VOTES_MS, 175],
   },
-  { words: text.returns, cues: [crash('B'), network(), 550] },
+  { words: text.returns, cues: [crash('B'), loseMessagesOf('B'), network(), 550] },
   { words: text.candidate, cues: [timeOut('A'), REPAIR_MS] },
   { words: text.asked, cues: [timeOut('C'), REPAIR_MS, read('C'), CALL_MS] },
 ];

@@ -22,5 +22,5 @@ export const ownWriteNotAwaited: Story = [
     cues: [crash('A'), crash('B'), GLANCE_MS, disk('A', 'normal'), restart('A'), GLANCE_MS],
   },
   { words: text.newLeader, cues: [network(), timeOut('C'), ELECTION_MS] },
-  { words: text.asked, cues: [read('C'), CALL_MS] },
+  { words: text.asked, cues: [restart('B'), 800, read('C'), CALL_MS] },
 ];

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import type { FaultRule } from '../../../../src/faults/rule.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
-import { record, type Take } from '../../../../src/lab/stories/record.ts';
-import type { ClientCall, Picture } from '../../../../src/lab/view.ts';
+import { record, type Frame, type Take } from '../../../../src/lab/stories/record.ts';
+import type { ClientCall, LiveNode, Picture } from '../../../../src/lab/view.ts';
+
+type Transit = Frame['transits'][number];
 
 /** The client's last calls about x, with the rule on and with it off. */
 const ENDINGS: Readonly<Record<string, readonly [on: string, off: string]>> = {
@@ -37,20 +40,69 @@ function callsAfter(take: Take | undefined): string {
   return (pictureAfter(take).live.calls ?? []).map(describeCall).join(', ');
 }
 
-/** A line for each node, with `term:content` for each entry. Only stored entries are without brackets. */
-function stateAfter(take: Take | undefined): string[] {
-  const { live, status } = pictureAfter(take);
+/** `term:content` for each entry. Only stored entries are without brackets. */
+function entriesOf({ live }: Picture, { detail: { log } }: LiveNode): string[] {
   const labelOf = labelsOf(live.entries);
-  const nodes = live.nodes.map(({ memberId, role, term, detail: { log, votedFor } }) => {
-    const entries = Array.from({ length: log.last }, (_, place) => {
-      const own = log.terms.findLast(([first]) => first <= place + 1)?.[1] ?? null;
-      const entry = `${own}:${labelOf(place + 1, own, log.entries).text}`;
-      return place < log.durableIndex ? entry : `(${entry})`;
-    });
-    const name = status.members.find(({ id }) => id === memberId)?.name;
-    return `${name} ${role} ${term}, vote ${votedFor ?? '-'}, commit ${log.commitIndex}: ${entries.join(' ')}`;
+  return Array.from({ length: log.last }, (_, place) => {
+    const own = log.terms.findLast(([first]) => first <= place + 1)?.[1] ?? null;
+    const entry = `${own}:${labelOf(place + 1, own, log.entries).text}`;
+    return place < log.durableIndex ? entry : `(${entry})`;
   });
-  return [...nodes, `client: ${callsAfter(take) || '-'}`];
+}
+
+/** A line for each node, one for the faults, and one for the client. */
+function stateAfter(take: Take | undefined): string[] {
+  const picture = pictureAfter(take);
+  const { live, rules } = picture;
+  const nodes = live.nodes.map((node) => {
+    const { memberId, role, term, detail } = node;
+    const state = `${role} ${term}, vote ${detail.votedFor ?? '-'}, commit ${detail.log.commitIndex}`;
+    return `${nameIn(picture, memberId)} ${state}: ${entriesOf(picture, node).join(' ')}`;
+  });
+  const network = rules.map(describeRule).join(', ') || '-';
+  return [...nodes, `network: ${network}`, `client: ${callsAfter(take) || '-'}`];
+}
+
+function describeRule({ kind, from = 'all', to = 'all', messages = [] }: FaultRule): string {
+  return [kind, ...messages, `${[from].flat().join('')}→${[to].flat().join('')}`].join(' ');
+}
+
+function nameIn({ status }: Picture, memberId: string): string {
+  return status.members.find(({ id }) => id === memberId)?.name ?? memberId;
+}
+
+/** The messages that were sent in the step and got through, although its last picture shows them as dropped. */
+function crossingsOfCuts(take: Take): string[] {
+  const picture = pictureAfter(take);
+  const keyOf = ({ from, to, type, sent }: Transit): string => `${from} ${to} ${type} ${sent}`;
+  const earlier = new Set(take.frames[0]?.transits.map(keyOf));
+  const covers = (names: string | string[] | undefined, name: string): boolean =>
+    names === undefined || [names].flat().includes(name);
+  const crossings = take.frames
+    .flatMap(({ transits }) => transits)
+    .filter((transit) => transit.end === 'arrives' && !earlier.has(keyOf(transit)))
+    .map(({ from, to, type }) => ({ from: nameIn(picture, from), to: nameIn(picture, to), type }))
+    .filter(({ from, to, type }) =>
+      picture.rules.some(
+        (rule) =>
+          rule.kind === 'drop' &&
+          covers(rule.from, from) &&
+          covers(rule.to, to) &&
+          covers(rule.messages, type),
+      ),
+    );
+  return [...new Set(crossings.map(({ from, to, type }) => `${type} ${from}→${to}`))];
+}
+
+/** The members whose log shows a write of x as committed. */
+function committersOfX(take: Take): string[] {
+  const picture = pictureAfter(take);
+  const holders = picture.live.nodes.filter((node) =>
+    entriesOf(picture, node)
+      .slice(0, node.detail.log.commitIndex)
+      .some((entry) => entry.includes(':x=')),
+  );
+  return holders.map(({ memberId }) => nameIn(picture, memberId));
 }
 
 describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
@@ -73,6 +125,34 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
     expect(off.at(-1)?.isLinearizable).toBe(false);
   });
 
+  /** Each step on each side, with all that the reader sees written about it. */
+  const scenes = async (): Promise<{ take: Take; said: string }[]> => {
+    const [on, off] = await sides();
+    const withWords = (takes: Take[], side: 'on' | 'off') =>
+      takes.map((take, step) => ({
+        take,
+        said: `${story[step]?.words.tell} ${story[step]?.words[side] ?? ''}`,
+      }));
+    return [...withWords(on, 'on'), ...withWords(off, 'off')];
+  };
+
+  test('ends no step with a cut link that a message of the step has crossed', async () => {
+    for (const { take, said } of await scenes()) expect(crossingsOfCuts(take), said).toEqual([]);
+  });
+
+  test('speaks of an entry in memory exactly when a log shows one', async () => {
+    for (const { take, said } of await scenes()) {
+      const { nodes } = pictureAfter(take).live;
+      const isShown = nodes.some(({ detail: { log } }) => log.durableIndex < log.last);
+      expect(isShown, said).toBe(/x=1 (only in|from) memory|copy in its memory/.test(said));
+    }
+  });
+
+  test('says that x does not exist only as an answer, or if no log has committed it', async () => {
+    for (const { take, said } of await scenes())
+      if (/now x does not exist/i.test(said)) expect(committersOfX(take), said).toEqual([]);
+  });
+
   // After a change, read each sentence of the transcript against the state below it.
   test('shows the states that its sentences were written for', async () => {
     const [on, off] = await sides();
@@ -91,4 +171,18 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
     const end = `violated: ${off.at(-1)?.violated ?? 'nothing'}`;
     await expect([...lines, end, ''].join('\n')).toMatchFileSnapshot(`transcripts/${name}.txt`);
   });
+});
+
+test.for([
+  ['ack-before-durable', 'B'],
+  ['own-write-not-awaited', 'A'],
+] as const)('the story %s shows x=1 only in the memory of %s, on both sides', async ([name, slow]) => {
+  const story = STORIES.get(name)?.story;
+  if (story === undefined) throw new Error(`There is no story ${name}.`);
+  for (const mutant of [null, name]) {
+    const [, written] = await record(story, mutant);
+    const picture = pictureAfter(written);
+    const inMemory = picture.live.nodes.filter((node) => entriesOf(picture, node).includes('(2:x=1)'));
+    expect(inMemory.map(({ memberId }) => nameIn(picture, memberId))).toEqual([slow]);
+  }
 });

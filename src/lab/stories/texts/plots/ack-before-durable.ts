@@ -4,7 +4,7 @@ export const elected = {
 
 export const written = {
   tell: 'C is cut off, and the disk of B is slow. The client writes x=1 at A.',
-  on: 'B answers only once x=1 is stored. So the client waits.',
+  on: 'B has x=1 only in memory, and does not answer yet. So the client waits.',
   off: 'B acknowledges x=1 from memory. The client is told ok.',
 };
 
@@ -19,7 +19,7 @@ export const newLeader = {
 };
 
 export const asked = {
-  tell: 'Node A restarts, and C overwrites its x=1. The client reads x at C.',
+  tell: 'Node A restarts, and the no-op of C replaces its x=1. The client reads x at C.',
   on: 'The client finds nothing. That is correct, because it was never told ok.',
   off: 'The client was told ok for x=1, and now x does not exist.',
 };

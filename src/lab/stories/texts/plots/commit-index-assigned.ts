@@ -11,13 +11,13 @@ export const written = {
 };
 
 export const arrives = {
-  tell: 'B is cut off. Only the old heartbeat still arrives.',
+  tell: 'Only now does the old heartbeat arrive at B, after newer messages.',
   on: 'B keeps its commit index at entry 3.',
   off: 'B lowers its commit index to entry 2.',
 };
 
 export const restarted = {
-  tell: 'B times out, and stores its new term with its commit index. It then restarts, and applies its log up to there.',
+  tell: 'B is cut off, times out, and stores its new term with its commit index. It then restarts, and applies its log up to there.',
   on: 'B applies x=1 again.',
   off: 'B has x=1 in its log, but does not apply it.',
 };
@@ -25,5 +25,5 @@ export const restarted = {
 export const asked = {
   tell: 'The client reads the local copy of B again. Such a copy may lag, but here it had x=1 already.',
   on: 'The client gets x=1 again.',
-  off: 'Now x does not exist. No write is lost, but the copy went back in time.',
+  off: 'Now B finds no x. No write is lost, but the copy went back in time.',
 };

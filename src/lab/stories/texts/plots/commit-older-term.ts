@@ -11,17 +11,17 @@ export const partB = {
 };
 
 export const returns = {
-  tell: '(c) E crashes. Node A returns, wins term 4, and appends its no-op as entry 4.',
+  tell: '(c) E crashes. Node A returns, wins term 4, and appends its no-op as entry 4. No entry gets through to B.',
 };
 
 export const partC = {
-  tell: '(c) Node A copies x=1 to C and D, so a majority has it. Entry 4 reaches nobody.',
+  tell: '(c) Node A copies x=1 to C and D, so a majority has it. Entry 4 is still on its way.',
   on: 'Entry 3 is of an older term, so A does not commit it. The client waits.',
   off: 'Node A counts the copies, and commits entry 3. The client is told ok.',
 };
 
 export const partD = {
-  tell: '(d) Node A crashes. E restarts and wins term 5, because B, C and D have older logs. It overwrites entry 3.',
+  tell: '(d) Node A crashes, and entry 4 never arrives. E wins term 5, because B, C and D have older logs. It overwrites entry 3.',
   on: 'No committed entry is lost. The client is told unknown.',
   off: 'The committed x=1 is gone from all nodes that run.',
 };
@@ -33,11 +33,11 @@ export const partE = {
 };
 
 export const refused = {
-  tell: '(e) Node A crashes, and E asks for votes in term 5. All refuse, because their logs end in term 4. So x=1 is safe.',
+  tell: '(e) Node A crashes, and E asks for votes in term 5. B, C and D refuse: their logs end in term 4. So x=1 is safe.',
 };
 
 export const asked = {
   tell: 'Back to the ending (d), where E leads. The client reads x.',
   on: 'The client finds nothing. That is correct, because it was never told ok.',
-  off: 'The client was told ok for x=1, and now x does not exist.',
+  off: 'The client was told ok for x=1, and now E finds no x.',
 };

@@ -3,14 +3,14 @@ export const elected = {
 };
 
 export const changed = {
-  tell: 'B and C are cut off from the others. Node A begins to move their votes to D and E.',
+  tell: 'B and C are cut off. Node A begins to change the voters: the old voters are A, B and C, and the new ones A, D and E.',
   on: 'The change also needs a majority of the old voters. So it waits.',
   off: 'The new voters commit the change alone.',
 };
 
 export const written = {
-  tell: 'The client writes x=1 at A.',
-  on: 'No majority of the old voters has x=1. So the client waits.',
+  tell: 'The client writes x=1 at A. It reaches the new voters A, D and E.',
+  on: 'Of the old voters, only A has x=1. So the client waits.',
   off: 'The new voters commit x=1. The client is told ok.',
 };
 
@@ -21,7 +21,7 @@ export const oldVoters = {
 };
 
 export const asked = {
-  tell: 'The client reads x at B.',
-  on: 'The client finds nothing. That is correct, because it was never told ok.',
-  off: 'The client was told ok for x=1, and now x does not exist.',
+  tell: 'The client reads x at B, the leader of the old voters. B finds no x.',
+  on: 'That is correct: x=1 is not committed, and the client was never told ok.',
+  off: 'But A, D and E have committed x=1, and the client was told ok.',
 };

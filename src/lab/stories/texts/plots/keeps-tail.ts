@@ -13,7 +13,7 @@ export const newLeader = {
 export const conflict = {
   tell: 'The network heals, and B sends its entry 3 to A.',
   on: 'Node A removes the conflicting entry, and all that follows.',
-  off: 'Node A replaces only entry 3. It keeps x=2, which now passes for an entry of term 3.',
+  off: 'Node A replaces only entry 3. It keeps x=2, which takes term 3 from the entry before it.',
 };
 
 export const written = {

@@ -7,9 +7,9 @@ export const written = {
 };
 
 export const secondVote = {
-  tell: 'C asks A for its vote in term 2. The heartbeats of A still do not reach C.',
-  on: 'Node A has voted for itself, so it refuses.',
-  off: 'Node A votes again. Both A and C lead term 2.',
+  tell: 'C asks A for its vote in term 2. Two rules forbid that vote: A has voted already, and the log of C is older (§5.4.1).',
+  on: 'Node A refuses. Either rule would be enough.',
+  off: 'Both rules are off for a leader, so A votes again. A and C lead term 2.',
 };
 
 export const asked = {

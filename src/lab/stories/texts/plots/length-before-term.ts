@@ -7,11 +7,11 @@ export const longLog = {
 };
 
 export const written = {
-  tell: 'B wins term 3, and commits x=1 with C. The client is told ok. The news of the commit does not reach C.',
+  tell: 'B wins term 3, and commits x=1 with C. The client is told ok. C has not heard of the commit yet.',
 };
 
 export const returns = {
-  tell: 'B crashes, and A returns. Node A has five entries that end in term 2. C has four that end in term 3.',
+  tell: 'B crashes before C hears of it, and A returns. The log of A ends with entry 5 of term 2, that of C with entry 4 of term 3.',
 };
 
 export const candidate = {
@@ -23,5 +23,5 @@ export const candidate = {
 export const asked = {
   tell: 'C wins term 5, and the client reads x there.',
   on: 'The client reads x=1.',
-  off: 'The client was told ok for x=1, and now x does not exist.',
+  off: 'The client was told ok for x=1, and now C finds no x.',
 };

@@ -1,5 +1,5 @@
 export const oneServer = {
-  tell: 'The client asks one server, A, to store x=1. The server adds that to its log, after two pale entries of its own, and says ok.',
+  tell: 'The client asks one server, A, to store x=1. The server adds that to its log, and says ok.',
 };
 
 export const itFails = {

@@ -4,7 +4,7 @@ export const elected = {
 
 export const written = {
   tell: 'C is cut off, and the disk of A is slow. The client writes x=1 at A, and B stores it.',
-  on: 'Only one disk has x=1. So the client waits.',
+  on: 'Node A has x=1 only in memory, and does not count itself. So the client waits.',
   off: 'Node A counts the copy in its memory. The client is told ok.',
 };
 
@@ -19,7 +19,7 @@ export const newLeader = {
 };
 
 export const asked = {
-  tell: 'The client reads x at C.',
+  tell: 'B restarts, and the no-op of C replaces its x=1. The client reads x at C.',
   on: 'The client finds nothing. That is correct, because it was never told ok.',
   off: 'The client was told ok for x=1, and now x does not exist.',
 };

@@ -1,7 +1,7 @@
 export const slowVote = {
   tell: 'Node A cannot reach C, and asks B for its vote in term 2. The disk of B is slow.',
-  on: 'B answers only once its vote is stored. So A still waits.',
-  off: 'B answers at once. So A leads term 2.',
+  on: 'B has its vote only in memory, and does not answer yet. So A waits.',
+  off: 'B sends a vote that is only in memory. So A leads term 2.',
 };
 
 export const forgotten = {

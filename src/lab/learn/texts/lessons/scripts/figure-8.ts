@@ -3,7 +3,7 @@ export { toFollow } from '../words.ts';
 // S1, S2 and S5 are the servers of the paper's figure.
 
 export function cutOff(s1: string, term: number): string {
-  return `This lesson plays a famous picture of the Raft paper. ${s1}, this tab, leads in term ${term}. Next, it is cut off, and gets the write x=1.`;
+  return `This lesson plays a famous picture of the Raft paper. ${s1}, this tab, leads in term ${term}. Next, it will be cut off, and get the write x=1.`;
 }
 
 export function cutOffAndWrite(s1: string): string {
@@ -19,7 +19,7 @@ export function entryAlone(s1: string): string {
 }
 
 export function partA(index: number, term: number, s1: string): string {
-  return `Entry ${index}, of term ${term}, is in the log of ${s1} only. The write ended as “unknown”. That is part (a) of the figure.`;
+  return `Entry ${index}, of term ${term}, is in the log of ${s1} only. The network lets no entry through, on any link. The write ended as “unknown”. That is part (a) of the figure.`;
 }
 
 export const tooSmall = 'With the limits of this config.json no entry is large enough to travel alone.';
@@ -39,7 +39,7 @@ export function partB(s5: string, s2: string, index: number, term: number): stri
 }
 
 export function comeBack(s1: string, s2: string, s5: string, index: number): string {
-  return `Now ${s5} is cut off, and ${s1} comes back. ${s2} can vote for ${s1}, because the log of ${s1} is newer than its own. Then ${s1} sends ${s2} the old entry ${index}.`;
+  return `Next, ${s5} will be cut off, and ${s1} will come back. ${s2} can vote for ${s1}, because the log of ${s1} is newer than its own. Then ${s1} sends ${s2} the old entry ${index}.`;
 }
 
 export function bringBack(s1: string): string {
@@ -64,7 +64,7 @@ export function toHear(s1: string, s2: string): string {
 
 /** `leads`: the term of S1 now. `term`: that of the entry. */
 export function partC(s1: string, leads: number, s2: string, index: number, term: number): string {
-  return `${s1} leads in term ${leads}. It knows that ${s2} has entry ${index} of term ${term} now. That is part (c).`;
+  return `${s1} leads in term ${leads}. It knows that ${s2} has entry ${index} of term ${term} now. The network loses all later entries from ${s1} to ${s2}. That is part (c).`;
 }
 
 export function isCommitted(index: number): string {
@@ -115,7 +115,7 @@ export function toCommit(s1: string): string {
 }
 
 export function partE(s1: string, s2: string, commitIndex: number): string {
-  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed up to entry ${commitIndex}. Nobody who lacks that entry can become the leader any more. That is part (e).`;
+  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed up to entry ${commitIndex}. A tab that lacks that entry can no longer become the leader. That is part (e).`;
 }
 
 /** `otherTerm`: that of the entry of S5. `now`: that of the leader. */

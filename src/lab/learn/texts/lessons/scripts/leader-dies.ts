@@ -25,7 +25,7 @@ export function elected(
   victim: string,
   { name, term, voters, ms }: { name: string; term: number; voters: readonly string[]; ms: number },
 ): string {
-  return `${victim} fell silent, and the timers of the others ran out. The first one to notice asked for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}. The upper number and the colour of a box tell the term of its entry.`;
+  return `${victim} fell silent. A follower that hears no leader for a while asks for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}.`;
 }
 
 export const isEnough = 'Two of the three tabs are left. Is that enough to write?';

@@ -12,7 +12,7 @@ export function firstStored(index: number, term: number, held: readonly string[]
 }
 
 export function cutOff(leader: string): string {
-  return `Now ${leader} is cut off, and gets a second write: y=2. It stores the write itself, and then waits for the others.`;
+  return `Next, ${leader} will be cut off, and get a second write: y=2. It stores the write itself, and then waits for the others.`;
 }
 
 export function secondWrite(leader: string): string {

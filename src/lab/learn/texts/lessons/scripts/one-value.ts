@@ -2,7 +2,7 @@ import { listed } from '../words.ts';
 
 /** The leader comes first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
-  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk: a row in the picture, with a box for each entry. The pale boxes are entries that the cluster wrote for itself when it formed. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the rows.`;
+  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk, and each write becomes an entry in it. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the three logs.`;
 }
 
 export const writeBlue = 'Write “blue”';
@@ -12,7 +12,7 @@ export function blueStored(index: number, leader: string, held: readonly string[
 }
 
 export function howMany(away: string): string {
-  return `Next, the colour becomes green. This time ${away} is cut off, and cannot get the entry. How many of the three tabs need the entry before the write counts?`;
+  return `Next, the colour becomes green. This time ${away} will be cut off, and cannot get the entry. How many of the three tabs need the entry before the write counts?`;
 }
 
 export const one = 'One: the leader';
@@ -32,7 +32,7 @@ export function notCutOff(away: string): string {
 }
 
 export function majority(held: readonly string[]): string {
-  return `${listed(held)} have it, and the write was confirmed. Two of three are a majority. An entry that a majority has stored is called committed: it stays, whichever tab dies, and its box is filled.`;
+  return `${listed(held)} have it, and the write was confirmed. Two of three are a majority. An entry that a majority has stored is called committed: it stays, whichever tab dies. It turns from dashed to solid, first at the leader, and then at each tab that hears of the commit.`;
 }
 
 export function lacksGreen(away: string): string {

@@ -15,7 +15,7 @@ export function took(raft: number, abd: number): string {
 }
 
 export function whichFirst(leader: string, writer: string): string {
-  return `Next, the leader, ${leader}, is cut off. At the same moment ${writer} writes with each algorithm. Which one is done first?`;
+  return `Next, the leader, ${leader}, will be cut off. At the same moment ${writer} will write with each algorithm. Which one is done first?`;
 }
 
 export function butNeedsLeader(leader: string): string {

@@ -11,7 +11,7 @@ export function applied(names: readonly string[], index: number): string {
 }
 
 export function fallsBehind(behind: string): string {
-  return `Now ${behind} falls behind: no new entry reaches it. Then the colour becomes green.`;
+  return `Next, ${behind} will fall behind, because no new entry reaches it. Then the colour becomes green.`;
 }
 
 export const setGreen = 'Set it to green';
@@ -41,5 +41,5 @@ interface Answer {
 }
 
 export function twoAnswers(local: Answer, linearizable: Answer, leader: string, behind: string): string {
-  return `The local read said ${local.said} after ${duration(local.ms)}. The client began a linearizable read at the same moment, which said ${linearizable.said} after ${duration(linearizable.ms)}. It first asked ${leader} how long the log is, and then waited until ${behind} had all of it.`;
+  return `The local read said ${local.said} after ${duration(local.ms)}. The client began a linearizable read at the same moment, which said ${linearizable.said} after ${duration(linearizable.ms)}. It first asked ${leader} how much of the log is committed, and then waited until ${behind} had all of that.`;
 }

@@ -1,7 +1,7 @@
 export { toFollow } from '../words.ts';
 
 export function split(old: string, term: number, one: string, other: string): string {
-  return `${old} is the leader. Each leader has a number, its term: ${old} leads in term ${term}. Now the network splits. ${old} is alone on one side, and ${one} and ${other} are on the other.`;
+  return `${old} is the leader. Each leader has a number, its term: ${old} leads in term ${term}. Next, the network splits. ${old} will be alone on one side, with ${one} and ${other} on the other.`;
 }
 
 export const splitNetwork = 'Split the network';
@@ -58,7 +58,7 @@ export function youngCounts(
   logs: number,
   outcome: string,
 ): string {
-  return `${holders.join(' and ')} have stored the write of ${young}: a majority, so it is committed. The write of ${old} is entry ${index} in ${logs === 1 ? 'its own log only' : `${logs} logs`}. Whoever asked for it was told ${outcome}.`;
+  return `${holders.join(' and ')} have stored the write of ${young}: a majority, so it is committed. The write of ${old} is entry ${index} in ${logs === 1 ? 'its own log only' : `${logs} logs`}. Its client was told ${outcome}.`;
 }
 
 export function whatBecomes(name: string, index: number): string {
@@ -72,5 +72,5 @@ export function replaced(
   lost: { readonly index: number; readonly term: number },
   followers: readonly string[],
 ): string {
-  return `${name} heard of term ${term}, which is higher than its own. So it gave up, and follows ${leader ?? 'nobody'}. Its entry ${lost.index} of term ${lost.term} is gone. The entry of term ${now} has taken its place, as in the logs of ${followers.join(' and ')}.`;
+  return `${name} heard of term ${term}, which is higher than its own. So it follows ${leader ?? 'nobody'}. Its entry ${lost.index} of term ${lost.term} is gone. The entry of term ${now} has taken its place, as in the logs of ${followers.join(' and ')}.`;
 }

@@ -1,0 +1,16 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { englishModules } from '../../../../scripts/translation.ts';
+
+/** The diagram has cards, links and logs, whose entries are dashed or solid. It has none of these. */
+const NOT_DRAWN = /\b(?:ring|rows?|box(?:es)?|pale|filled|dots?|arrows?|scissors|legend)\b/gi;
+
+const NARRATION = englishModules().filter(([path]) => /^(?:plots\/|lessons\/|challenges\.ts)/.test(path));
+
+test('stories, lessons and challenges name no shape that the diagram lacks', () => {
+  const found = NARRATION.flatMap(([path, file]) =>
+    Array.from(readFileSync(file, 'utf8').matchAll(NOT_DRAWN), ([word]) => `${path}: ${word}`),
+  );
+  expect(NARRATION.length).toBeGreaterThan(20);
+  expect(found).toEqual([]);
+});
