@@ -47,7 +47,7 @@ export interface Mutant extends CoordinationMutant {
 
 const isGranted = ({ granted }: Vote): boolean => granted;
 
-/** Restores the entries after a conflict as soon as the conflicting entry is overwritten. */
+/** Restores the entries after a conflict as soon as the conflicting entry is overwritten. They take its term. */
 function keepTail(raft: Raft): void {
   const { log } = raft;
   const truncateFrom = log.truncateFrom.bind(log);
@@ -304,6 +304,7 @@ export const MUTANTS: readonly Mutant[] = [
     rules: (raft) => ({
       hasVoteToGive: (votedFor, candidate) =>
         raft().role === 'leader' || RULES.hasVoteToGive(votedFor, candidate),
+      // A rival of the same term lacks the leader's no-op, so §5.4.1 alone would hide the bug.
       isUpToDate: (candidate, own) => raft().role === 'leader' || RULES.isUpToDate(candidate, own),
     }),
   },

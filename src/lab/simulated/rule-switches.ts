@@ -7,7 +7,7 @@ import { controls } from '../common/controls.ts';
 import { label } from '../common/label.ts';
 import * as views from '../shell/texts/views.ts';
 import { FIRST_SETUP } from './player.ts';
-import { SAFETY_RULES } from './safety-rules.ts';
+import { SAFETY_RULES, type SafetyRule } from './safety-rules.ts';
 import { steer } from './steer.ts';
 import * as text from './texts/rule-switches.ts';
 
@@ -46,7 +46,7 @@ export class RuleSwitches extends LitElement {
     </section>`;
   }
 
-  #rule({ mutant, rule, without, source }: (typeof SAFETY_RULES)[number]): unknown {
+  #rule({ mutant, rule, without, source, also }: SafetyRule): unknown {
     const isOff = this.setup.mutant === mutant;
     const free = this.setup.kind === 'free' ? this.setup : FIRST_SETUP;
     const tell = (): boolean => this.dispatchEvent(new ActionEvent({ kind: 'story', name: mutant }));
@@ -57,7 +57,7 @@ export class RuleSwitches extends LitElement {
     return html`<li>
       <div>
         <strong>${rule}</strong>
-        <p class="small soft">${without} ${source}</p>
+        <p class="small soft">${without} ${source} ${also}</p>
       </div>
       <div class="row">
         <wa-button variant="brand" size="s" @click=${tell}

@@ -1,4 +1,4 @@
-/** By mutant: the rule, what could happen without it, and where the paper has it. */
+/** By mutant: the rule, what could happen without it, and where the paper has it. `also`: what else the switch changes. */
 export const rules = {
   'vote-before-durable': {
     rule: 'A vote is stored before it is sent',
@@ -13,6 +13,7 @@ export const rules = {
   'leader-votes-again': {
     rule: 'A leader has voted for itself',
     without: 'Otherwise its second vote could elect a rival in its own term.',
+    also: 'The switch also stops a leader from comparing logs (§5.4.1). That check alone would refuse the vote, because no rival has the leader’s no-op.',
     source: '(§5.2)',
   },
   'counts-vote-twice': {
@@ -28,6 +29,7 @@ export const rules = {
   'keeps-tail': {
     rule: 'A conflict removes all later entries',
     without: 'Otherwise entries of an old leader would stay behind those of the new one.',
+    also: 'With the switch off, the kept entries also take the term of the new entry, because the terms in a log cannot fall.',
     source: '(§5.3)',
   },
   'ack-before-durable': {
