@@ -38,7 +38,7 @@ export interface SimulatedView {
   readonly seat: string;
   readonly seatText: string;
   readonly messages: readonly MessageView[];
-  /** What the person must know: a violated invariant, a limit, or a bad link. */
+  /** What the person must know: a violated invariant, a limit, a bad link, or a rule that is off. */
   readonly notice: { readonly level: 'info' | 'error'; readonly text: string } | null;
 }
 

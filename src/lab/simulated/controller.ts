@@ -2,7 +2,7 @@ import { applyUrlOverrides, parseConfig, type PageConfig } from '../../config/sc
 import { messageOf } from '../../core/error-text.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { linkOf } from '../../sim/steered/link.ts';
-import { MAX_TEXT_BYTES } from '../../sim/steered/script.ts';
+import { MAX_TEXT_BYTES, type Setup } from '../../sim/steered/script.ts';
 import { APPEND_BYTES } from '../../sim/steered/steered-run.ts';
 import type { Tabraft } from '../api.ts';
 import { invoke } from '../api/cluster-port.ts';
@@ -19,6 +19,7 @@ import { pageTime } from '../page-time.ts';
 import { stateOf, type LessonAct, type PageController, type PageView } from '../view.ts';
 import { createSimulatedApi } from './api.ts';
 import type { SimulatedView, Steer } from './contract.ts';
+import { whatIsOff } from './what-is-off.ts';
 import { WorldView } from './world-view.ts';
 import { FIRST_SETUP, Player } from './player.ts';
 import * as text from './texts/player.ts';
@@ -312,7 +313,7 @@ export class SimulatedController implements PageController {
       seat: this.#seat,
       seatText,
       messages: this.#observer.messages(),
-      notice: this.#notice(),
+      notice: this.#notice() ?? noticeOfSetup(timeline.setup),
     };
   }
 
@@ -329,6 +330,12 @@ export class SimulatedController implements PageController {
       : [text.violatedAt(violatedAt[1], ...what), isOver ? text.atLimit : (notice?.text ?? null)];
     return { level: 'error', text: sentences.filter((sentence) => sentence !== null).join(' ') };
   }
+}
+
+/** A run with a rule off says so under every view, unless there is news. */
+function noticeOfSetup(setup: Setup): SimulatedView['notice'] {
+  const off = whatIsOff(setup);
+  return off === null ? null : { level: 'info', text: off };
 }
 
 /** The defaults, because a link must run the same on every server. Keys and values are short, because it holds them. */

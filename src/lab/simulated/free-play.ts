@@ -6,10 +6,10 @@ import * as views from '../shell/texts/views.ts';
 import { stateOf, type PageView } from '../view.ts';
 import type { SimulatedView } from './contract.ts';
 import { FIRST_SETUP } from './player.ts';
-import { SAFETY_RULES } from './safety-rules.ts';
 import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as text from './texts/free-play.ts';
+import { whatIsOff } from './what-is-off.ts';
 
 const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
@@ -105,11 +105,13 @@ export class FreePlay extends LitElement {
 }
 
 function ruleThatIsOff(setup: Setup): unknown {
-  const off = SAFETY_RULES.find(({ mutant }) => mutant === setup.mutant);
-  if (off === undefined || setup.kind !== 'free') return nothing;
+  const off = whatIsOff(setup);
+  if (off === null) return nothing;
+  // A challenge with another rule is no challenge, so free play starts instead.
+  const mended = setup.kind === 'plain' ? FIRST_SETUP : { ...setup, mutant: null };
   return html`<div class="row">
-    <strong class="small bad">${text.ruleIsOff(off.rule)}</strong>
-    ${steerButton(text.switchOn, { do: 'start', setup: { ...setup, mutant: null } })}
+    <strong class="small bad">${off}</strong>
+    ${steerButton(text.switchOn, { do: 'start', setup: mended })}
   </div>`;
 }
 

@@ -25,7 +25,7 @@ export const challenges = {
   'unknown-write': {
     title: 'Unknown, and yet it happens',
     goal: 'Get a write that ends as unknown. Then read its value.',
-    hint: 'A write that gets no answer for 2 seconds ends as unknown. Its entry stays in the leader’s log.',
+    hint: 'A write that gets no answer for 2 simulated seconds ends as unknown. At speed 1/4, you wait 8 seconds for that. Its entry stays in the leader’s log.',
   },
   'stale-read': {
     title: 'A stale read',
@@ -34,7 +34,7 @@ export const challenges = {
   },
   'lost-write': {
     title: 'A lost write',
-    goal: 'One rule is off: a follower acknowledges an entry before it has stored it. Disks take 300 ms. Lose a write that was answered with ok, and show that with a read.',
+    goal: 'One rule is off: a follower acknowledges an entry before it has stored it. Disks take 300 ms of simulated time. Lose a write that was answered with ok, and show that with a read.',
     hint: 'Elect a leader, and wait until its no-op is committed and on all disks. Then write. Next commit then stops at the ok, before the disks have the entry. A crash loses what a disk is still writing.',
   },
 };

@@ -26,6 +26,10 @@ export function ruleIsOff(rule: string): string {
   return `This rule is off: ${rule}.`;
 }
 
+export function hasMutant(name: string): string {
+  return `A rule is off: this run has the bug “${name}”.`;
+}
+
 export function timeOut(name: string): string {
   return `Let the timer of ${name} run out`;
 }

@@ -217,7 +217,7 @@ test('a stale read stays one when its value is written again', async () => {
   expect(controller.view.simulated?.grade?.isSolved).toBe(true);
 });
 
-test('a challenge runs on through the violation that its rule causes, without a notice', async () => {
+test('a challenge runs on through the violation that its rule causes, and only says which rule is off', async () => {
   const controller = await played(challengeNamed('lost-write').setup, 'elect A');
   await controller.perform({ do: 'play' });
   await runUntil(controller, () => controller.player.run.violation !== null);
@@ -225,7 +225,11 @@ test('a challenge runs on through the violation that its rule causes, without a 
     controller.view.simulated?.isPaused,
     controller.view.simulated?.notice,
     controller.view.live.marks,
-  ]).toEqual([false, null, undefined]);
+  ]).toEqual([
+    false,
+    { level: 'info', text: 'This rule is off: A follower stores an entry before it acknowledges it.' },
+    undefined,
+  ]);
 });
 
 test('a link cannot write a text that would read back as another one', () => {

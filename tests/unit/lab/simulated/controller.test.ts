@@ -3,6 +3,7 @@ import { createRandom, nextInteger } from '../../../../src/core/random.ts';
 import { CHALLENGES } from '../../../../src/lab/challenges/catalog.ts';
 import { perform } from '../../../../src/lab/shell/perform.ts';
 import { LESSONS } from '../../../../src/lab/learn/lessons/catalog.ts';
+import { screensOf } from '../../../../src/lab/learn/lessons/screens.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { keep, restore } from '../../../../src/lab/simulated/kept-run.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
@@ -11,6 +12,16 @@ import { findMutant } from '../../../../src/sim/mutants.ts';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../src/sim/steered/script.ts';
 import { elected, linkOfNow, opened, responseOf, runFor, runUntil, shownBy } from './support.ts';
+
+/** The sentences of a lesson that call a member cut off, although their picture does not show that. */
+function cutsNotShown({ view: { lesson } }: SimulatedController): string[] {
+  const screens = lesson === null ? [] : screensOf(lesson);
+  const wrong = screens.filter(({ text, picture }) => {
+    const [, name] = /\b([A-C]),? is (?:still )?cut off/.exec(text) ?? [];
+    return name !== undefined && !picture?.rules.some(({ from, to }) => from === name && to === undefined);
+  });
+  return wrong.map(({ text }) => text);
+}
 
 describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
   // A reader who takes another time meets other messages.
@@ -30,6 +41,7 @@ describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
     }
     expect(now()).toMatchObject({ end: 'done', text: expect.stringContaining('healed') as unknown });
     expect(controller.view.lesson?.steps).toHaveLength(steps);
+    expect(cutsNotShown(controller)).toEqual([]);
     const link = await linkOfNow(controller);
     expect(link.length).toBeLessThan(1000);
     expect(shownBy(await opened(link))).toEqual(shownBy(controller));
@@ -143,7 +155,20 @@ describe('a violation', () => {
     );
     expect(controller.view.live.marks).toBeUndefined();
     await controller.perform({ do: 'seek', ms: ms - 1 });
-    expect(noticeOf(controller)).toBeUndefined();
+    expect(noticeOf(controller)).toBe('This rule is off: A vote is stored before it is sent.');
+  });
+
+  test.for<[Setup, string | undefined]>([
+    [FIRST_SETUP, undefined],
+    [{ ...FIRST_SETUP, mutant: 'keeps-tail' }, 'This rule is off: A conflict removes all later entries.'],
+    [
+      { kind: 'seed', seed: 1, nodes: 3, algorithm: 'raft', mutant: 'lease-read' },
+      'A rule is off: this run has the bug “lease-read”.',
+    ],
+  ])('is named from the start of the run %j', async ([setup, notice]) => {
+    const controller = new SimulatedController('');
+    await controller.perform({ do: 'start', setup });
+    expect(noticeOf(controller)).toBe(notice);
   });
 
   test('ends the run of a seed', async () => {
