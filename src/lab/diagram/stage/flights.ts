@@ -23,11 +23,11 @@ export interface Transit extends Omit<Flight, 'progress'> {
   readonly endsAt: number;
 }
 
-/** The messages on their way at this time. The ends of a link are left out, because the nodes would cover them. */
+/** The messages on their way at this time. The ends of a link are left out, because a label would cover the card. */
 export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
   return transits.flatMap(({ leftAt, endsAt, ...flight }) => {
     const share = (at - leftAt) / Math.max(1, endsAt - leftAt);
-    return share < 0 || share > 1 ? [] : { ...flight, progress: 0.2 + 0.6 * share };
+    return share < 0 || share > 1 ? [] : { ...flight, progress: 0.1 + 0.8 * share };
   });
 }
 

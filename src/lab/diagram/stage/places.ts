@@ -38,8 +38,8 @@ const LINK_ROOM = { width: 3.6, height: 2 };
 const MAX_STRETCH = 2.15;
 /** So many members have room on one circle. */
 const MAX_ON_CIRCLE = 9;
-/** In a crowd, the voters take this part of the room, and the others stand around them. */
-const VOTERS_SHARE = 0.7;
+/** In a crowd, the voters leave this much room to the others, who stand along the edge. */
+const CROWD_GAP = 1.2;
 const MAX_DOT = 1.9;
 
 type Members = readonly Pick<MemberStatus, 'kind'>[];
@@ -59,11 +59,15 @@ export function placesOf(members: Members, seats: number, room: Size): readonly 
   if (!isCrowd(members)) return largestCards(Math.max(members.length, seats), centre, ring);
   const voterCount = members.filter(({ kind }) => kind === 'voter').length;
   const otherCount = members.length - voterCount;
-  const inner = { width: ring.width * VOTERS_SHARE, height: ring.height * VOTERS_SHARE };
-  // The dots are closest at the narrow ends of the ellipse.
-  const dot = Math.min(MAX_DOT, (2.6 * Math.min(ring.width, ring.height)) / otherCount);
-  const voters = largestCards(voterCount, centre, inner);
-  const others = spread(circle(otherCount), { card: 'dot', width: dot, height: dot }, centre, ring);
+  // Two dots at a corner are closer to each other than two on one side.
+  const dot = Math.min(MAX_DOT, (1.2 * (ring.width + ring.height)) / otherCount);
+  const margin = 2 * (dot + CROWD_GAP);
+  const voters = largestCards(voterCount, centre, {
+    width: ring.width - margin,
+    height: ring.height - margin,
+  });
+  const edge = alongEdge(otherCount, { width: ring.width - dot, height: ring.height - dot });
+  const others = spread(edge, { card: 'dot', width: dot, height: dot }, centre, ring);
   return members.flatMap(({ kind }) => (kind === 'voter' ? voters.shift() : others.shift()) ?? []);
 }
 
@@ -88,6 +92,20 @@ function circle(count: number): Point[] {
   return Array.from({ length: count }, (_, at) => {
     const angle = (2 * Math.PI * at) / count;
     return { x: Math.sin(angle), y: -Math.cos(angle) };
+  });
+}
+
+/** Points at equal distances along the edge of a rectangle, clockwise from its top left. They reach from -1 to 1. */
+function alongEdge(count: number, { width, height }: Size): Point[] {
+  const half = width + height;
+  return Array.from({ length: count }, (_, at) => {
+    const way = (2 * half * at) / count;
+    // The bottom and the left side mirror the top and the right side.
+    const sign = way < half ? 1 : -1;
+    const gone = way % half;
+    const x = (2 * Math.min(gone, width)) / width - 1;
+    const y = (2 * Math.max(0, gone - width)) / height - 1;
+    return { x: sign * x, y: sign * y };
   });
 }
 

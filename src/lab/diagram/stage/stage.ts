@@ -86,8 +86,9 @@ export class Stage extends LitElement {
     // A moment with fewer members takes the room of the present, so that the slider below stays where it is.
     const present = placesOf(view?.status.members ?? [], this.seats, room);
     const rows = Math.max(...[places, present].map((all) => all.filter(({ card }) => card !== 'dot').length));
+    const isCrowded = present.some(({ card }) => card === 'dot');
     return html`<div
-      class="stage ${sight?.isPast === true ? 'past' : ''} ${rows > 5 ? 'many' : ''}"
+      class="stage ${sight?.isPast === true ? 'past' : ''} ${Math.max(places.length, present.length) > 5 ? 'many' : ''} ${isCrowded ? 'crowd' : ''}"
       style="--rows: ${rows}; --room: ${room.width}"
       @keydown=${parts?.choice.onKey ?? nothing}
     >

@@ -18,7 +18,11 @@ export const styles = css`
     line-height: 1.25;
   }
   .many {
+    --stage-ring: 15;
     --row: calc(var(--em) * 1.7);
+  }
+  .crowd {
+    --stage-ring: 20;
   }
   .top {
     min-block-size: 3.65em;

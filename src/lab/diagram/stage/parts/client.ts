@@ -3,9 +3,11 @@ import { keyed } from 'lit/directives/keyed.js';
 import { icon } from '../../../common/icons.ts';
 import { shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { ClientCall } from '../../../view.ts';
+import { edgeOf, positionOf } from '../places.ts';
 import type { Sight } from './sight.ts';
+import { CLIENT } from './tokens.ts';
 import * as text from '../../texts/ring/client.ts';
-import { slowMotion } from '../../texts/stage/messages.ts';
+import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
 
 const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1.8a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM2.6 14.2c0-3 2.2-4.6 5.4-4.6s5.4 1.6 5.4 4.6" /></svg>`;
 const SHOWN_CALLS = 4;
@@ -50,4 +52,19 @@ function lineOf(call: ClientCall): unknown {
     <span>${text.asked(call, what)}</span>
     <b class=${answer === null ? 'soft' : isValue ? '' : TONES[answer.outcome]}>${text.told(told)}</b>
   </li>`;
+}
+
+/** The call that the client has just made travels to its member, once. */
+export function request({ calls, figures }: Sight): unknown {
+  const call = calls.at(-1);
+  const place = figures.find(({ name }) => name === call?.at)?.place;
+  if (call?.answer !== null || place === undefined) return nothing;
+  const label = call.kind === 'write' ? writeLabel(call.key, call.value) : asksFor(shortKey(call.key));
+  const style = `${positionOf(edgeOf(place, CLIENT))}; --from-x: ${CLIENT.x}; --from-y: ${CLIENT.y}`;
+  return keyed(
+    call.askedAt,
+    html`<span class="request pill write termless" style=${style} aria-hidden="true"
+      ><bdi>${label}</bdi></span
+    >`,
+  );
 }

@@ -7,8 +7,10 @@ import * as actions from '../../../common/texts/actions.ts';
 import { isHeldByLesson, isOfLesson } from '../../../learn/lessons/rule-prefix.ts';
 import type { Picture } from '../../../view.ts';
 import type { DrawnLink } from '../links.ts';
-import { between, positionOf, type Point } from '../places.ts';
+import { positionOf, type Size } from '../places.ts';
+import { freeSpot, type Area } from './free-spot.ts';
 import { faultOf } from './link-faults.ts';
+import { remedyAreaOf } from './member-menu.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
 import type { Sight } from './sight.ts';
 import { linkText, paths, withPath } from '../../texts/ring/link.ts';
@@ -18,15 +20,8 @@ import * as text from '../../texts/stage/menu.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
 
-/** The two diagonals of four members cross in the middle. */
-const ON_DIAGONAL = 0.7;
-/** In a large ring, the middle of a link to the next member but one is too close to the member between them. */
-const PAST_NEIGHBOUR = 0.72;
-/** In em. */
-const HANDLE_HEIGHT = 1.9;
-/** On a phone, the words of a link do not fit between two cards. They stand so much higher, in em. */
-const LIFT = 4.2;
-const LEAST_LENGTH = 9;
+/** The size of a tag, in em: its height, and the width of a character, of its padding and of the button that heals. */
+const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.3, heal: 3 };
 
 /** What a person can do to both directions of a link. The links of the section Faults use the same ids for `drop`. */
 const FAULTS = {
@@ -51,36 +46,56 @@ export function handles(sight: Sight): unknown {
       (choice.hub === null || link.ends.includes(choice.hub)) &&
       (host.isFixed ? isBroken(link) : link.state !== 'absent'),
   );
+  const taken: Area[] = figures.flatMap((figure) => [figure.place, remedyAreaOf(sight, figure) ?? []].flat());
+  const tags = shown.map((link) => {
+    const tag = tagOf(sight, link);
+    const area = freeSpot(link.a, link.b, sizeOf(tag), taken, host.room);
+    taken.push(area);
+    return { ...tag, area };
+  });
   return repeat(
-    shown,
-    ({ ends }) => String(ends),
-    (link) => {
-      const at = between(link.a, link.b, partOfWay(link.ends, names, choice.hub));
-      return handleOf(
-        sight,
-        link,
-        isBroken(link) && isSqueezed(sight, link) ? { ...at, y: at.y - LIFT } : at,
-      );
-    },
+    tags,
+    ({ link }) => String(link.ends),
+    (tag) => handleOf(sight, tag, tag.area),
   );
 }
 
-function isSqueezed({ figures, host }: Sight, { a, b }: DrawnLink): boolean {
-  const isLevel = Math.abs(a.y - b.y) < 1;
-  return !host.isFixed && figures.length <= 3 && isLevel && Math.abs(a.x - b.x) < LEAST_LENGTH;
+interface Tag {
+  readonly link: DrawnLink;
+  /** Empty: the link works. */
+  readonly words: string;
+  readonly heal: Offer | null;
+  /** The button that heals stands beside the words, and not only in the menu. */
+  readonly isMendable: boolean;
 }
 
-function handleOf(sight: Sight, { ends, state, path }: DrawnLink, at: Point): unknown {
-  const { choice, host, moment } = sight;
+function tagOf({ host, moment, isPast }: Sight, link: DrawnLink): Tag {
+  const { rules } = moment;
+  const { ends } = link;
   const [one, other] = ends;
-  const about = { kind: 'link', ends } as const;
-  const words = faultsOfLink(ends, faultOf(moment.rules, one, other), faultOf(moment.rules, other, one));
-  const name =
-    path === null ? linkText(moment.rules, ...ends) : withPath(linkText(moment.rules, ...ends), path);
+  const words = faultsOfLink(ends, faultOf(rules, one, other), faultOf(rules, other, one));
   const heal = host.view === null || host.isFixed ? null : healOffer(host.view, ends);
+  return { link, words, heal, isMendable: heal !== null && !isPast && !isOfIsolation(rules, ends) };
+}
+
+function sizeOf({ words, isMendable }: Tag): Size {
+  const lines = words.split('\n');
+  const characters = Math.max(...lines.map(({ length }) => length));
+  return {
+    width: Math.max(TAG.height, TAG.padding + TAG.character * characters + (isMendable ? TAG.heal : 0)),
+    height: Math.max(TAG.height, TAG.line * lines.length + 0.4),
+  };
+}
+
+function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Area): unknown {
+  const { choice, host, moment } = sight;
+  const { ends, state, path } = link;
+  const about = { kind: 'link', ends } as const;
+  const said = linkText(moment.rules, ...ends);
+  const name = path === null ? said : withPath(said, path);
   const isChosen = choice.isChosen(about);
-  const isMendable = heal !== null && !sight.isPast && !isOfIsolation(moment.rules, ends);
-  return html`<div class="handle ${state}" style=${positionOf(at)}>
+  const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;
+  return html`<div class="handle ${state}" style=${positionOf(area)}>
       <button
         class="link"
         data-name=${String(ends)}
@@ -92,13 +107,13 @@ function handleOf(sight: Sight, { ends, state, path }: DrawnLink, at: Point): un
         <span class="hidden-text">${name}</span>
         <span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>
       </button>
-      ${isMendable ? buttonOf(sight, about, { ...heal, spoken: text.healLink(heal.label, one, other) }) : nothing}
+      ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
       ${path === null ? nothing : html`<span class="path" aria-hidden="true">${paths[path]}</span>`}
     </div>
-    ${isChosen ? linkMenu(sight, ends, at, heal) : nothing}`;
+    ${isChosen ? linkMenu(sight, ends, area, heal) : nothing}`;
 }
 
-function linkMenu(sight: Sight, ends: Ends, at: Point, heal: Offer | null): unknown {
+function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unknown {
   const [one, other] = ends;
   const offer = (label: string, fault: Omit<FaultRule, 'id'>): Offer => ({
     label,
@@ -111,7 +126,7 @@ function linkMenu(sight: Sight, ends: Ends, at: Point, heal: Offer | null): unkn
   return menuOf(sight, {
     about: { kind: 'link', ends },
     name: panelText.actOn(one, other),
-    at: { ...at, height: HANDLE_HEIGHT },
+    at,
     first: [
       offer(panelText.cut, FAULTS.cut),
       offer(panelText.slow, FAULTS.slow),
@@ -140,12 +155,4 @@ function rulesOn(rules: readonly FaultRule[], [one, other]: Ends): FaultRule[] {
 /** The button that ends an isolation stands at the member. */
 function isOfIsolation(rules: readonly FaultRule[], ends: Ends): boolean {
   return ends.some((name) => isolationRules(rules, name).length > 0);
-}
-
-/** Where the handle is, from 0 at the first end to 1 at the other. */
-function partOfWay([one, other]: Ends, names: readonly string[], hub: string | null): number {
-  const apart = names.indexOf(other) - names.indexOf(one);
-  if (Math.min(apart, names.length - apart) !== 2) return 0.5;
-  if (hub !== null) return one === hub ? PAST_NEIGHBOUR : 1 - PAST_NEIGHBOUR;
-  return names.length === 4 ? ON_DIAGONAL : 0.5;
 }

@@ -7,14 +7,15 @@ import { isHeldByLesson } from '../../../learn/lessons/rule-prefix.ts';
 import { stateOf, type Picture } from '../../../view.ts';
 import type { Figure } from '../figures.ts';
 import { positionOf } from '../places.ts';
+import type { Area } from './free-spot.ts';
 import { buttonOf, isInLowerHalf, menuOf, type Offer } from './menu.ts';
 import type { Sight } from './sight.ts';
 import { actOn } from '../../texts/ring/member-panel.ts';
 import { openTab } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/menu.ts';
 
-/** From the edge of a card to the centre of the button that mends it, in em. */
-const REMEDY_DISTANCE = 1.35;
+/** The button that mends a member: its height, the width of a character and of its padding, in em. */
+const REMEDY = { height: 2.1, character: 0.52, padding: 1.7 };
 
 /** The open menu of a member, or else the button that mends it. People act on the present, so both follow that. */
 export function atMember(sight: Sight, figure: Figure): unknown {
@@ -24,12 +25,27 @@ export function atMember(sight: Sight, figure: Figure): unknown {
   const about = { kind: 'member', name } as const;
   if (sight.choice.isChosen(about))
     return menuOf(sight, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
-  const remedy = sight.isPast || place.card === 'dot' ? null : remedyOf(sight, figure);
-  if (remedy === null) return nothing;
-  const y = place.y + (isInLowerHalf(sight, place) ? -1 : 1) * (place.height / 2 + REMEDY_DISTANCE);
-  return html`<div class="remedy" style=${positionOf({ x: place.x, y })}>
+  const remedy = remedyOf(sight, figure);
+  const area = remedyAreaOf(sight, figure);
+  if (remedy === null || area === null) return nothing;
+  return html`<div class="remedy" style=${positionOf(area)}>
     ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
   </div>`;
+}
+
+/** Where the button that mends a member stands: on the side of its card that faces the ring. Null: there is none. */
+export function remedyAreaOf(sight: Sight, figure: Figure): Area | null {
+  const remedy = remedyOf(sight, figure);
+  if (remedy === null) return null;
+  const { place } = figure;
+  const width = REMEDY.padding + REMEDY.character * remedy.label.length;
+  const distance = place.height / 2 + REMEDY.height / 2 + 0.3;
+  return {
+    x: Math.min(Math.max(place.x, width / 2), sight.host.room.width - width / 2),
+    y: place.y + (isInLowerHalf(sight, place) ? -distance : distance),
+    width,
+    height: REMEDY.height,
+  };
 }
 
 function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more: Offer[] } {
@@ -67,7 +83,8 @@ function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more
 }
 
 /** Null: the member works, or only its own tab or a lesson can mend it. */
-function remedyOf({ host, picture }: Sight, { name, state }: Figure): Offer | null {
+function remedyOf({ host, picture, isPast }: Sight, { name, state, place }: Figure): Offer | null {
+  if (host.isFixed || isPast || place.card === 'dot') return null;
   if (isHeldByLesson(picture) || host.sentence !== '') return null;
   if (state === 'stopped') return nodeOffer('restart', name);
   if (state === 'paused') return nodeOffer('resume', name);

@@ -3,6 +3,7 @@ import type { Action } from '../../../common/action.ts';
 import { label } from '../../../common/label.ts';
 import { positionOf, type Point } from '../places.ts';
 import type { Chosen } from './choice.ts';
+import type { Area } from './free-spot.ts';
 import type { Sight } from './sight.ts';
 import * as text from '../../texts/stage/menu.ts';
 
@@ -20,8 +21,8 @@ export interface Offer {
 export interface Menu {
   readonly about: Chosen;
   readonly name: string;
-  /** The centre of its object, and that object's height. */
-  readonly at: Point & { readonly height: number };
+  /** Its object. */
+  readonly at: Area;
   readonly first: readonly Offer[];
   readonly more: readonly Offer[];
 }

@@ -1,4 +1,4 @@
-import { html } from 'lit';
+import { html, nothing } from 'lit';
 import { momentAt } from '../../../common/playback/moment-at.ts';
 import { momentOf } from '../../../common/playback/moments.ts';
 import { isCalm } from '../../../common/reduced-motion.ts';
@@ -8,7 +8,7 @@ import type { Figure } from '../figures.ts';
 import { below } from './below.ts';
 import { factsOf } from './card-facts.ts';
 import { Choice } from './choice.ts';
-import { client } from './client.ts';
+import { client, request } from './client.ts';
 import { handles } from './handles.ts';
 import type { StageHost } from './host.ts';
 import { atMember } from './member-menu.ts';
@@ -70,6 +70,8 @@ export class Parts {
   }
 
   onLinks(sight: Sight): unknown {
-    return html`${this.#pulse.layer}${handles(sight)}${this.#traffic.layer}`;
+    // In slow motion, the request is the first step of the followed write.
+    const sent = this.#slowMotion.isOn ? nothing : request(sight);
+    return html`${this.#pulse.layer}${handles(sight)}${this.#traffic.layer}${sent}`;
   }
 }

@@ -14,7 +14,7 @@ import { voters } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
 
 /** The width of what stands before the cells of a row, in em: a letter, what its card has no room for, or its voters. */
-const HEAD_WIDTH = { letter: 2.3, facts: 9.8, voters: 12.4 };
+const HEAD_WIDTH = { letter: 2.3, term: 7, vote: 9.8, voters: 12.4 };
 /** The padding and the border of the rows' frame, in em. */
 const FRAME_WIDTH = 1.8;
 /** From this width on, rows have room for whole sentences about ABD's phases, in em. */
@@ -62,9 +62,12 @@ export function rows(sight: Sight): unknown {
     ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}`;
 }
 
-function headFor({ topics }: Sight, shown: readonly Figure[]): Head {
+function headFor({ topics, algorithm }: Sight, shown: readonly Figure[]): Head {
   if (topics.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
-  return shown.every(({ place }) => isLarge(place)) ? 'letter' : 'facts';
+  const isOnCard = ({ place }: Figure): boolean =>
+    isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
+  if (shown.every(isOnCard)) return 'letter';
+  return topics.votes || shown.some(({ live }) => live?.detail.campaign !== undefined) ? 'vote' : 'term';
 }
 
 /** This tab's own row, if it is an observer. An observer has no name, and no place in the ring. */
@@ -81,13 +84,14 @@ function ownObserver({ picture, moment }: Sight): Figure[] {
 function headOf(sight: Sight, figure: Figure, head: Head): unknown {
   const { name, isMarked, live, place } = figure;
   const isAbd = sight.algorithm === 'abd';
-  const hasRole = head === 'facts' && (place.card === 'letter' || place.card === 'dot');
+  const hasFacts = head === 'term' || head === 'vote';
+  const hasRole = hasFacts && (place.card === 'letter' || place.card === 'dot');
   const known = live?.detail.voters;
   return html`<span class="head">
     <span class="badge ${isMarked ? 'marked' : ''}" style="--hue: ${hueOf(name)}">${name.slice(0, 2)}</span>
     <span class="facts">
       ${hasRole ? html`<b>${shortWordFor(figure, isAbd)}</b>` : nothing}
-      ${head === 'facts' && live !== null && !isAbd ? termOf(sight, figure, live) : nothing}
+      ${hasFacts && live !== null && !isAbd ? termOf(sight, figure, live) : nothing}
       ${head === 'voters' && known !== undefined ? html`<span class="term">${voters(known)}</span>` : nothing}
     </span>
   </span>`;

@@ -25,6 +25,11 @@ export class SlowMotion {
 
   constructor(readonly now: () => number = pageTime) {}
 
+  /** The stage shows the present of real tabs. */
+  get isOn(): boolean {
+    return this.#previous !== null;
+  }
+
   get isFollowing(): boolean {
     return this.followed !== null;
   }

@@ -357,6 +357,7 @@ const tokenStyles = css`
     forced-color-adjust: none;
   }
   .shape.heartbeat::before,
+  .shape.plain::before,
   .shape.other::before {
     border-radius: 50%;
     scale: 0.7;
@@ -423,6 +424,20 @@ const tokenStyles = css`
   .chosen {
     z-index: 4;
     outline: 2px solid var(--focus);
+  }
+  .request {
+    pointer-events: none;
+    opacity: 0;
+    animation: request 450ms ease-in-out;
+  }
+  @keyframes request {
+    from {
+      translate: calc(var(--from-x) * var(--em) - 50%) calc(var(--from-y) * var(--em) - 50%);
+    }
+    0%,
+    90% {
+      opacity: 1;
+    }
   }
   .pulse {
     inline-size: 3.5em;

@@ -26,7 +26,8 @@ export type Lead =
   /** The leader of the highest term comes first. */
   | { readonly kind: 'leaders'; readonly names: readonly string[] }
   | { readonly kind: 'candidates'; readonly names: readonly string[] }
-  | { readonly kind: 'alone'; readonly name: string }
+  /** `stranded`: it is the only leader, and no majority takes its entries. */
+  | { readonly kind: 'alone' | 'stranded'; readonly name: string }
   | { readonly kind: 'nobody' | 'not-needed' };
 
 /** What follows for the data. */
@@ -59,17 +60,15 @@ interface Cluster {
 const EXCHANGES = {
   raft: ['appendRequest', 'appendResponse'],
   abd: ['registerStore', 'registerStoreResponse'],
+  heartbeat: ['heartbeat', 'heartbeatResponse'],
   election: ['voteRequest', 'voteResponse'],
 } as const;
 
 /** The facts of the stage's sentence. They follow from the members' own reports, and from the fault rules. */
 export function summaryOf(cluster: Cluster): Summary {
   const running = cluster.figures.filter(({ state }) => state === 'running');
-  return {
-    damage: damageOf(cluster, running),
-    lead: leadOf(cluster, running),
-    outlook: outlookOf(cluster, running),
-  };
+  const outlook = outlookOf(cluster, running);
+  return { damage: damageOf(cluster, running), lead: leadOf(cluster, running, outlook), outlook };
 }
 
 function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]): Damage {
@@ -98,10 +97,12 @@ function brokenLink(rules: readonly FaultRule[], ends: DrawnLink['ends']): Broke
   return { ends, fault: there !== undefined && there === faultOf(rules, other, one)?.kind ? there : 'mixed' };
 }
 
-function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[]): Lead {
+function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[], outlook: Outlook): Lead {
   if (algorithm === 'abd') return { kind: 'not-needed' };
   const leaders = leadersAmong(running).map(({ name }) => name);
   const [first] = leaders;
+  const isStranded = leaders.length === 1 && (outlook.kind === 'electable' || outlook.kind === 'no-majority');
+  if (first !== undefined && isStranded) return { kind: 'stranded', name: first };
   if (first !== undefined)
     return figures.length === 1 ? { kind: 'alone', name: first } : { kind: 'leaders', names: leaders };
   const names = running.flatMap(({ name, role }) => (role === 'candidate' ? name : []));
@@ -119,13 +120,18 @@ function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: reado
     return awake.filter((other) => other === one || answers(other));
   };
   // A member of a later term rejects the leader.
-  const followersOf = (leader: Figure): Figure[] =>
-    reachedBy(leader, 'raft').filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
+  const followersOf = (leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] =>
+    reachedBy(leader, exchange).filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
   const groups =
-    algorithm === 'abd' ? awake.map((one) => reachedBy(one, 'abd')) : leadersAmong(running).map(followersOf);
+    algorithm === 'abd'
+      ? awake.map((one) => reachedBy(one, 'abd'))
+      : leadersAmong(running).map((one) => followersOf(one, 'raft'));
   const able = Math.max(0, ...groups.map(({ length }) => length));
   if (able < needed) {
-    const canElect = algorithm === 'raft' && awake.some((one) => reachedBy(one, 'election').length >= needed);
+    // Followers that get heartbeats begin no election, even if they get no entries.
+    const isHeard = leadersAmong(running).some((one) => followersOf(one, 'heartbeat').length >= needed);
+    const canElect =
+      algorithm === 'raft' && !isHeard && awake.some((one) => reachedBy(one, 'election').length >= needed);
     return canElect ? { kind: 'electable' } : { kind: 'no-majority', needed, voters };
   }
   if (voters === 1 && seats > figures.length) return { kind: 'few-tabs', seats, members: figures.length };
@@ -138,8 +144,10 @@ function agreementOf(figures: readonly Figure[]): Outlook {
   const [first] = reports;
   if (first === undefined || reports.length < figures.length) return { kind: 'writable' };
   if (reports.some((other) => progressOf(other) !== progressOf(first))) return { kind: 'catching-up' };
-  const { key, value } = first.detail.copy ?? {};
-  const differs = reports.some(({ detail: { copy } }) => copy?.key === key && copy?.value !== value);
+  const copies = reports.flatMap(({ detail }) => detail.copy ?? []);
+  const differs = copies.some((one) =>
+    copies.some(({ key, value }) => key === one.key && value !== one.value),
+  );
   return differs ? { kind: 'differ' } : { kind: 'agree', members: figures.length };
 }
 

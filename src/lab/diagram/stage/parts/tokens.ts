@@ -8,14 +8,15 @@ import * as text from '../../texts/stage/messages.ts';
 /** A dropped message ends in a cross, before the handle in the middle of the link would hide it. */
 const DROPPED_AT = 0.28;
 /** Where the client stands, above the ring. */
-const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
+export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
 /** An append is labelled with its newest write among so many entries. */
 const MAX_SEARCHED = 16;
 
 /** A message at its place. */
 export interface Token extends Point {
   readonly key: string;
-  readonly look: FlightKind | 'write' | 'ok' | 'dropped' | 'held';
+  /** Each kind has its own shape only beside the legend. Otherwise it is `plain`. */
+  readonly look: FlightKind | 'plain' | 'write' | 'ok' | 'dropped' | 'held';
   /** Empty: it is drawn as a small shape. */
   readonly label: string;
   /** The term whose tint a write has. */
@@ -33,7 +34,8 @@ export function tokenOf(sight: Sight, flight: Flight): Token[] {
   const point = pointOn(placeOf(sight, from), placeOf(sight, to), progress, end !== 'arrives');
   if (point === null) return [];
   const write = writeIn(sight, flight);
-  const kind = write === null ? flightKind(flight.type) : 'write';
+  const shape = sight.host.showsDetails ? flightKind(flight.type) : 'plain';
+  const kind = write === null ? shape : 'write';
   const look = end !== 'arrives' && progress >= DROPPED_AT ? end : kind;
   const label = write?.label ?? (sight.host.showsDetails ? '' : wordsOf(flight));
   return [{ ...point, key: keyOf(flight), look, label, term: write?.term ?? 0, flight }];
@@ -50,7 +52,7 @@ export function tokensOfWrite(sight: Sight, followed: FollowedWrite, now: number
     const point = pointOn(endOf(from), endOf(to), eased(progress), end === 'dropped');
     if (point === null) return [];
     const look =
-      end === 'dropped' && eased(progress) >= DROPPED_AT ? end : carries === 'stored' ? 'append' : carries;
+      end === 'dropped' && eased(progress) >= DROPPED_AT ? end : carries === 'stored' ? 'plain' : carries;
     return [
       { ...point, key: `${from} ${to} ${carries} ${end}`, look, label: labels[carries], term, flight: null },
     ];
@@ -99,6 +101,9 @@ function writeIn(
 }
 
 function wordsOf({ type, facts }: Flight): string {
+  if (type === 'heartbeat') return text.heartbeat;
+  if (type === 'registerQuery') return text.query;
+  if (type === 'registerStore') return text.store;
   if (type === 'voteRequest' || type === 'preVoteRequest') return text.asksForVote;
   if (type !== 'voteResponse' && type !== 'preVoteResponse') return '';
   if (facts === undefined) return '';

@@ -3,6 +3,14 @@
 export const asksForVote = 'vote for me?';
 export const grants = 'yes';
 export const denies = 'no';
+export const heartbeat = 'heartbeat';
+export const query = 'query';
+export const store = 'store';
 export const stored = 'stored';
 export const ok = 'ok';
 export const slowMotion = 'slow motion';
+
+/** A read, on its way from the client. */
+export function asksFor(key: string): string {
+  return `${key}?`;
+}

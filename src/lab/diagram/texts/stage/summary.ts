@@ -28,6 +28,8 @@ export function lead(who: Lead): string {
   switch (who.kind) {
     case 'alone':
       return `${who.name} is alone.`;
+    case 'stranded':
+      return `${who.name} leads without a majority.`;
     case 'leaders':
       return about(who.names, 'leads', 'claim to lead');
     case 'candidates':

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fateOf } from '../../../../../src/lab/diagram/ring/details/exchange.ts';
+import { fateOf } from '../../../../../src/lab/diagram/stage/parts/exchange.ts';
 import { decision } from '../../../../../src/lab/diagram/texts/ring/message-panel.ts';
 import { WorldView } from '../../../../../src/lab/simulated/world-view.ts';
 import type { Act, Setup } from '../../../../../src/sim/steered/script.ts';

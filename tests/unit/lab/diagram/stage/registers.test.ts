@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { spokenRegisters } from '../../../../../src/lab/diagram/ring/details/registers.ts';
+import { spokenRegisters } from '../../../../../src/lab/diagram/stage/parts/registers.ts';
 import type { SimulatedController } from '../../../../../src/lab/simulated/controller.ts';
 import { elected, responseOf, runFor } from '../../simulated/support.ts';
 
