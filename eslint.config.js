@@ -93,7 +93,7 @@ export default tseslint.config(
       'signaling/**/*.ts',
       'src/tools/cli/**/*.ts',
       '{bench,mutate}/main.ts',
-      'scripts/{screenshots,story-pictures}.ts',
+      'scripts/screenshots.ts',
       'scripts/**/*.mjs',
     ],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },

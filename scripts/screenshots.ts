@@ -1,20 +1,21 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chromium, type BrowserContext, type Page } from 'playwright';
+import { chromium, type BrowserContext, type Locator, type Page } from 'playwright';
 import { BROWSER_ARGS, findOrInstallBrowser } from './browser.mjs';
 import { build, ROOT } from './setup.mjs';
-import { takeStories } from './story-pictures.ts';
+import { gifOf } from './gif.ts';
+import { filmTabs, untilSaid } from './tab-film.ts';
 import { startServer } from '../signaling/http.ts';
 import { untilLoaded, untilReady } from '../src/tools/drive/browser.ts';
 import { exitStatusOf } from '../src/tools/cli/usage.ts';
 
 const HELP = `Usage: npm run screenshots [-- --output DIR]
 
-Builds the page, forms a cluster of three tabs and writes some values. Then it takes pictures of a lesson at
-widths of 390, 1280 and 1920 pixels, light and dark, and one of each other view. Last, it takes a picture of
-Figure 8's story, and films the opening story as a GIF.
+Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as
+a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and
+one each of Details, a lesson, the other views and Figure 8's story.
 
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
@@ -28,7 +29,10 @@ const SIZES = [
   [1920, 1080],
 ] as const;
 const SCHEMES = ['light', 'dark'] as const;
-const TABS = 3;
+/** The README shows the GIF, so every visitor loads it. */
+const MAX_GIF_BYTES = 600_000;
+/** Each step of a story takes two presses. */
+const MAX_PRESSES = 30;
 const READY_TIMEOUT_MS = 60_000;
 
 process.exitCode = await exitStatusOf('screenshots', main);
@@ -59,9 +63,7 @@ async function main(): Promise<number> {
   try {
     await mkdir(values.output, { recursive: true });
     const url = `http://localhost:${server.port}/`;
-    await takeAll(await somethingToSee(context, url), values.output);
-    await context.close();
-    await takeStories(url, values.output);
+    await takeAll(context, url, values.output);
     return 0;
   } finally {
     await context.close();
@@ -70,55 +72,94 @@ async function main(): Promise<number> {
   }
 }
 
-/**
- * Opens the tabs and writes some values, so that the pictures show something. Returns the last tab's page, which is
- * in front.
- */
-async function somethingToSee(context: BrowserContext, url: string): Promise<Page> {
-  let page: Page | null = null;
-  for (let tab = 0; tab < TABS; tab += 1) {
-    page = await context.newPage();
-    await page.goto(url);
-    await untilLoaded(page);
-    await untilReady(page, READY_TIMEOUT_MS);
-  }
-  if (page === null) throw new Error('There are no tabs.');
-  await page.evaluate(async () => {
-    for (const [at, key] of ['a', 'b', 'c', 'd'].entries())
-      await window.tabraft.raft.put(key, String(at + 1));
-  });
-  // Waits until this page has the state of every member.
-  await page.getByText('not heard').first().waitFor({ state: 'hidden' });
-  await page.getByRole('button', { name: /^Begin: One value/ }).click();
-  await page.getByRole('status', { name: 'Lesson' }).getByText('Three tabs').waitFor();
+async function takeAll(context: BrowserContext, url: string, directory: string): Promise<void> {
+  const save = async (name: string, bytes: Uint8Array): Promise<void> => {
+    await writeFile(join(directory, name), bytes);
+    console.log(join(directory, name));
+  };
+  await openTab(context, url);
+  await openTab(context, url);
+  const page = await openTab(context, url);
+  const gif = gifOf(await filmTabs(page));
+  await save('intro.gif', gif);
+  const take = async (name: string): Promise<void> => save(`${name}.png`, await page.screenshot());
+  await takeFirstScreen(page, take);
+  await takeViews(page, take);
+  await page.goto('about:blank');
+  await page.goto(`${url}#story=commit-older-term`);
+  await toPartC(page);
+  await take('story');
+  if (gif.length > MAX_GIF_BYTES)
+    throw new Error(`The GIF has ${gif.length} bytes, more than ${MAX_GIF_BYTES}.`);
+}
+
+async function openTab(context: BrowserContext, url: string): Promise<Page> {
+  const page = await context.newPage();
+  await page.goto(url);
+  await untilLoaded(page);
+  await untilReady(page, READY_TIMEOUT_MS);
   return page;
 }
 
-async function takeAll(page: Page, directory: string): Promise<void> {
-  let count = 0;
-  const take = async (name: string): Promise<void> => {
-    // Writes a value, so that messages are in flight in the picture.
-    await page.evaluate((value) => window.tabraft.raft.put('x', value), String((count += 1)));
-    const path = join(directory, `${name}.png`);
-    await page.screenshot({ path });
-    console.log(path);
-  };
+function button(page: Page, name: string | RegExp): Locator {
+  return page.getByRole('button', { name, exact: true });
+}
+
+/** The cluster has lost a member, which has missed a write. */
+async function takeFirstScreen(page: Page, take: (name: string) => Promise<void>): Promise<void> {
+  await button(page, /^A:/).click();
+  await button(page, 'Crash').click();
+  await untilSaid(page, 'can still write');
+  await page.getByRole('textbox', { name: 'Value' }).fill('bye');
+  await button(page, 'Put').click();
+  await page.locator('.calls').getByText('ok').waitFor();
   for (const colorScheme of SCHEMES) {
     await page.emulateMedia({ colorScheme });
     for (const [width, height] of SIZES) {
-      await page.setViewportSize({ width, height });
+      await resize(page, width, height);
       await take(`${width}-${colorScheme}`);
     }
   }
   await page.emulateMedia({ colorScheme: 'light' });
-  await page.getByRole('button', { name: 'Menu', exact: true }).click();
-  await page.getByRole('button', { name: 'Present', exact: true }).click();
-  await take('present');
-  await page.keyboard.press('Escape');
-  await page.setViewportSize({ width: 1280, height: 800 });
+  await button(page, 'Heal all').click();
+  await untilSaid(page, 'All three copies agree');
+}
+
+async function takeViews(page: Page, take: (name: string) => Promise<void>): Promise<void> {
+  await resize(page, 1280, 800);
+  await button(page, 'Details').click();
+  await take('details');
+  await button(page, 'Details').click();
+  const views = page.getByRole('navigation', { name: 'Views' });
   for (const view of ['Use', 'Inspect']) {
-    await page.getByRole('navigation', { name: 'Views' }).getByRole('button', { name: view }).click();
+    await views.getByRole('button', { name: view }).click();
     await page.locator(view === 'Use' ? 'tabraft-states-table' : 'tabraft-event-log').waitFor();
     await take(view.toLowerCase());
   }
+  await views.getByRole('button', { name: 'Learn' }).click();
+  await button(page, /^Begin: One value/).click();
+  await page.getByRole('status', { name: 'Lesson' }).getByText('Three tabs').waitFor();
+  await take('lesson');
+  await button(page, 'Menu').click();
+  await button(page, 'Present').click();
+  await page.getByRole('dialog').locator('.member').first().waitFor();
+  await resize(page, 1920, 1080);
+  await take('present');
+  await resize(page, 1280, 800);
+}
+
+/** The stage follows its room a frame later. */
+async function resize(page: Page, width: number, height: number): Promise<void> {
+  await page.setViewportSize({ width, height });
+  for (let frame = 0; frame < 2; frame += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
+}
+
+async function toPartC(page: Page): Promise<void> {
+  await page.getByRole('dialog').waitFor();
+  await page.keyboard.press(' ');
+  const caption = page.getByText('counts the copies');
+  for (let press = 0; press < MAX_PRESSES && !(await caption.isVisible()); press += 1)
+    await page.keyboard.press('ArrowRight');
+  await caption.waitFor();
+  await page.locator('.member').first().waitFor();
 }

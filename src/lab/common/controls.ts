@@ -116,7 +116,7 @@ export const controls = css`
   }
 
   /* A button that looks like a link. */
-  button.link {
+  .text-button {
     display: inline-flex;
     align-items: center;
     gap: 0.375rem;
@@ -130,7 +130,7 @@ export const controls = css`
     text-underline-offset: 0.25em;
     cursor: pointer;
   }
-  button.link:hover {
+  .text-button:hover {
     text-decoration-color: currentColor;
   }
   summary {

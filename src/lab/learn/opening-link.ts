@@ -8,5 +8,5 @@ export function openingLink(): TemplateResult {
   const play = ({ currentTarget }: Event): void => {
     currentTarget?.dispatchEvent(new ActionEvent({ kind: 'story', name: 'opening' }));
   };
-  return html`<button class="link" @click=${play}>${icon('watch')}${watch}</button>`;
+  return html`<button class="text-button" @click=${play}>${icon('watch')}${watch}</button>`;
 }

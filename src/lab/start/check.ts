@@ -92,7 +92,7 @@ export class Check extends LitElement {
 
   /** Only the page that ran the test has its history. */
   #detailsLink({ test }: PageView): unknown {
-    return html`<button class="link" @click=${() => this.dispatchEvent(new GoToEvent('tests'))}>
+    return html`<button class="text-button" @click=${() => this.dispatchEvent(new GoToEvent('tests'))}>
       ${(test?.check ?? null) === null ? text.moreTests : text.details}
     </button>`;
   }

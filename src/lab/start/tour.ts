@@ -158,7 +158,7 @@ export class Tour extends LitElement {
   #finished(): unknown {
     return html`<p class="finished hint">
       ${text.finished}
-      <button class="link" @click=${() => this.dispatchEvent(new GoToEvent('lessons'))}>
+      <button class="text-button" @click=${() => this.dispatchEvent(new GoToEvent('lessons'))}>
         ${text.learn}${icon('open-link')}
       </button>
     </p>`;

@@ -91,6 +91,12 @@ export const styles = css`
     inset: 0 auto auto 0;
     translate: calc(var(--x) * var(--em) - 50%) calc(var(--y) * var(--em) - 50%);
   }
+  /* Borders and letters are sharp only on whole pixels. */
+  @supports (translate: round(1px, 1px)) {
+    .ring > :not(svg, .layer) {
+      translate: round(var(--x) * var(--em) - 50%, 1px) round(var(--y) * var(--em) - 50%, 1px);
+    }
+  }
   .card,
   .seat {
     z-index: 2;

@@ -1,10 +1,11 @@
 import { html, nothing } from 'lit';
 import { shortKey, shortValue } from '../../../common/entry-label.ts';
-import type { NodeDetail } from '../../../node/contract.ts';
+import type { LogSummary, NodeDetail } from '../../../node/contract.ts';
 import type { LiveNode } from '../../../view.ts';
 import type { CardFacts } from '../card.ts';
 import type { Figure } from '../figures.ts';
 import { isLarge } from '../places.ts';
+import { boxAt } from './columns.ts';
 import { spokenLog } from './logs.ts';
 import { newestRegister, spokenRegisters } from './registers.ts';
 import type { Sight } from './sight.ts';
@@ -23,7 +24,7 @@ export function factsOf(sight: Sight, figure: Figure): CardFacts {
   const isAbd = sight.algorithm === 'abd';
   const copy = isAbd ? newestRegister(sight, live) : live.detail.copy;
   const body = isLarge(place)
-    ? html`${isAbd ? html`<span></span>` : termOf(sight, figure, live)} ${valueOf(sight, figure, copy)}`
+    ? html`${isAbd ? html`<span></span>` : termOf(sight, figure, live)} ${valueOf(sight, live, copy)}`
     : nothing;
   return {
     body: html`${body}${isAbd || place.card === 'dot' ? nothing : timerOf(live)}`,
@@ -44,15 +45,20 @@ export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNod
   return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
 }
 
-function valueOf({ picture, algorithm }: Sight, { state }: Figure, copy: NodeDetail['copy']): unknown {
-  if (copy === undefined) {
-    const isEmpty = algorithm === 'raft' && picture.live.entries?.every(({ kind }) => kind !== 'transaction');
-    const hasNoData = isEmpty === true && state === 'running';
-    return html`<span class="value none">${hasNoData ? text.noData : nothing}</span>`;
-  }
+function valueOf(sight: Sight, { detail: { log } }: LiveNode, copy: NodeDetail['copy']): unknown {
+  if (copy === undefined)
+    return html`<span class="value none">${hasNoData(sight, log) ? text.noData : nothing}</span>`;
   const key = shortKey(copy.key);
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
   return html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`;
+}
+
+/** Whether the page knows all entries that the member has applied, and none of them is a write. */
+function hasNoData({ algorithm, labelOf }: Sight, log: LogSummary): boolean {
+  if (algorithm === 'abd') return false;
+  for (let index = log.appliedIndex; index > 0; index -= 1)
+    if (boxAt(log, index, labelOf).label.kind !== 'internal') return false;
+  return true;
 }
 
 function timerOf({ detail: { timer } }: LiveNode): unknown {

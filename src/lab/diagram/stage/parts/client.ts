@@ -13,8 +13,8 @@ const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><pat
 const SHOWN_CALLS = 4;
 const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' };
 
-/** The client, with what it has asked and what it was told. `isSlowed`: the stage shows a write in slow motion. */
-export function client({ calls, named, picture }: Sight, isSlowed: boolean): unknown {
+/** The client, with what it has asked and what it was told. */
+export function client({ calls, named, picture, isSlowed }: Sight): unknown {
   const setup = picture.simulated?.setup;
   const areOthers =
     setup !== undefined && (setup.kind === 'seed' || (setup.kind === 'free' && setup.load !== 'none'));

@@ -3,8 +3,6 @@ import { momentAt } from '../../../common/playback/moment-at.ts';
 import { momentOf } from '../../../common/playback/moments.ts';
 import { isCalm } from '../../../common/reduced-motion.ts';
 import { timeOf, type Picture } from '../../../view.ts';
-import type { CardFacts } from '../card.ts';
-import type { Figure } from '../figures.ts';
 import { below } from './below.ts';
 import { factsOf } from './card-facts.ts';
 import { Choice } from './choice.ts';
@@ -50,7 +48,8 @@ export class Parts {
     const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };
     choice.follow(moment);
     const isHeld = held !== null;
-    const sight = sightOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive });
+    const isSlowed = this.#slowMotion.isLagging;
+    const sight = sightOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive, isSlowed });
     this.#traffic.sight = sight;
     this.#pulse.sight = sight;
     return sight;
@@ -60,14 +59,8 @@ export class Parts {
   readonly atMember = atMember;
   readonly rows = rows;
   readonly below = below;
-
-  client(sight: Sight): unknown {
-    return client(sight, this.#slowMotion.isFollowing);
-  }
-
-  factsOf(sight: Sight, figure: Figure): CardFacts {
-    return factsOf(sight, figure);
-  }
+  readonly client = client;
+  readonly factsOf = factsOf;
 
   onLinks(sight: Sight): unknown {
     // In slow motion, the request is the first step of the followed write.

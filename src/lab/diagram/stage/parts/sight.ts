@@ -21,6 +21,8 @@ interface Given {
   readonly isHeld: boolean;
   /** The stage shows any other moment than the present. */
   readonly isPast: boolean;
+  /** The stage shows a write of real tabs in slow motion. */
+  readonly isSlowed: boolean;
 }
 
 /** What the parts of the stage draw. */

@@ -22,7 +22,8 @@ export function top(sight: Sight): unknown {
 
 function sentenceOf(sight: Sight): { head: string; tail: string } {
   const { figures, links, moment, algorithm, host, picture } = sight;
-  if (host.headline !== null) return { head: host.headline, tail: '' };
+  // A headline may tell the end of a write that is still being shown.
+  if (host.headline !== null && !sight.isSlowed) return { head: host.headline, tail: '' };
   if (figures.length === 0)
     return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
   const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });

@@ -115,7 +115,7 @@ export function toCommit(s1: string): string {
 }
 
 export function partE(s1: string, s2: string, commitIndex: number): string {
-  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed up to entry ${commitIndex}. A tab that lacks that entry can no longer become the leader. That is part (e).`;
+  return `${s2} has it too, so it is committed, and everything before it as well: ${s1} has committed up to entry ${commitIndex}. No tab that lacks that entry can still become the leader. That is part (e).`;
 }
 
 /** `otherTerm`: that of the entry of S5. `now`: that of the leader. */

@@ -25,7 +25,7 @@ export function elected(
   victim: string,
   { name, term, voters, ms }: { name: string; term: number; voters: readonly string[]; ms: number },
 ): string {
-  return `${victim} fell silent. A follower that hears no leader for a while asks for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}.`;
+  return `${victim} fell silent. Followers that hear no leader for a while ask for votes. ${name} got the vote of ${listed(voters)} and its own: two of three, a majority. ${name} has been the leader since, ${duration(ms)} after the death of ${victim}. Each election has a number, which is called its term: this one is term ${term}.`;
 }
 
 export const isEnough = 'Two of the three tabs are left. Is that enough to write?';
