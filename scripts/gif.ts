@@ -8,7 +8,7 @@ export interface Still {
 }
 
 /** The last index of the palette means "as in the previous frame". */
-const COLOURS = 64;
+const COLOURS = 128;
 const UNCHANGED = COLOURS - 1;
 const KEEP_FRAME = 1;
 
@@ -50,7 +50,7 @@ function paletteOf(stills: readonly Still[]): number[] {
   const palette: number[] = [];
   for (const [colour] of [...counts].sort(([, one], [, other]) => other - one)) {
     // The first colours are backgrounds, which differ little.
-    const least = palette.length < 12 ? 1 : 24;
+    const least = palette.length < 12 ? 1 : 12;
     if (palette.every((taken) => distance(taken, colour) >= least)) palette.push(colour);
   }
   return palette.slice(0, UNCHANGED);

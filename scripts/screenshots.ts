@@ -112,7 +112,7 @@ async function takeFirstScreen(page: Page, take: (name: string) => Promise<void>
   await untilSaid(page, 'can still write');
   await page.getByRole('textbox', { name: 'Value' }).fill('bye');
   await button(page, 'Put').click();
-  await page.locator('.calls').getByText('ok').waitFor();
+  await page.locator('tabraft-stage .calls').getByText('ok').waitFor();
   for (const colorScheme of SCHEMES) {
     await page.emulateMedia({ colorScheme });
     for (const [width, height] of SIZES) {

@@ -36,7 +36,7 @@ async function play(page: Page): Promise<void> {
     await button.click();
   };
   await press('Put');
-  await page.locator('.calls').getByText('ok').waitFor();
+  await page.locator('tabraft-stage .calls').getByText('ok').waitFor();
   await pause(LOOK_MS);
   await press(/: Leader/);
   await press('Crash');

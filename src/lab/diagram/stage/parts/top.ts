@@ -29,7 +29,9 @@ function sentenceOf(sight: Sight): { head: string; tail: string } {
   const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
   const head = `${text.damage(summary.damage)} ${text.lead(summary.lead)}`.trim();
   if (picture.live.marks !== undefined) return { head, tail: belowText.marked(picture.live.marks) };
-  return { head, tail: sight.isHeld ? belowText.isHeld : text.outlook(summary.outlook) };
+  if (sight.isHeld) return { head, tail: belowText.isHeld };
+  const isHealthy = summary.outlook.kind === 'agree' || summary.outlook.kind === 'catching-up';
+  return { head, tail: sight.isSlowed && isHealthy ? text.writing : text.outlook(summary.outlook) };
 }
 
 function buttonOf({ host, choice, isHeld }: Sight): unknown {

@@ -2,6 +2,7 @@ import type { Damage, Lead, Outlook } from '../../stage/parts/summary.ts';
 
 export const starting = 'Starting…';
 export const looksForCluster = 'This tab looks for its cluster.';
+export const writing = 'A write is on its way.';
 export const healAll = 'Heal all';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
