@@ -27,7 +27,7 @@ import type { OfflineCopy } from './offline/offline-copy.ts';
 import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
 import { PageVisibility } from './tabs/visibility.ts';
-import type { LessonAct, PageController, PageView } from './view.ts';
+import type { FollowCall, LessonAct, PageController, PageView } from './view.ts';
 import { takeWorker } from './node-worker.ts';
 
 declare global {
@@ -51,7 +51,7 @@ export class LabController implements PageController {
   readonly #sight = new PageVisibility(() => this.#member?.tell());
   readonly #keeping = new StoragePersistence(() => this.#changed());
   readonly #calls = new CallLog(() => this.#changed());
-  readonly follow = this.#calls.follow;
+  #showsHeartbeats = false;
   readonly #listeners = new Set<() => void>();
   /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
   readonly #awaiting = new Set<() => void>();
@@ -150,6 +150,21 @@ export class LabController implements PageController {
     this.#lessons.act(act);
   }
 
+  /** A read changes no node's status, so its answer wakes the page. */
+  readonly follow: FollowCall = (call) => {
+    const onResult = this.#calls.follow(call);
+    return (result) => {
+      onResult(result);
+      this.#member?.live.wake();
+    };
+  };
+
+  showHeartbeats(isShown: boolean): void {
+    if (isShown === this.#showsHeartbeats) return;
+    this.#showsHeartbeats = isShown;
+    this.#member?.live.wake();
+  }
+
   get #member(): LabHandle | null {
     return this.tab.supervisor.run;
   }
@@ -169,6 +184,7 @@ export class LabController implements PageController {
         const handle = new LabHandle(options, this.signalingUrl, {
           onCall: (method, args) => invoke(this.api, method, args),
           runningTest: () => this.#tests.running ?? this.#lessons.running,
+          showsHeartbeats: () => this.#showsHeartbeats,
           sight: () => this.#sight.now,
           onTestAbandoned: () => this.#healAfterTest(),
         });
@@ -230,6 +246,7 @@ export class LabController implements PageController {
         // A lesson's client begins with no earlier calls.
         if (this.#lessons.running !== null) this.#calls.list = [];
         this.#look();
+        this.#member?.live.wake();
         this.#member?.tell();
       },
     });

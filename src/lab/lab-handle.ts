@@ -13,6 +13,7 @@ import type { PageConfig } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
+import { activityOf } from './node/idle.ts';
 import { createIceServers } from './ice-servers.ts';
 import { describeDevice } from './tabs/device.ts';
 import type { Sight } from './tabs/visibility.ts';
@@ -39,6 +40,8 @@ export interface LabHandlers {
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** The consistency test or the lesson that this page runs. Null: none. */
   runningTest(): string | null;
+  /** The page shows single heartbeats, or their counts. */
+  showsHeartbeats(): boolean;
   /** What this page knows of its tab. */
   sight(): Sight;
   /** A tab that ran a consistency test or a lesson closed before the end. */
@@ -48,6 +51,8 @@ export interface LabHandlers {
 /** If the worker is busy for longer, the page keeps the last report. */
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
+/** More frequent heartbeats would not fit into the answers that a resting page gets. */
+const MIN_HEARTBEAT_AT_REST_MS = 100;
 
 export const NO_NODE = 'This tab runs no node at the moment.';
 
@@ -62,6 +67,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   hasCrashed = false;
   #hasVoted = false;
   #isWatching = false;
+  /** Changes when something happens that this page learns without asking. */
+  #newsKey = '';
   #gossip: FaultGossip | null = null;
   #remotes: RemoteNodes | null = null;
   #onMesh: (mesh: PageMesh | null) => void = () => undefined;
@@ -121,6 +128,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.terminate();
     this.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
     this.#remotes?.tell();
+    this.live.wake();
     this.options.onChange();
   }
 
@@ -226,7 +234,26 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.#hasVoted ||=
       status?.members.some(({ id, kind }) => id === status.memberId && kind === 'voter') ?? false;
     if (status !== null) this.#remotes?.tellNews(this.#state);
+    this.#wakeAtNews();
     this.options.onChange();
+  }
+
+  #wakeAtNews(): void {
+    const { status } = this;
+    if (status === null || !this.#isWatching) return;
+    const { role, term, leader, members, detail } = status;
+    const others = this.#drawn().map(({ memberId }) => memberId);
+    const key = JSON.stringify([this.#state, role, term, leader, members, others, activityOf(detail)]);
+    if (key !== this.#newsKey) this.live.wake();
+    this.#newsKey = key;
+  }
+
+  /** Under a fault rule or without a quorum, this tab's node may not notice what happens to the others. */
+  #needsQuickPace(): boolean {
+    const isInTouch =
+      this.#state === 'running' && this.status?.hasQuorum === true && this.rules().length === 0;
+    const isWanted = this.handlers.showsHeartbeats() || this.handlers.runningTest() !== null;
+    return !isInTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_HEARTBEAT_AT_REST_MS;
   }
 
   #createMessages(): PageMessages {
@@ -268,6 +295,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       pageOf: (id) => mesh.knownPeers().find(({ memberId }) => memberId === id)?.page ?? null,
       send: (page, message) => mesh.send(page, message),
       refresh: () => this.refresh(),
+      isResting: () => this.live.isResting,
       report: () => this.#report(),
       invoke: (method, args) => this.handlers.onCall(method, args),
       onTestAbandoned: () => this.handlers.onTestAbandoned(),
@@ -282,6 +310,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       confirm: (page, token) => say(page, { type: 'rules-ack', token }),
       apply: async (rules) => {
         await this.node.setRules(rules).catch(nullIfGone); // the next run gets the rules
+        this.live.wake();
         this.options.onChange();
       },
       onUnconfirmed: (pages) => {
@@ -306,7 +335,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
         void this.#remotes?.onAsk(page);
         return;
       case 'report':
-        if (memberId !== null) this.#remotes?.onReport(page, memberId, message);
+        if (memberId !== null) this.#onNodeReport(page, memberId, message);
         return;
       case 'call':
         void this.#remotes?.onCall(page, message);
@@ -320,6 +349,14 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       case 'live':
         if (memberId !== null) this.live.onLive(memberId, message);
     }
+  }
+
+  #onNodeReport(page: string, memberId: string, report: NodeReport): void {
+    const before = this.#remotes?.reportOf(memberId);
+    this.#remotes?.onReport(page, memberId, report);
+    if (!this.#isWatching || (before?.state === report.state && before.test === report.test)) return;
+    this.live.wake();
+    this.options.onChange();
   }
 
   /**
@@ -339,6 +376,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       watch: (after, limit, known) =>
         this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit, known).catch(nullIfGone)),
       others: () => this.#drawn(),
+      needsQuickPace: () => this.#needsQuickPace(),
       send: (page, message) => this.mesh?.send(page, message) ?? false,
       onChange: () => this.options.onChange(),
       onRejected: (reason) => this.onRejected('trace', reason),

@@ -294,7 +294,7 @@ export type OpenPairing = () => Promise<Pick<Pairing, 'offer' | 'enter'>>;
 /** What components may ask for. Only the controller behind it talks to the worker. */
 export interface PageController {
   readonly view: PageView;
-  /** Calls back after changes of `view`, about ten times a second. Returns a function that ends this. */
+  /** Calls back after changes of `view`, at most ten times a second. Returns a function that ends this. */
   subscribe(listener: () => void): () => void;
   readonly api: Tabraft;
   /**
@@ -318,6 +318,11 @@ export interface PageController {
   lesson(act: LessonAct): void;
   /** Shows a call of the page's client in the diagram. Absent: the cluster records all calls itself. */
   readonly follow?: FollowCall;
+  /**
+   * Says whether the page shows single heartbeats or their counts. Otherwise those of an idle cluster come up to 750 ms
+   * late. Absent: they always come on time.
+   */
+  showHeartbeats?(isShown: boolean): void;
   /** Absent: the nodes are real tabs. */
   steer?(steer: Steer): void;
 }

@@ -63,8 +63,8 @@ export interface HostedParts<C extends NodeConfig> extends Identity {
 /** The kind of node that a worker runs: an app's or the lab's. */
 export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   start(parts: HostedParts<C>): Promise<N>;
-  /** The parts of a status on which even a hidden page acts. Numbers that only grow are not among them. */
-  statusKey(status: S): unknown;
+  /** The parts of a status whose changes the page is told. A hidden page needs no numbers that only grow. */
+  statusKey(status: S, isPageVisible: boolean): unknown;
   /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
   readonly backups?: {
     write(node: N, app: string, capture: string, platform: WorkerPlatform): Promise<Blob>;
@@ -289,9 +289,9 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   #report(): void {
     const status = this.status();
     if (status === null) return;
-    const statusKey = JSON.stringify(this.kind.statusKey(status));
+    const statusKey = JSON.stringify(this.kind.statusKey(status, this.isPageVisible));
     const isNews = this.#notices.length > 0 || statusKey !== this.#statusKey;
-    if (!isNews && !this.isPageVisible) return;
+    if (!isNews) return;
     this.#statusKey = statusKey;
     const notices = this.#notices;
     this.#notices = [];

@@ -23,7 +23,7 @@ export class Cluster extends LitElement {
   readonly #memory = new TabMemory(this, 'cluster', () => ({ isOpen: this.isOpen }));
   /** The list of members is unfolded. */
   @state() private isOpen: boolean = this.#memory.before.isOpen ?? false;
-  @state() private showsDetails = wereDetailsShown();
+  @state() showsDetails = wereDetailsShown();
 
   static override readonly styles = [
     controls,

@@ -205,7 +205,7 @@ export interface StatesCapture {
 }
 
 export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
-  /** Whether somebody looks at the page. Otherwise the worker does not report numbers that only increase. */
+  /** Whether somebody looks at the page. Otherwise the worker does not report that the log grows. */
   setSeen(isPageVisible: boolean): void;
   /** May be called before the node runs, so that the rules apply from its first message on. */
   setRules(rules: readonly FaultRule[]): void;

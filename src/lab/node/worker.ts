@@ -13,6 +13,7 @@ import { sample } from '../../trace/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../trace/store.ts';
 import { Tracer } from '../../trace/tracer.ts';
 import type { KnownContent, LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
+import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
 import { BROWSER_WORKER } from '../../node/browser-platform.ts';
@@ -38,8 +39,8 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return this.#node;
   }
 
-  statusKey(snapshot: LabStatus): unknown {
-    return [...statusKeyOf(snapshot), snapshot.registers];
+  statusKey(snapshot: LabStatus, isPageVisible: boolean): unknown {
+    return [...statusKeyOf(snapshot), snapshot.registers, isPageVisible && activityOf(snapshot.detail)];
   }
 
   async wipe({ clusterId, memberId }: Identity): Promise<void> {

@@ -38,6 +38,8 @@ import { whenVisible } from './when-visible.ts';
 const SECTIONS = '.columns [id]';
 /** These sections grow with everything that the cluster does. */
 const LISTS = ['timeline', 'logs', 'promises'];
+/** These places show single heartbeats, or their counts. */
+const WITH_HEARTBEATS = ['timeline', 'faults'];
 
 /** A place that shows less than this is scrolled into sight. */
 const MIN_SHOWN_PX = 160;
@@ -165,6 +167,8 @@ export class App extends LitElement {
     const view = this.controller?.view;
     if (view === undefined) return;
     this.#actions.class?.show(view, this.said?.at ?? 0);
+    const showsDetails = this.renderRoot.querySelector('tabraft-cluster')?.showsDetails === true;
+    this.controller?.showHeartbeats?.(showsDetails || WITH_HEARTBEATS.includes(this.here));
     if (!this.isSimulated) showInTabStrip(view);
   }
 

@@ -1,7 +1,7 @@
 import { FEW_TABS } from '../../cluster/extend.ts';
 
 /** Other tabs that a visible page asks at once. With more, it would keep a whole class awake. */
-const AT_ONCE = 4;
+export const AT_ONCE = 4;
 /** A round among many learners has so many turns. It ends before a node stops keeping its events at hand. */
 const ROUND_TURNS = 30;
 

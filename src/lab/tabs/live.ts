@@ -1,7 +1,8 @@
-import { WatchTurns } from './in-turn.ts';
+import { AT_ONCE, WatchTurns } from './in-turn.ts';
 import type { KnownEntries } from './known-entries.ts';
 import type { LabMessage } from './messages.ts';
 import type { Answer, NodeTimes } from './node-times.ts';
+import { Pace } from './pace.ts';
 import type { TraceInvariants } from '../../check/trace-invariants.ts';
 import type { MemberId } from '../../core/ids.ts';
 import { formatEvent, type TraceEvent } from '../../trace/event.ts';
@@ -11,12 +12,13 @@ import { isFrequent } from '../../trace/sample.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import { stopped, type LiveNode, type LiveView } from '../view.ts';
 import type { KnownContent, LabStatus, Watched } from '../node/contract.ts';
+import { activityOf, isIdleEvent, missesHeartbeats } from '../node/idle.ts';
 
-/** The time between two questions to the nodes. */
-const PERIOD_MS = 150;
+/** At rest, the page waits at most this long for the other answers of a round, so that it renders once. */
+const GATHER_MS = 300;
 /** A node that has not answered within this time is asked again. */
 const RESPONSE_MS = 1000;
-/** Events that the page takes at a time, from all nodes together and from one. It gets a sample of the others. */
+/** Events that the page takes in a quick round, from all nodes together and from one. It gets a sample of the others. */
 const MAX_EVENTS = 240;
 const MAX_EVENTS_OF_ONE = 80;
 /** Events of all nodes that stay, for people who look back. */
@@ -28,6 +30,7 @@ const MAX_LINES_LENGTH = 60_000;
 
 type Live = LabMessage & { type: 'live' };
 type Watch = LabMessage & { type: 'watch' };
+type Report = Omit<LiveNode, 'seq'>;
 /** An event, or a node whose log may have changed because some of its events were missed. */
 type News = TraceEvent | MemberId;
 
@@ -39,13 +42,16 @@ export interface LiveDeps {
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   send(page: string, message: LabMessage): boolean;
+  /** The page needs every event on time, or its own node may not notice what the others do. */
+  needsQuickPace(): boolean;
   onChange(): void;
   onRejected(reason: string): void;
 }
 
 /**
  * Shows what all nodes do while this page watches them. The visible page asks the nodes in turn, because the timers
- * of hidden pages hardly run. While nobody watches, nothing is sent and no node is asked.
+ * of hidden pages hardly run. While nobody watches, nothing is sent and no node is asked. An idle cluster is asked
+ * less often, for the same events.
  */
 export class LiveFeed {
   #nodes = new Map<string, LiveNode>();
@@ -73,7 +79,8 @@ export class LiveFeed {
   /** When each node was asked that has not answered yet. Asking a slow node again would not make it faster. */
   readonly #asked = new Map<string, number>();
   readonly #turns = new WatchTurns();
-  #timer: ReturnType<typeof setInterval> | null = null;
+  readonly #pace = new Pace({ ask: (rounds) => this.#ask(rounds), mayRest: () => this.#mayRest() });
+  #gathering: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly deps: LiveDeps) {}
 
@@ -112,17 +119,32 @@ export class LiveFeed {
 
   /** Whether this page watches the nodes. */
   setWatching(isWatching: boolean): void {
-    if (isWatching === (this.#timer !== null)) return;
-    if (this.#timer !== null) clearInterval(this.#timer);
-    this.#timer = isWatching ? setInterval(() => this.#ask(), PERIOD_MS) : null;
-    if (!isWatching) return;
-    this.#ask();
-    void this.#load();
+    if (isWatching === this.#isWatching) return;
+    if (isWatching) {
+      this.#pace.start();
+      void this.#load();
+    } else {
+      this.#pace.stop();
+    }
+  }
+
+  get #isWatching(): boolean {
+    return this.#pace.state !== 'off';
+  }
+
+  /** The cluster is idle, and this page asks seldom. */
+  get isResting(): boolean {
+    return this.#pace.state === 'resting';
+  }
+
+  /** Something has happened that the nodes' reports will show. */
+  wake(): void {
+    this.#pace.wake();
   }
 
   /** Another page watches this tab's node, and has its events up to `after`. */
-  async onWatch(page: string, { after, askedAt, known }: Omit<Watch, 'type'>): Promise<void> {
-    const watched = await this.deps.watch(after, this.#limit, known);
+  async onWatch(page: string, { after, askedAt, known, rounds }: Omit<Watch, 'type'>): Promise<void> {
+    const watched = await this.deps.watch(after, rounds * this.#limit, known);
     if (watched === null || this.deps.snapshot() === null) return;
     const { lines, untold } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
@@ -145,7 +167,7 @@ export class LiveFeed {
   onLive(memberId: string, { role, term, leader, detail, lines, askedAt, ...watched }: Live): void {
     this.#asked.delete(memberId);
     // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
-    if (this.#timer === null || this.#parse === null) return;
+    if (!this.#isWatching || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
     if (problem !== null) this.deps.onRejected(problem);
     const node = { memberId, role, term, leader, detail, at: pageTime() };
@@ -162,6 +184,7 @@ export class LiveFeed {
         this.#entries?.forget(id);
       } else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
       this.#times?.forget(id as MemberId);
+      this.#asked.delete(id);
     }
   }
 
@@ -191,27 +214,37 @@ export class LiveFeed {
     }
   }
 
-  #ask(): void {
+  /** Nodes that take turns are asked seldom enough already. */
+  #mayRest(): boolean {
+    return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
+  }
+
+  #ask(rounds: number): void {
     const own = this.deps.snapshot();
-    if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId);
+    if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId, rounds);
     const voters = own?.members.filter(({ kind }) => kind === 'voter');
     // Without its node, this page does not know who votes.
     const isVoter = ({ memberId }: { memberId: string }): boolean =>
       voters?.some(({ id }) => id === memberId) ?? true;
     for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))
-      if (this.#mayAsk(memberId)) this.#askOther(page, memberId);
+      if (this.#mayAsk(memberId)) this.#askOther(page, memberId, rounds);
   }
 
-  #askOther(page: string, memberId: string): void {
+  #askOther(page: string, memberId: string, rounds: number): void {
     const after = this.#takenOf(memberId);
-    this.deps.send(page, { type: 'watch', after, askedAt: pageTime(), known: this.#knownOf(memberId) });
+    const known = this.#knownOf(memberId);
+    this.deps.send(page, { type: 'watch', after, askedAt: pageTime(), known, rounds });
   }
 
-  async #askOwn(memberId: string): Promise<void> {
+  async #askOwn(memberId: string, rounds: number): Promise<void> {
     const askedAt = pageTime();
-    const watched = await this.deps.watch(this.#takenOf(memberId), this.#limit, this.#knownOf(memberId));
+    const watched = await this.deps.watch(
+      this.#takenOf(memberId),
+      rounds * this.#limit,
+      this.#knownOf(memberId),
+    );
     this.#asked.delete(memberId);
-    if (watched === null || this.deps.snapshot() === null || this.#timer === null) return;
+    if (watched === null || this.deps.snapshot() === null || !this.#isWatching) return;
     this.#take({ memberId, ...watched.state, at: pageTime() }, watched, askedAt);
   }
 
@@ -238,13 +271,14 @@ export class LiveFeed {
     return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
   }
 
-  #take(node: Omit<LiveNode, 'seq'>, watched: Omit<Watched, 'state'>, askedAt: Answer['askedAt']): void {
+  #take(node: Report, watched: Omit<Watched, 'state'>, askedAt: Answer['askedAt']): void {
     const { skipped, after, last, now, content } = watched;
     const id = node.memberId as MemberId;
     const taken = this.#takenOf(id);
     // A late answer to a question that was repeated, or one that cannot be read yet.
     if (after < taken || this.#times === null) return;
     const events = this.#times.take(id, watched.events, { askedAt, heardAt: node.at, now });
+    const isQuiet = isIdle(this.#nodes.get(id), node, watched);
     this.#nodes.set(id, { ...node, seq: last });
     if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
@@ -253,8 +287,28 @@ export class LiveFeed {
     if (this.#invariants === null) this.#unjudged = [...this.#unjudged, ...news].slice(-MAX_KEPT);
     else for (const one of news) judge(this.#invariants, one);
     for (const event of events) this.#newEvents.push(event);
+    if (!isQuiet) this.#pace.wake();
+    if (this.isResting && this.#asked.size > 0)
+      this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
+    else this.#changed();
+  }
+
+  #changed(): void {
+    clearTimeout(this.#gathering);
+    this.#gathering = undefined;
     this.deps.onChange();
   }
+}
+
+/** Whether an answer has no news. A page of an earlier release counts as busy: it would drop events of a longer round. */
+function isIdle(before: Report | undefined, node: Report, watched: Omit<Watched, 'state'>): boolean {
+  const { content, skipped, events } = watched;
+  if (before === undefined || content === null || skipped > 0 || missesHeartbeats(node.detail)) return false;
+  return events.every(isIdleEvent) && keyOf(before) === keyOf(node);
+}
+
+function keyOf({ role, term, leader, detail }: Report): string {
+  return JSON.stringify([role, term, leader, activityOf(detail)]);
 }
 
 /** About so many events. Heartbeats and other messages make room first: people look back at elections and changes. */

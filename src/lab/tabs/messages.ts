@@ -7,6 +7,7 @@ import type { BriefEntry, LogSummary, NodeDetail } from '../node/contract.ts';
 import type { LiveRole } from '../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../node/shorten.ts';
 import { MAX_TIME_MS } from '../../trace/fields.ts';
+import { ROUNDS_AT_REST } from './pace.ts';
 import { SIGHTS } from './visibility.ts';
 
 /**
@@ -218,6 +219,8 @@ const LabMessageSchema = v.variant('type', [
     askedAt: v.optional(v.nullable(Time), null),
     /** Null: the sender runs an earlier version, which reads no content. */
     known: v.optional(v.nullable(KnownContentSchema), null),
+    /** The sender takes the events of so many quick rounds at once. */
+    rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(ROUNDS_AT_REST)), 1),
   }),
   /** What the sender's node does: its state, and some of its newest events as JSON lines. */
   v.object({

@@ -9,6 +9,8 @@ import { NO_TRAFFIC } from '../node/traffic.ts';
 
 /** The time between two requests for reports. */
 const ASK_PERIOD_MS = 1000;
+/** In an idle cluster, only one of so many requests is made. */
+const PERIODS_AT_REST = 5;
 /** How long a caller who needs reports now waits for tabs that may be frozen. */
 const REPORT_TIMEOUT_MS = 1000;
 /** A restart may have to wait for a worker that hangs. */
@@ -22,6 +24,8 @@ export interface RemoteNodesDeps {
   send(page: string, message: LabMessage): boolean;
   /** Asks this page's own node for its state, and tells all pages what is new. Gives up after a while. */
   refresh(): Promise<unknown>;
+  /** The cluster is idle, and nobody reads the counts of its messages. */
+  isResting(): boolean;
   /** The report about this page's own node. */
   report(): NodeReport;
   /** Calls this page's own `window.tabraft`. */
@@ -64,6 +68,7 @@ export class RemoteNodes {
   /** The state that all connected pages were last told. */
   #told: NodeReport['state'] | null = null;
   #nextToken = 1;
+  #periods = 0;
 
   constructor(private readonly deps: RemoteNodesDeps) {}
 
@@ -84,8 +89,11 @@ export class RemoteNodes {
     if (isWatching) this.#ask(this.deps.connectedPages());
   }
 
-  /** Numbers that merely increase can wait. Pages tell news by themselves. */
+  /** Numbers that merely increase can wait. Pages and this page's node tell news by themselves. */
   #askSome(): void {
+    this.#periods += 1;
+    if (this.deps.isResting() && this.#periods % PERIODS_AT_REST !== 0) return;
+    void this.deps.refresh();
     this.#ask(this.#turns.take(this.deps.connectedPages()));
   }
 

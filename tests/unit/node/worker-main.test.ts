@@ -70,7 +70,11 @@ class Rig {
       this.parts = parts;
       return Promise.resolve(node as unknown as HostedReplica<NodeStatus>);
     };
-    const kind = { start, statusKey: statusKeyOf, wipe: note('wipe the rest') };
+    const statusKey = (status: NodeStatus, isVisible: boolean): unknown => [
+      ...statusKeyOf(status),
+      isVisible && status.commitIndex,
+    ];
+    const kind = { start, statusKey, wipe: note('wipe the rest') };
     this.main = new WorkerMain(platform as unknown as WorkerPlatform, kind, isPageVisible);
   }
 
@@ -192,7 +196,14 @@ describe('the reports of a worker', () => {
     expect(rig.reports).toEqual([{ number: 1, status: rig.status, notices: [] }]);
     expect(rig.delayOf({ commitIndex: 2 })).toBe(100);
     rig.urgentStatusKey = 'second';
-    expect([rig.delayOf({}), rig.delayOf({})]).toEqual([0, 100]);
+    expect([rig.delayOf({ commitIndex: 3 }), rig.delayOf({ commitIndex: 4 })]).toEqual([0, 100]);
+  });
+
+  it('do not come without news, even to a visible page', async () => {
+    const rig = new Rig();
+    await rig.start();
+    rig.clock.advance(0);
+    expect(rig.delayOf({})).toBeNull();
   });
 
   it('are neither multiplied nor postponed by further changes', async () => {
@@ -200,6 +211,7 @@ describe('the reports of a worker', () => {
     await rig.start();
     for (let ms = 0; ms < 1050; ms += 10) {
       rig.clock.advance(10);
+      rig.status = { ...rig.status, commitIndex: 100 + ms };
       rig.parts?.onChange();
     }
     expect(rig.reports).toHaveLength(11);

@@ -23,12 +23,13 @@ it.each([
       },
       others: () => [],
       send: () => true,
+      needsQuickPace: () => false,
       onChange: () => undefined,
       onRejected: (reason) => {
         throw new Error(reason);
       },
     });
-    await live.onWatch('a page', { after: 7, askedAt: null, known: null });
+    await live.onWatch('a page', { after: 7, askedAt: null, known: null, rounds: 1 });
     expect(asked).toEqual([[7, limit]]);
   },
 );
@@ -51,6 +52,7 @@ it.each([
       watch: () => Promise.resolve(null),
       others: () => others,
       send: (page) => (asked.at(-1)?.push(page) ?? 0) > 0,
+      needsQuickPace: () => false,
       onChange: () => undefined,
       onRejected: () => undefined,
     });
@@ -99,6 +101,7 @@ it('the last report of a member whose tab has gone stays as its disk, until the 
     watch: () => Promise.resolve(null),
     others: () => [],
     send: () => true,
+    needsQuickPace: () => false,
     onChange: () => undefined,
     onRejected: expect.unreachable,
   });

@@ -22,7 +22,7 @@ const RUNNING: NodeReport = {
 };
 const B = { id: 'B', name: 'B' };
 
-function rig(): {
+function rig(isResting = false): {
   nodes: RemoteNodes;
   own: { state: NodeReport['state'] };
   connected: Set<string>;
@@ -44,6 +44,7 @@ function rig(): {
       called.push('refresh');
       return Promise.resolve();
     },
+    isResting: () => isResting,
     report: () => ({ ...RUNNING, ...own }),
     invoke: (method) => {
       called.push(method);
@@ -114,6 +115,15 @@ describe('nodes of other tabs', () => {
     nodes.close();
     await vi.advanceTimersByTimeAsync(10_000);
     expect(sent).toHaveLength(5);
+  });
+
+  it('are asked every five seconds in an idle cluster, and so is this page’s own node', async () => {
+    const { nodes, sent, called } = rig(true);
+    nodes.setWatching(true);
+    sent.length = 0;
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect([sent.length, called]).toEqual([2, ['refresh', 'refresh']]);
+    nodes.close();
   });
 
   it('are asked a few at a time where there are many', async () => {
