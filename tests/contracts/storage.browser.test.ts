@@ -16,6 +16,7 @@ import type {
 } from '../../src/storage/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 import * as v0_2_0 from '../fixtures/0.2.0/node.js';
+import * as v0_3_0 from '../fixtures/0.3.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -693,11 +694,15 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it.each([4, 5])(
-    'opens a database that release 0.2.0 has written on cluster version %i, and takes more',
-    async (clusterVersion) => {
+  it.each([
+    ['0.2.0', 4, v0_2_0],
+    ['0.2.0', 5, v0_2_0],
+    ['0.3.0', 6, v0_3_0],
+  ] as const)(
+    'opens a database that release %s has written on cluster version %i, and takes more',
+    async (_, clusterVersion, release) => {
       const identity = newIdentity();
-      const old = await v0_2_0.openIndexedDbStorage(identity, unexpected);
+      const old = await release.openIndexedDbStorage(identity, unexpected);
       await old.load();
       const hardState = { term: 1, votedFor: null, commitIndex: 4 };
       const log = [

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
 import { forceTurn } from '../../bench/force-turn.ts';
 import { createSignalingServer } from '../../signaling/index.ts';
@@ -13,6 +14,7 @@ import { addActions } from './support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from './support/app-site.ts';
 import { firefoxPath } from './support/firefox.ts';
 import { expect } from './support/fixtures.ts';
+import { buildReleaseLibrary, hasReleases } from './support/release-builds.ts';
 
 // tests/unit/cluster/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
 
@@ -33,8 +35,13 @@ class GuestTab {
     readonly link: string,
   ) {}
 
-  /** Opens a guest that watches `count`, and may run the action `add`. */
-  static async invite(member: AppTab, page: Driven, options: Options = {}): Promise<GuestTab> {
+  /** Opens a guest that watches `count`, and may run the action `add`. `folder`: where the site has its release. */
+  static async invite(
+    member: AppTab,
+    page: Driven,
+    options: Options = {},
+    folder = '/lib',
+  ): Promise<GuestTab> {
     const link = await member.page.evaluate(async (large) => {
       await appCluster.put('public/large', large);
       return appCluster.invite({ read: ['count', 'public/'], actions: ['add'] });
@@ -52,7 +59,11 @@ class GuestTab {
         };
         watch().catch((error: unknown) => watched.push((error as GuestLibrary.ClusterError).code));
       },
-      { guestPath: '/lib/guest.js', actionsPath: '/lib/actions.js', more: { ...options, invitation: link } },
+      {
+        guestPath: `${folder}/guest.js`,
+        actionsPath: `${folder}/actions.js`,
+        more: { ...options, invitation: link },
+      },
     );
     return new GuestTab(page, link);
   }
@@ -90,9 +101,9 @@ async function visit(browser: BrowserContext, url: string, prepare?: () => void)
   return page;
 }
 
-async function openMember(page: Driven, options: Options = {}): Promise<AppTab> {
-  const [member] = await gather([page], options);
-  await addActions([member]);
+async function openMember(page: Driven, options: Options = {}, folder = '/lib'): Promise<AppTab> {
+  const [member] = await gather([page], { ...options, library: `${folder}/index.js` });
+  await addActions([member], folder);
   await member.page.evaluate(() => appCluster.put('count', '0'), null);
   return member;
 }
@@ -134,6 +145,19 @@ test('a guest in another browser gets a direct path, and loads no worker', async
   expect(loaded.filter((path) => /worker|index/.test(path))).toEqual([]);
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
 });
+
+for (const [title, memberFolder, guestFolder] of [
+  ['a guest of release 0.3.0 visits a member of this one', '/lib', '/0.3.0'],
+  ['a guest of this release visits a member of 0.3.0', '/0.3.0', '/lib'],
+] as const) {
+  test(title, async ({ otherBrowser, site }) => {
+    test.skip(!hasReleases(), 'this copy of the repository has no history');
+    await buildReleaseLibrary('0.3.0', join(site.folder, '0.3.0'));
+    const member = await openMember(await visit(await otherBrowser(), site.url), {}, memberFolder);
+    const page = await visit(await otherBrowser(), site.url);
+    await expectVisit(member, await GuestTab.invite(member, page, {}, guestFolder), 'direct');
+  });
+}
 
 test('a guest without a WebRTC path uses the server', async ({ otherBrowser, site }) => {
   const member = await openMember(await visit(await otherBrowser(), site.url));

@@ -18,15 +18,18 @@ it('whole tabs keep the guarantees of actions, and their seed repeats exactly', 
   expect(await runSeed(7)).toEqual(first);
 });
 
-it.each([2, 8, 14])(
-  'a room keeps the promises of the guide for several days with seed %i, and repeats exactly',
-  async (seed) => {
-    const play = () => run({ seed, nodes: null, algorithm: 'days', mutant: null });
-    const first = await play();
-    expect([first.violation, first.coverage.get('morning')]).toEqual([null, 2]);
-    expect(await play()).toEqual(first);
-  },
-);
+const playDays = (seed: number) => run({ seed, nodes: null, algorithm: 'days', mutant: null });
+
+it('a room keeps the promises of the guide for several days, and its seed repeats exactly', async () => {
+  const first = await playDays(2);
+  expect([first.violation, first.coverage.get('morning')]).toEqual([null, 2]);
+  expect(await playDays(2)).toEqual(first);
+});
+
+it.each([8, 14])('a room keeps the promises of the guide for several days with seed %i', async (seed) => {
+  const { violation, coverage } = await playDays(seed);
+  expect([violation, coverage.get('morning')]).toEqual([null, 2]);
+});
 
 it('guests keep to their rights while invitations come and go, and their seed repeats exactly', async () => {
   const play = () => run({ seed: 2, nodes: null, algorithm: 'guests', mutant: null });

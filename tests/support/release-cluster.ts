@@ -20,6 +20,7 @@ import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
 import * as v0_0_1 from '../fixtures/0.0.1/node.js';
 import * as v0_1_0 from '../fixtures/0.1.0/node.js';
 import * as v0_2_0 from '../fixtures/0.2.0/node.js';
+import * as v0_3_0 from '../fixtures/0.3.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -30,11 +31,19 @@ import { rejectTooNew } from '../../src/runtime/version-gate.ts';
 export type Release = Version | number;
 
 const versionOf = (release: Release): number =>
-  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5 }[release];
+  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6 }[release];
 
-/** The code of any release after 0.0.1, whose parts fit together in another way. */
-const codeOf = (release: Release): { createReplica: typeof createReplica; MemberLink: typeof MemberLink } =>
-  release === '0.1.0' ? v0_1_0 : release === '0.2.0' ? v0_2_0 : { createReplica, MemberLink };
+interface Code {
+  readonly createReplica: typeof createReplica;
+  readonly MemberLink: typeof MemberLink;
+}
+
+/** The parts of release 0.0.1 fit together in another way. */
+const EARLIER_CODE: Partial<Record<Release, Code>> = { '0.1.0': v0_1_0, '0.2.0': v0_2_0, '0.3.0': v0_3_0 };
+
+const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };
+
+const isBefore0_3_0 = (release: Release): boolean => typeof release === 'string' && versionOf(release) < 6;
 
 interface Tab {
   readonly release: Release;
@@ -49,13 +58,13 @@ interface Tab {
   readonly links: Map<MemberId, { send(message: Message): boolean; close(): void }>;
 }
 
-/** Earlier releases call this method of the driver `setLevel`. */
+/** Releases before 0.3.0 call this method of the driver `setLevel`. */
 function setMemberVersion({ release, driver }: Tab, ...args: Parameters<Driver['setMemberVersion']>): void {
-  if (typeof release === 'number') driver.setMemberVersion(...args);
+  if (!isBefore0_3_0(release)) driver.setMemberVersion(...args);
   else (driver as unknown as { setLevel: Driver['setMemberVersion'] }).setLevel(...args);
 }
 
-/** Earlier releases keep the cluster's versions in the field `levels`, and release 0.0.1 knows none. */
+/** Releases before 0.3.0 keep the cluster's versions in the field `levels`, and release 0.0.1 knows none. */
 export function versionsOf(raft: Raft): Pick<Raft, 'versions'> {
   const { levels = [], versions } = raft as Partial<Raft> & { levels?: KnownVersion[] };
   return { versions: versions ?? { history: levels, ofMembers: new Map(), batchReaders: new Set() } };
@@ -188,14 +197,14 @@ export class ReleaseCluster {
         // As the page does, once the other one has greeted.
         const { release } = this.tab(other);
         if (tab.release !== '0.0.1')
-          setMemberVersion(tab, member, versionOf(release), release !== '0.0.1', typeof release === 'number');
+          setMemberVersion(tab, member, versionOf(release), release !== '0.0.1', !isBefore0_3_0(release));
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {
         if ('term' in message) tab.driver.receive(message);
       },
       onRejected: () => undefined,
-      /** The name of `onRejected` in earlier releases. */
+      /** The name of `onRejected` before release 0.3.0. */
       onRefused: () => undefined,
       onClose: () => undefined,
     };

@@ -5,6 +5,7 @@ export const RELEASE_COMMITS = {
   '0.0.1': 'dc71417',
   '0.1.0': '630fe27',
   '0.2.0': 'ed76ec1f',
+  '0.3.0': 'c5ecfd0d',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

@@ -8,8 +8,8 @@ declare global {
   var heardFrom: string[];
 }
 
-/** Gives each tab the actions of these tests, as `appActions`. */
-export async function addActions(tabs: readonly AppTab[]): Promise<void> {
+/** Gives each tab the actions of these tests, as `appActions`. `folder`: where the site has their release. */
+export async function addActions(tabs: readonly AppTab[], folder = '/lib'): Promise<void> {
   for (const { page } of tabs)
     await page.evaluate(async (path) => {
       const { withActions } = (await import(path)) as typeof AddOn;
@@ -32,7 +32,7 @@ export async function addActions(tabs: readonly AppTab[]): Promise<void> {
         },
       };
       globalThis.appActions = withActions(appCluster, { version: 1, actions });
-    }, '/lib/actions.js');
+    }, `${folder}/actions.js`);
 }
 
 /** Resolves with the result of an action, or with the code and the outcome of its error. */

@@ -1,43 +1,48 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import type { buildLibrary } from '../../../scripts/build-library.mjs';
+import { withSources } from '../../support/release-sources.ts';
 import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
 import { ROOT } from './fixtures.ts';
 
-/** A copy of the repository without its history cannot build earlier releases. */
-export function hasReleases(): boolean {
-  try {
-    execFileSync('git', ['cat-file', '-e', `${RELEASE_COMMITS['0.0.1']}^{commit}`], {
-      cwd: ROOT,
-      stdio: 'ignore',
-    });
-    return true;
-  } catch {
-    return false;
-  }
+export { hasReleases } from '../../support/release-sources.ts';
+
+const CACHE = join(ROOT, 'node_modules/.cache/tabraft/releases');
+
+type Builder = (root: string, outDir: string) => Promise<unknown>;
+
+/** A build depends on its commit, on today's packages and on this file. */
+async function cacheFolderOf(version: Version, part: string): Promise<string> {
+  const hash = createHash('sha256');
+  hash.update(await readFile(join(ROOT, 'package-lock.json')));
+  hash.update(await readFile(import.meta.filename));
+  return join(CACHE, `${RELEASE_COMMITS[version]}-${part}-${hash.digest('hex').slice(0, 12)}`);
 }
 
-/** Takes a release from the repository's history, and gives it today's packages. */
-async function withSources(version: Version, use: (folder: string) => Promise<unknown>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'tabraft-release-'));
-  try {
-    const archive = join(folder, 'source.tar');
-    execFileSync('git', ['archive', '--output', archive, RELEASE_COMMITS[version]], { cwd: ROOT });
-    execFileSync('tar', ['-xf', archive, '-C', folder]);
-    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-    await use(folder);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+/** Copies a build of a release into `outDir`. Only the first caller builds it. */
+async function copyBuild(version: Version, part: string, outDir: string, builder: Builder): Promise<void> {
+  const cached = await cacheFolderOf(version, part);
+  if (!existsSync(cached)) {
+    await mkdir(CACHE, { recursive: true });
+    const unfinished = await mkdtemp(`${cached}.`);
+    try {
+      await withSources(version, (root) => builder(root, unfinished));
+      await rename(unfinished, cached);
+    } catch (error) {
+      await rm(unfinished, { recursive: true, force: true });
+      // Another worker may have finished the same build first.
+      if (!existsSync(cached)) throw error;
+    }
   }
+  await cp(cached, outDir, { recursive: true });
 }
 
-/** Builds the page of an earlier release. */
-export async function buildReleasePage(version: '0.0.1', outDir: string): Promise<void> {
-  await withSources(version, (root) =>
+const PAGE_BUILDERS = {
+  '0.0.1': (root, outDir) =>
     build({
       root,
       configFile: false,
@@ -45,13 +50,19 @@ export async function buildReleasePage(version: '0.0.1', outDir: string): Promis
       worker: { format: 'es' },
       build: { target: 'es2022', outDir, emptyOutDir: true, sourcemap: false },
     }),
-  );
+  '0.3.0': (root, outDir) =>
+    build({ root, logLevel: 'warn', build: { outDir, emptyOutDir: true, sourcemap: false } }),
+} satisfies Partial<Record<Version, Builder>>;
+
+/** Builds the page of an earlier release. */
+export function buildReleasePage(version: keyof typeof PAGE_BUILDERS, outDir: string): Promise<void> {
+  return copyBuild(version, 'page', outDir, PAGE_BUILDERS[version]);
 }
 
-/** Builds `index.js` and `worker.js` of an earlier release. */
-export async function buildReleaseLibrary(version: Exclude<Version, '0.0.1'>, outDir: string): Promise<void> {
-  await withSources(version, async (root) => {
+/** Builds `index.js`, `worker.js` and the other modules of an earlier release. */
+export function buildReleaseLibrary(version: Exclude<Version, '0.0.1'>, outDir: string): Promise<void> {
+  return copyBuild(version, 'library', outDir, async (root, folder) => {
     const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
-    await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(outDir);
+    await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(folder);
   });
 }

@@ -16,6 +16,7 @@ import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts
 import { MemberLink } from '../../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';
 import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
+import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createMemoryLink } from '../../support/memory-carrier.ts';
@@ -250,7 +251,10 @@ describe('the form of messages', () => {
     );
   });
 
-  it.each(MESSAGE_TYPES)('a %s has the same form as in release 0.2.0', (name) => {
+  const releases = { '0.2.0': v0_2_0, '0.3.0': v0_3_0 };
+  const inReleases = MESSAGE_TYPES.flatMap((name) => [[name, '0.2.0'] as const, [name, '0.3.0'] as const]);
+
+  it.each(inReleases)('a %s has the same form as in release %s', (name, release) => {
     const clock = new ManualClock();
     const carriers = createMemoryLink((callback) => clock.soon(callback));
     const received: Message[] = [];
@@ -264,12 +268,13 @@ describe('the form of messages', () => {
     };
     const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, after: () => ignore };
     const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
-    const old = new v0_2_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
+    const old = new releases[release].MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
     clock.advance(0);
     fc.assert(
       fc.property(MESSAGES[name], (message: Message) => {
         fc.pre(
           !(
+            release === '0.2.0' &&
             message.type === 'forwardResponse' &&
             'code' in message.result &&
             message.result.code === 'unreadable'

@@ -15,10 +15,16 @@ import { fakeFiles } from '../../../src/sim/fake-files.ts';
 import { openLogStorage } from '../../../src/storage/wal/storage.ts';
 import * as v0_1_0 from '../../fixtures/0.1.0/node.js';
 import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
+import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
 import { id, options } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const RELEASES = { '0.1.0': v0_1_0, '0.2.0': v0_2_0, current: { loadState, createReplica, openLogStorage } };
+const RELEASES = {
+  '0.1.0': v0_1_0,
+  '0.2.0': v0_2_0,
+  '0.3.0': v0_3_0,
+  current: { loadState, createReplica, openLogStorage },
+};
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
 const LARGE = 'x'.repeat(20_000);
 
@@ -64,8 +70,8 @@ class Member {
       send: () => undefined,
     });
     const { raft, machine } = node;
-    // Earlier releases say `level` for `clusterVersion`, and `pieceBytes` for `chunkBytes`.
-    const name = version === 'current' ? 'clusterVersion' : 'level';
+    // Releases before 0.3.0 say `level` for `clusterVersion`, and `pieceBytes` for `chunkBytes`.
+    const name = version === '0.1.0' || version === '0.2.0' ? 'level' : 'clusterVersion';
     await this.#until(
       () =>
         raft.role === 'leader' &&
@@ -149,13 +155,17 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     expect((await member.start('current', 4)).values.get('large')).toBe(LARGE);
   });
 
-  it.each([4, 5])(
-    'of release 0.2.0 on cluster version %i opens with its values and revisions',
-    async (clusterVersion) => {
+  it.each([
+    ['0.2.0', 4],
+    ['0.2.0', 5],
+    ['0.3.0', 6],
+  ] as const)(
+    'of release %s on cluster version %i opens with its values and revisions',
+    async (release, clusterVersion) => {
       const member = new Member(form);
-      const old = await member.start('0.2.0', clusterVersion);
+      const old = await member.start(release, clusterVersion);
       await member.transact(old, create, [{ op: 'SET', key: 'seat/1', val: 'Ада' }]);
-      if (clusterVersion === 5)
+      if (clusterVersion >= 5)
         await member.transact(
           old,
           [{ op: 'SET', key: 'gone/1', val: '' }],
@@ -177,24 +187,37 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     },
   );
 
-  it('of cluster version 5 opens in release 0.2.0', async () => {
+  it.each([
+    [5, '0.2.0'],
+    [6, '0.3.0'],
+  ] as const)('of cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
-    const node = await member.start('current', 5);
+    const node = await member.start('current', clusterVersion);
     await member.transact(node, create);
     await member.stop(node);
-    expect(itemsOf(await member.start('0.2.0', 5))).toEqual(itemsOf(node));
+    expect(itemsOf(await member.start(release, clusterVersion))).toEqual(itemsOf(node));
   });
 });
 
-it('a backup of release 0.2.0 is restored', async () => {
+it.each([
+  ['0.2.0', 5],
+  ['0.3.0', 6],
+] as const)('a backup of release %s is restored', async (release, clusterVersion) => {
   const member = new Member('a log');
-  const old = await member.start('0.2.0', 5);
+  const old = await member.start(release, clusterVersion);
   const written = { large: LARGE, 'seat/1': '"Ада"\n' };
   await member.transact(
     old,
     Object.entries(written).map(([key, val]) => ({ op: 'SET', key, val })),
   );
-  const file = await v0_2_0.writeBackup(old.values, 'seats', inShortTasks);
+  const file =
+    release === '0.2.0'
+      ? await v0_2_0.writeBackup(old.values, 'seats', inShortTasks)
+      : await v0_3_0.writeBackup(
+          { revision: old.values.revision, view: old.values.view() },
+          'seats',
+          inShortTasks,
+        );
 
   const values = new KeyValueMachine();
   new SessionMachine(values).restore((await readBackup({ file, app: 'seats' }, APP_DEFAULTS)).data);

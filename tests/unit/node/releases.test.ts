@@ -154,6 +154,7 @@ describe.each<[Release, number]>([
   ['0.0.1', 1],
   ['0.1.0', 3],
   ['0.2.0', 5],
+  ['0.3.0', 6],
   [4, 4],
 ])('a follower of a leader of release %s, on cluster version %i', (release, clusterVersion) => {
   const follower = Math.max(4, clusterVersion);
@@ -228,12 +229,15 @@ describe('tabs of release 0.1.0 and of a later one', () => {
   });
 });
 
-describe('tabs of release 0.2.0 and of this one', () => {
+describe.each<[Release, number]>([
+  ['0.2.0', 5],
+  ['0.3.0', 6],
+])('tabs of release %s and of this one', (old, oldVersion) => {
   it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
-    const cluster = await clusterOf('0.2.0', '0.2.0', '0.2.0');
+    const cluster = await clusterOf(old, old, old);
     const written: Record<string, string> = {};
     for (const reloaded of 'ABC') {
-      expect(versionInForce(versionsOf(cluster.tab('A').raft))).toBe(5);
+      expect(versionInForce(versionsOf(cluster.tab('A').raft))).toBe(oldVersion);
       await cluster.open(reloaded, CLUSTER_VERSION);
       for (const name of 'ABC') {
         expect(await cluster.put(name, reloaded + name, name)).toBe('ok');
@@ -249,8 +253,8 @@ describe('tabs of release 0.2.0 and of this one', () => {
   });
 
   it.each<[Release, Release]>([
-    ['0.2.0', CLUSTER_VERSION],
-    [5, '0.2.0'],
+    [old, CLUSTER_VERSION],
+    [oldVersion, old],
   ])('commit by an offer, with a leader of %s and a follower of %s', async (leader, follower) => {
     const cluster = await clusterOf(leader, follower, follower);
     await cluster.pass(1000);
@@ -264,8 +268,8 @@ describe('tabs of release 0.2.0 and of this one', () => {
   });
 
   it.each<[Release, Release]>([
-    ['0.2.0', CLUSTER_VERSION],
-    [5, '0.2.0'],
+    [old, CLUSTER_VERSION],
+    [oldVersion, old],
   ])('send a snapshot from a leader of %s to a new tab of %s', async (leader, joiner) => {
     const cluster = await clusterOf(leader);
     expect(await cluster.put('A', 'k', 'x'.repeat(20_000))).toBe('ok');

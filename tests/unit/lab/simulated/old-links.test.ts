@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { STORIES } from '../../../../src/lab/stories/catalog.ts';
+import v0_3_0 from '../../../fixtures/0.3.0/links.json';
 import { opened } from './support.ts';
 
 /**
@@ -33,4 +35,16 @@ test.for<[string, string, number, string]>([
   ],
 ])('a link of 0.2.0 to %s opens the same moment', async ([, link, ms, hash]) => {
   expect((await opened(link)).view.simulated).toMatchObject({ ms, hash });
+});
+
+test.for(v0_3_0.moments)('a link of 0.3.0 to $name opens the same moment', async ({ link, ms, hash }) => {
+  expect((await opened(link)).view.simulated).toMatchObject({ ms, hash });
+});
+
+test.for(v0_3_0.solutions)('a solution of 0.3.0 still solves $name', async ({ name, link, ms, hash }) => {
+  expect((await opened(link)).view.simulated).toMatchObject({ ms, hash, grade: { name, isSolved: true } });
+});
+
+test('each story of 0.3.0 keeps the name that its link has', () => {
+  expect([...STORIES.keys()]).toEqual(expect.arrayContaining(v0_3_0.stories));
 });

@@ -1,0 +1,85 @@
+import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { build, type Plugin } from 'vite';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../../scripts/setup.mjs';
+import { englishModules, translation } from '../../../scripts/translation.ts';
+import { hasReleases, withSources } from '../../support/release-sources.ts';
+
+/** The exports of each module, by its path below `texts`. */
+type Texts = Record<string, Record<string, unknown>>;
+
+/** Loads all texts as the page would. Lit's templates need no document until they are drawn. */
+async function loadTexts(plugins: Plugin[]): Promise<Texts> {
+  const entry = join(ROOT, 'src/lab/texts-of-test.js');
+  const lines = englishModules().map(([path, file]) => {
+    const source = `./${file.slice(file.indexOf('/src/lab/') + '/src/lab/'.length)}`;
+    return `export * as ${JSON.stringify(path)} from ${JSON.stringify(source)};`;
+  });
+  const entryPlugin: Plugin = {
+    name: 'all-texts',
+    resolveId: (id) => (id === entry ? id : null),
+    load: (id) => (id === entry ? lines.join('\n') : null),
+  };
+  const built = await build({
+    configFile: false,
+    root: ROOT,
+    logLevel: 'error',
+    plugins: [...plugins, entryPlugin],
+    resolve: { conditions: ['node'] },
+    build: {
+      write: false,
+      minify: false,
+      lib: { entry, formats: ['iife'], name: 'texts' },
+      rolldownOptions: { treeshake: { moduleSideEffects: false } },
+    },
+  });
+  const [result] = [built].flat();
+  const code = result !== undefined && 'output' in result ? result.output[0].code : '';
+  return runInNewContext(`${code}; texts`, { URL, TextEncoder, TextDecoder, performance }) as Texts;
+}
+
+/** A line for each text, with its type and the number of its parameters. */
+function signaturesOf(texts: Texts, names: Texts): string[] {
+  return Object.entries(names).flatMap(([path, module]) =>
+    Object.keys(module).map((name) => {
+      const text = texts[path]?.[name];
+      return `${path} ${name}: ${typeof text === 'function' ? `${text.length} parameters` : typeof text}`;
+    }),
+  );
+}
+
+describe.skipIf(!hasReleases())('a translation that is a copy of the texts of release 0.3.0', () => {
+  let folder: string;
+  let english: Texts;
+  let translated: Texts;
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
+    await withSources('0.3.0', async (root) => {
+      for (const feature of await readdir(join(root, 'src/lab'))) {
+        const texts = join(root, 'src/lab', feature, 'texts');
+        if (existsSync(texts)) await cp(texts, folder, { recursive: true });
+      }
+    });
+    english = await loadTexts([]);
+    translated = await loadTexts([translation(folder)]);
+  }, 300_000);
+
+  afterAll(() => rm(folder, { recursive: true }));
+
+  test('gives the page each text with the type and the parameters that it expects', () => {
+    expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english));
+  });
+
+  test('shows its own texts, and English ones where it has none', () => {
+    const opening = translated['plots/opening.ts'];
+    expect(opening?.['oneServer']).toEqual({ tell: expect.stringContaining('two pale entries') as unknown });
+    expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
+      'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
+    });
+  });
+});
