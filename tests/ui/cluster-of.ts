@@ -1,5 +1,5 @@
-import type { LogEntryView } from '../../src/lab/api.ts';
-import type { LiveNode, Marks, PageView } from '../../src/lab/view.ts';
+import type { FaultRule, LogEntryView } from '../../src/lab/api.ts';
+import type { LiveNode, Marks, NodeState, PageView } from '../../src/lab/view.ts';
 import { liveNode, member, readyView } from './fake-controller.ts';
 
 export const written = (index: number, term: number, key: string, val: string): LogEntryView => ({
@@ -31,15 +31,14 @@ function nodeOf(name: string, role: LiveNode['role']): LiveNode {
   ];
   if (name !== 'B' && name !== 'C') terms.push([7, 3]);
   const log = { ...node.detail.log, last, commitIndex, appliedIndex: commitIndex, durableIndex: last, terms };
-  return { ...node, detail: { ...node.detail, votedFor: name === 'C' ? 'B' : 'A', log } };
+  const copy = { key: 'x', value: name === 'C' ? null : '1' };
+  return { ...node, detail: { ...node.detail, votedFor: name === 'C' ? 'B' : 'A', log, copy } };
 }
 
+export type Reports = Pick<PageView, 'status' | 'nodes' | 'live'>;
+
 /** A cluster whose members report their logs. The members after the first `voters` are learners. */
-export function clusterOf(
-  count: number,
-  voters = count,
-  marks?: Marks,
-): Pick<PageView, 'status' | 'nodes' | 'live'> {
+export function clusterOf(count: number, voters = count, marks?: Marks): Reports {
   const { status, live } = readyView();
   const names = Array.from({ length: count }, (_, at) => (at < 26 ? String.fromCharCode(65 + at) : `N${at}`));
   return {
@@ -57,4 +56,44 @@ export function clusterOf(
       ...(marks !== undefined && { marks }),
     },
   };
+}
+
+/** The member at this place reports something else. */
+export function withReport(
+  cluster: Reports,
+  at: number,
+  change: Partial<LiveNode>,
+  detail: Partial<LiveNode['detail']> = {},
+): Reports {
+  const nodes = cluster.live.nodes.map((one, place) =>
+    place === at ? { ...one, ...change, detail: { ...one.detail, ...detail } } : one,
+  );
+  return { ...cluster, live: { ...cluster.live, nodes } };
+}
+
+/** The log of the member at this place differs. */
+export function withLog(cluster: Reports, at: number, change: Partial<LiveNode['detail']['log']>): Reports {
+  const log = cluster.live.nodes[at]?.detail.log;
+  if (log === undefined) throw new Error(`The cluster has no member at place ${at}.`);
+  return withReport(cluster, at, {}, { log: { ...log, ...change } });
+}
+
+export function withStates(cluster: Reports, states: Readonly<Record<string, NodeState>>): Reports {
+  const nodes = cluster.nodes.map((node) => ({ ...node, state: states[node.name ?? ''] ?? node.state }));
+  return { ...cluster, nodes };
+}
+
+/** The rules that the menu of a link sets. */
+export function onLink(one: string, other: string, fault: Omit<FaultRule, 'id'>): FaultRule[] {
+  return [
+    { id: `link:${one}>${other}`, from: one, to: other, ...fault },
+    { id: `link:${other}>${one}`, from: other, to: one, ...fault },
+  ];
+}
+
+export function isolationOf(name: string): FaultRule[] {
+  return [
+    { id: `isolate:${name}:out`, kind: 'drop', from: name },
+    { id: `isolate:${name}:in`, kind: 'drop', to: name },
+  ];
 }

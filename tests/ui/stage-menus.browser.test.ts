@@ -1,0 +1,318 @@
+import { beforeEach, describe, expect, test } from 'vitest';
+import { page, userEvent, type Locator } from 'vitest/browser';
+import type { FaultRule } from '../../src/lab/api.ts';
+import type { Action } from '../../src/lab/common/action.ts';
+import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
+import { expectInSight } from './reachable.ts';
+import {
+  all,
+  button,
+  card,
+  link,
+  openPageForEachTest,
+  resize,
+  show,
+  stage,
+  textsOf,
+  untilDrawn,
+} from './stage-page.ts';
+
+openPageForEachTest();
+
+/** What the stage has asked for. The page does not get these actions. */
+let asked: Action[];
+
+beforeEach(() => {
+  asked = [];
+  stage().addEventListener('tabraft-action', (event) => {
+    asked.push(event.detail);
+    event.stopPropagation();
+  });
+});
+
+const menu = (): Locator => page.getByRole('group', { name: /^Act on/ });
+const offer = (name: string): Locator => menu().getByRole('button', { name, exact: true });
+const hasFocus = (control: Locator): boolean => control.element().matches(':focus');
+const setting = (rules: readonly FaultRule[]): Action[] => rules.map((rule) => ({ kind: 'set-rule', rule }));
+const clearing = (rules: readonly FaultRule[]): Action[] =>
+  rules.map(({ id }) => ({ kind: 'clear-rule', id }));
+
+/** Faster than a real click. */
+async function press(control: Locator | HTMLElement): Promise<void> {
+  (control instanceof HTMLElement ? control : (control.element() as HTMLElement)).click();
+  await untilDrawn();
+}
+
+/** The actions that an offer under *More*, or before it, asks for. */
+async function actionsOf(opener: Locator, name: string): Promise<Action[]> {
+  await press(opener);
+  await press(offer('More'));
+  await press(offer(name));
+  return asked.splice(0);
+}
+
+describe('the menu of a member', () => {
+  test('has three choices, and the rest under More', async () => {
+    await card('B').click();
+    await expect.element(menu()).toHaveAccessibleName('Act on B');
+    expect(textsOf('.menu button')).toEqual(['Crash', 'Isolate', 'Pause', 'More']);
+    await offer('More').click();
+    expect(textsOf('.more button')).toEqual(['Make leader', 'Force election', 'Restart', 'Wipe', 'Remove']);
+  });
+
+  test('asks for each action on that member', async () => {
+    const kinds = {
+      Crash: 'crash',
+      Isolate: 'isolate',
+      Pause: 'pause',
+      'Make leader': 'lead',
+      'Force election': 'campaign',
+      Restart: 'restart',
+      Wipe: 'wipe',
+      Remove: 'remove',
+    };
+    for (const [name, kind] of Object.entries(kinds))
+      expect(await actionsOf(card('B'), name)).toEqual([{ kind, name: 'B' }]);
+  });
+
+  test('offers what fits the state of the member', async () => {
+    await show({ ...withStates(clusterOf(4, 3), { B: 'stopped', C: 'paused' }), rules: isolationOf('A') });
+    expect(await actionsOf(card('A'), 'Heal')).toEqual([{ kind: 'heal', name: 'A' }]);
+    expect(await actionsOf(card('B'), 'Restart')).toEqual([{ kind: 'restart', name: 'B' }]);
+    expect(await actionsOf(card('C'), 'Resume')).toEqual([{ kind: 'resume', name: 'C' }]);
+    expect(await actionsOf(card('D'), 'Make voter')).toEqual([{ kind: 'promote', name: 'D' }]);
+  });
+
+  test('disables what cannot be done', async () => {
+    const disabledAt = async (name: string): Promise<string[]> => {
+      await press(card(name));
+      await press(offer('More'));
+      return textsOf('.menu :disabled');
+    };
+    await show(withStates(clusterOf(3), { B: 'stopped' }));
+    expect(await disabledAt('B')).toEqual(['Pause', 'Force election', 'Wipe']);
+    await show(clusterOf(1));
+    expect(await disabledAt('A')).toEqual(['Make leader', 'Remove']);
+  });
+
+  test('closes when its member leaves', async () => {
+    await press(card('C'));
+    expect(all('.menu')).toHaveLength(1);
+    await show(clusterOf(2));
+    await show(clusterOf(3));
+    expect(all('.menu')).toEqual([]);
+  });
+});
+
+describe('the menu of a link', () => {
+  test('has three choices, and the rest under More', async () => {
+    await link('A', 'B').click();
+    await expect.element(menu()).toHaveAccessibleName('Act on the link between A and B');
+    expect(textsOf('.menu button')).toEqual(['Cut', 'Slow', 'Lossy', 'More']);
+    await offer('More').click();
+    expect(textsOf('.more button')).toEqual(['Hold back', 'Duplicate', 'Reorder', 'Heal']);
+    await expect.element(offer('Heal')).toBeDisabled();
+  });
+
+  test('sets each fault in both directions, and heals it', async () => {
+    const faults: Record<string, Omit<FaultRule, 'id'>> = {
+      Cut: { kind: 'drop' },
+      Slow: { kind: 'delay', delayMs: [300, 600] },
+      Lossy: { kind: 'drop', probability: 0.3 },
+      'Hold back': { kind: 'hold' },
+      Duplicate: { kind: 'duplicate' },
+      Reorder: { kind: 'reorder' },
+    };
+    for (const [name, fault] of Object.entries(faults)) {
+      const rules = onLink('B', 'C', fault);
+      expect(await actionsOf(link('B', 'C'), name)).toEqual(setting(rules));
+      await show({ rules });
+      expect(await actionsOf(link('B', 'C'), 'Heal')).toEqual(clearing(rules));
+    }
+  });
+
+  test('is reached by keyboard in a large ring, whose handles follow the chosen member', async () => {
+    await show(clusterOf(9));
+    await expect.element(link('A', 'I')).toBeVisible();
+    expect(link('B', 'I').query()).toBeNull();
+    await card('I').click();
+    await userEvent.keyboard('{Escape}{Tab}{Tab}{Enter}');
+    await expect.element(menu()).toHaveAccessibleName('Act on the link between B and I');
+    await userEvent.keyboard('{Escape}');
+    expect(hasFocus(link('B', 'I'))).toBe(true);
+  });
+});
+
+describe.each([
+  ['a member', () => card('B'), [{ kind: 'crash', name: 'B' }]],
+  ['a link', () => link('A', 'B'), setting(onLink('A', 'B', { kind: 'drop' }))],
+])('the menu of %s', (_, opener, firstActions) => {
+  test('follows its object in the order of Tab, and returns the focus after an action', async () => {
+    opener().element().focus();
+    await userEvent.keyboard('{Enter}');
+    await expect.element(opener()).toHaveAttribute('aria-expanded', 'true');
+    await userEvent.keyboard('{Tab}{Enter}');
+    expect(asked).toEqual(firstActions);
+    expect(all('.menu')).toEqual([]);
+    expect(hasFocus(opener())).toBe(true);
+  });
+
+  test('opens More by keyboard, and Escape returns the focus', async () => {
+    opener().element().focus();
+    await userEvent.keyboard('{Enter}{Tab}{Tab}{Tab}{Tab}{Enter}{Tab}');
+    await expect.element(offer('More')).toHaveAttribute('aria-expanded', 'true');
+    expect(all('.menu :focus')).toEqual([all('.more button')[0]]);
+    await userEvent.keyboard('{Escape}');
+    await expect.element(opener()).toHaveAttribute('aria-expanded', 'false');
+    expect(all('.menu')).toEqual([]);
+    expect(hasFocus(opener())).toBe(true);
+    expect(asked).toEqual([]);
+  });
+
+  test('closes at a press beside it or on its object, and makes way for another menu', async () => {
+    for (const target of [page.getByText('A leads.', { exact: true }), opener()]) {
+      await opener().click();
+      expect(all('.menu')).toHaveLength(1);
+      await target.click();
+      expect(all('.menu')).toEqual([]);
+    }
+    await opener().click();
+    await card('C').click();
+    await expect.element(menu()).toHaveAccessibleName('Act on C');
+    expect(asked).toEqual([]);
+  });
+});
+
+/** From the centre of a choice to the nearest point of its object, in pixels. */
+function distanceOf(choice: Element, object: Element): number {
+  const { left, top, width, height } = choice.getBoundingClientRect();
+  const box = object.getBoundingClientRect();
+  const x = left + width / 2;
+  const y = top + height / 2;
+  return Math.hypot(Math.max(0, box.left - x, x - box.right), Math.max(0, box.top - y, y - box.bottom));
+}
+
+test.each([
+  [390, 844],
+  [1280, 800],
+  [1920, 1080],
+])('each menu stands at its object, and is wholly in sight at %i by %i px', async (width, height) => {
+  await resize(width, height);
+  for (const count of [1, 3, 5, 9]) {
+    await show(clusterOf(count));
+    for (const selector of ['.card', '.link'])
+      for (const object of all(selector)) {
+        await press(object);
+        const [first = object, ...others] = all('.choices button');
+        expect(others).toHaveLength(3);
+        expect(distanceOf(first, object), `${object.dataset['name']} of ${count}`).toBeLessThan(120);
+        await press(others.at(-1) ?? object);
+        for (const part of [object, ...all('.menu button')]) expectInSight(part);
+        await press(object);
+      }
+  }
+});
+
+describe('a link', () => {
+  test('says its fault in words, and the direction if it has only one', async () => {
+    const told: [readonly FaultRule[], string, string][] = [
+      [[], '', 'The link between A and B works'],
+      [onLink('A', 'B', { kind: 'drop' }), 'cut', 'The link between A and B is cut'],
+      [
+        onLink('A', 'B', { kind: 'delay', delayMs: [100, 200] }),
+        'slow: 150 ms',
+        'The link between A and B is slow',
+      ],
+      [
+        onLink('A', 'B', { kind: 'drop', probability: 0.3 }),
+        'loses 30 %',
+        'The link between A and B loses messages',
+      ],
+      [onLink('A', 'B', { kind: 'hold' }), 'held back', 'The link between A and B holds messages back'],
+      [
+        [{ id: 'back', kind: 'drop', from: 'B', to: 'A' }],
+        'cut B→A',
+        'From A to B the link works, and back it is cut',
+      ],
+    ];
+    for (const [rules, words, name] of told) {
+      await show({ rules });
+      expect(textsOf('.words')).toEqual([words, '', '']);
+      await expect.element(link('A', 'B')).toHaveAccessibleName(name);
+    }
+  });
+
+  test('says its fault also in a large ring, where it has no handle while it works', async () => {
+    await show({ ...clusterOf(7), rules: onLink('C', 'F', { kind: 'drop' }) });
+    expect(textsOf('[data-name="C,F"] .words')).toEqual(['cut']);
+  });
+
+  test('that is not direct says its path, whichever end has told it', async () => {
+    const cluster = clusterOf(3);
+    const [a = '', , c = ''] = cluster.status.members.map(({ id }) => id);
+    const paths = [{ [c]: 'turn' }, { [a]: 'server' }, {}] as const;
+    await show({ nodes: cluster.nodes.map((each, at) => ({ ...each, paths: paths[at] ?? {} })) });
+    await expect
+      .element(link('A', 'B'))
+      .toHaveAccessibleName(/works\. It runs through the signaling server$/);
+    await expect.element(link('B', 'C')).toHaveAccessibleName(/works$/);
+    expect(textsOf('.handle .path')).toEqual(['server', 'TURN']);
+  });
+});
+
+describe('a broken thing', () => {
+  const MENDERS = '.remedy button, .link + button, .top button';
+  const cut = onLink('A', 'B', { kind: 'drop' });
+
+  test.each([
+    [
+      'Restart B',
+      withStates(clusterOf(3), { B: 'stopped' }),
+      [{ kind: 'restart', name: 'B' }],
+      () => card('B'),
+    ],
+    ['Resume B', withStates(clusterOf(3), { B: 'paused' }), [{ kind: 'resume', name: 'B' }], () => card('B')],
+    ['Heal B', { rules: isolationOf('B') }, [{ kind: 'heal', name: 'B' }], () => card('B')],
+    ['Heal the link between A and B', { rules: cut }, clearing(cut), () => link('A', 'B')],
+  ])('offers "%s", which leaves the focus on its object', async (name, state, actions, object) => {
+    expect(all(MENDERS)).toEqual([]);
+    await show(state);
+    expect(all(MENDERS)).toEqual([button('Heal all').element(), button(name).element()]);
+    expect(distanceOf(button(name).element(), object().element())).toBeLessThan(120);
+    await button(name).click();
+    expect(asked).toEqual(actions);
+    await show({});
+    expect(all(MENDERS)).toEqual([]);
+    expect(hasFocus(object())).toBe(true);
+  });
+
+  test('is mended by Heal all, which leaves the focus on the stage', async () => {
+    await show({ rules: cut });
+    await button('Heal all').click();
+    expect(asked).toEqual([{ kind: 'clear-all-rules' }]);
+    await show({});
+    expect(hasFocus(card('A'))).toBe(true);
+  });
+
+  test('offers a tab if its own is closed', async () => {
+    await show(withStates(clusterOf(3), { C: 'gone' }));
+    await page.elementLocator(stage()).getByRole('button', { name: 'Open a tab' }).click();
+    expect(asked).toEqual([{ kind: 'open-tab' }]);
+  });
+
+  test('offers nothing if a lesson has broken it', async () => {
+    const rules = cut.map((rule) => ({ ...rule, id: `lesson:${rule.id}` }));
+    await show({ ...withStates(clusterOf(3), { C: 'stopped' }), rules });
+    expect(textsOf('.words')).toEqual(['cut']);
+    expect(all(MENDERS)).toEqual([]);
+  });
+});
+
+test('each missing member is an empty place that opens a tab', async () => {
+  for (const count of [3, 2, 1]) {
+    await show(clusterOf(count));
+    expect(all('.seat')).toHaveLength(3 - count);
+  }
+  await page.elementLocator(stage()).getByRole('button', { name: 'Open a tab' }).last().click();
+  expect(asked).toEqual([{ kind: 'open-tab' }]);
+});

@@ -1,0 +1,441 @@
+import { describe, expect, test } from 'vitest';
+import { cdp, page } from 'vitest/browser';
+import { isCalm } from '../../src/lab/common/reduced-motion.ts';
+import { pageTime } from '../../src/lab/page-time.ts';
+import type { ClientCall } from '../../src/lab/view.ts';
+import type { TraceEvent } from '../../src/trace/event.ts';
+import { id } from '../support/core-cluster.ts';
+import { clusterOf, withLog, withReport, withStates, written, type Reports } from './cluster-of.ts';
+import { liveNode, readyView } from './fake-controller.ts';
+import { untilPainted } from './painting.ts';
+import {
+  all,
+  button,
+  card,
+  goTo,
+  openPageForEachTest,
+  reload,
+  resize,
+  show,
+  stage,
+  textsOf,
+  toggleDetails,
+} from './stage-page.ts';
+
+openPageForEachTest();
+
+const textOf = (element: Element): string =>
+  [...element.children].map(({ textContent }) => textContent.trim()).join(' ');
+/** Each is an index, or the range of a folded run. */
+const columns = (): string[] => textsOf('.indexes .place');
+const row = (name: string, part = ''): HTMLElement[] => all(`[data-row="${name}"] ${part}`);
+/** The columns at which a member's row has a box that matches the selector. */
+const columnsWith = (name: string, selector: string): (string | undefined)[] =>
+  row(name, `.place:has(${selector})`).map(({ dataset }) => dataset['index']);
+
+function boxAt(name: string, column: number | string): HTMLElement {
+  const [box] = row(name, `[data-index="${column}"] .box`);
+  if (box === undefined) throw new Error(`The row of ${name} has no box at ${column}.`);
+  return box;
+}
+
+/** The border and the fill, once they have stopped changing. */
+function lookOf(box: Element): { border: string; color: string; pattern: string } {
+  for (const transition of box.getAnimations()) transition.finish();
+  const { borderStyle, backgroundColor, backgroundImage } = getComputedStyle(box);
+  return { border: borderStyle, color: backgroundColor, pattern: backgroundImage };
+}
+
+const call = (change: Partial<ClientCall>): ClientCall => ({
+  at: 'B',
+  algorithm: 'raft',
+  kind: 'write',
+  key: 'x',
+  value: '1',
+  askedAt: 0,
+  answer: { outcome: 'ok', at: 1 },
+  ...change,
+});
+
+describe('a card', () => {
+  test('shows its own value of the last key, also to a screen reader', async () => {
+    await show(withReport(clusterOf(3), 1, {}, { copy: { key: 'x', value: '0' } }));
+    expect(textsOf('.card .value')).toEqual(['x = 1', 'x = 0', 'No value for x']);
+    await expect.element(card('A')).toHaveAccessibleName(/^A: Leader.*Its value of x is 1\./);
+    await expect.element(card('B')).toHaveAccessibleName(/^B: Follower.*Its value of x is 0\./);
+    await expect.element(card('C')).toHaveAccessibleName(/^C: Follower.*It has no value for x\./);
+  });
+
+  test.each([
+    [true, 'Pre-vote'],
+    [false, 'Candidate'],
+  ])('of a member that asks for votes shows its tally (pre-vote: %s)', async (isPreVote, word) => {
+    const campaign = { isPreVote, granted: ['A', 'D'] };
+    const cluster = withReport(clusterOf(5), 0, { role: 'candidate' }, { campaign });
+    await show({ ...cluster, status: { ...cluster.status, role: 'candidate', leader: null } });
+    await expect.element(card('A')).toHaveAccessibleName(new RegExp(`^A: ${word} .* for it: A, D`));
+    expect(textsOf('[data-name="A"] .role')).toEqual([word]);
+    expect(textsOf('.term').filter((said) => said.includes('votes'))).toEqual(['term 3, 2/5 votes']);
+    expect(page.getByText('Candidate', { exact: true }).elements()).toHaveLength(isPreVote ? 0 : 1);
+  });
+});
+
+test('markup in a key or a value stays text, in logs, cards and calls', async () => {
+  const cluster = withReport(clusterOf(3), 0, {}, { copy: { key: '<u>', value: '<hr>' } });
+  const entries = [written(8, 3, '<u>', '<hr>')];
+  const calls = [call({ key: '<u>', value: '<hr>' })];
+  await show({ ...cluster, live: { ...cluster.live, entries, calls } });
+  expect(textOf(boxAt('A', 8))).toBe('<u>=<hr>');
+  expect(textsOf('[data-name="A"] .value')).toEqual(['<u> = <hr>']);
+  expect(all('.calls li').map(textOf)).toEqual(['write <u>=<hr> at B → ok']);
+  expect(all('u, hr')).toEqual([]);
+});
+
+describe('Details', () => {
+  /** B has the no-op of term 3, so no two logs conflict. */
+  const agreeing = (): Reports =>
+    withLog(clusterOf(3), 1, {
+      terms: [
+        [1, 1],
+        [2, 2],
+        [7, 3],
+      ],
+    });
+
+  test('unfolds the cluster’s own entries', async () => {
+    await show(agreeing());
+    expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
+    expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', 'colour=blue', 'x=1', '⋯', 'y=2']);
+    expect(boxAt('A', '1–4').title).toBe(
+      'Entries 1 to 4: the cluster’s own, shown under Details. Committed.',
+    );
+    await resize(1920, 1080);
+    await toggleDetails();
+    expect(textsOf('[data-row="A"] .box')).toEqual([
+      'members',
+      'no-op',
+      'members',
+      'session',
+      'colour=blue',
+      'x=1',
+      'no-op',
+      'y=2',
+    ]);
+  });
+
+  test('has the legend, the indexes, the messages, stepping, speeds and the members', async () => {
+    const details = [
+      page.getByText('not on disk', { exact: true }),
+      page.getByText('match', { exact: true }),
+      button('Messages'),
+      button('Step back'),
+      page.getByRole('combobox', { name: 'Speed' }),
+      page.getByText('Members, and this node'),
+    ];
+    await expect.element(button('Freeze')).toBeVisible();
+    expect(details.flatMap((detail) => detail.elements())).toEqual([]);
+    await toggleDetails();
+    for (const detail of details) await expect.element(detail).toBeVisible();
+  });
+
+  test('stays on or off after a reload', async () => {
+    for (const isOn of [true, false]) {
+      await toggleDetails();
+      await reload();
+      await expect.element(button('Details')).toHaveAttribute('aria-pressed', String(isOn));
+      expect(all('.legend')).toHaveLength(isOn ? 1 : 0);
+    }
+  });
+
+  test.each([
+    ['sentence', 390],
+    ['sentence', 1280],
+    ['context', 390],
+  ] as const)('is not needed for an entry that the %s names, at %i px', async (words, width) => {
+    await resize(width, 844);
+    stage()[words] = 'Entry 4 opens a session.';
+    await show(agreeing());
+    expect(['A', 'B', 'C'].map((name) => textOf(boxAt(name, 4)))).toEqual(['session', 'session', 'session']);
+  });
+});
+
+describe('a log', () => {
+  test('shows writes under their terms, and says by its border too whether they are committed', () => {
+    const boxes = [5, 6, 8].map((index) => boxAt('A', index));
+    expect(boxes.map(textOf)).toEqual(['colour=blue', 'x=1', 'y=2']);
+    expect(boxes.map((box) => lookOf(box).border)).toEqual(['solid', 'solid', 'dashed']);
+    const bandAbove = (box: Element): string | undefined => {
+      const { left, width } = box.getBoundingClientRect();
+      const middle = left + width / 2;
+      const isAbove = (band: Element): boolean =>
+        band.getBoundingClientRect().left < middle && middle < band.getBoundingClientRect().right;
+      return all('.band').find(isAbove)?.textContent;
+    };
+    expect(boxes.map(bandAbove)).toEqual(['term 2', 'term 2', 'term 3']);
+  });
+
+  test('gives each term its own tint', async () => {
+    await show(withLog(clusterOf(3), 0, { commitIndex: 8 }));
+    const [first, second, third] = [5, 6, 8].map((index) => lookOf(boxAt('A', index)).color);
+    expect(first).toBe(second);
+    expect(second).not.toBe(third);
+  });
+
+  test('says the term of each entry at an index where the logs conflict', () => {
+    expect(['A', 'B'].map((name) => textsOf(`[data-row="${name}"] [data-index="7"] small`))).toEqual([
+      ['term 3'],
+      ['term 2'],
+    ]);
+  });
+
+  test.each([
+    ['committed', 6],
+    ['not committed', 5],
+  ])('never draws an entry that is only in memory like a stored one, if it is %s', async (_, commitIndex) => {
+    const inMemory = withLog(clusterOf(3), 1, {
+      last: 6,
+      durableIndex: 5,
+      commitIndex,
+      appliedIndex: commitIndex,
+    });
+    await show(inMemory);
+    const look = lookOf(boxAt('B', 6));
+    for (const stored of [boxAt('A', 6), boxAt('A', 8)].map(lookOf)) {
+      expect(look.border).not.toBe(stored.border);
+      expect(look.pattern).not.toBe(stored.pattern);
+    }
+    expect(textsOf('[data-row="B"] .memory')).toEqual(['← only in memory']);
+    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 of term 2: x=1, not on disk yet\./);
+  });
+
+  test('never draws a folded entry that is only in memory like a stored one', async () => {
+    await show(withLog(clusterOf(3), 2, { last: 4, durableIndex: 3, commitIndex: 4, appliedIndex: 4 }));
+    const [stored, inMemory] = ['A', 'C'].map((name) => lookOf(boxAt(name, '1–4')));
+    expect(inMemory?.border).not.toBe(stored?.border);
+    expect(inMemory?.pattern).not.toBe(stored?.pattern);
+  });
+
+  test.each([1, 3, 9])(
+    'stands under its indexes in a cluster of %i, and has more of them in more room',
+    async (count) => {
+      await toggleDetails();
+      await show(clusterOf(count));
+      const lefts = (places: readonly Element[]): number[] =>
+        places.map((one) => one.getBoundingClientRect().left);
+      expect(all('.member')).toHaveLength(count);
+      for (const member of all('.member'))
+        expect(lefts([...member.querySelectorAll('.place')])).toEqual(lefts(all('.indexes .place')));
+      const wide = columns();
+      await resize(390, 844);
+      expect(columns().at(-1)).toBe('8');
+      expect(columns().length).toBeLessThan(wide.length);
+    },
+  );
+
+  test('has its commit index, and the match and next index that the newest leader knows', async () => {
+    const progressOf = (matchIndex: number) => [
+      { name: 'C', state: 'probe', matchIndex, nextIndex: 7 } as const,
+    ];
+    const deposed = withReport(clusterOf(3), 1, { role: 'leader', term: 2 }, { progress: progressOf(4) });
+    await show(withReport(deposed, 0, {}, { progress: progressOf(5) }));
+    await expect.element(card('C')).toHaveAccessibleName(/commit index 5, match index 5, next index 7/);
+    await toggleDetails();
+    expect(all('.heading .numbers').map(textOf)).toEqual(['commit match next']);
+    expect(['A', 'C'].flatMap((name) => row(name, '.numbers').map(textOf))).toEqual(['7  ', '5 5 7']);
+  });
+
+  test('stays on the screen when its member has crashed, which loses its role', async () => {
+    await show(withStates(clusterOf(3), { A: 'stopped' }));
+    expect(textOf(boxAt('A', 8))).toBe('y=2');
+    expect(textsOf('[data-name="A"] :is(.role, .term)')).toEqual(['Crashed', 'term 3']);
+    expect(all('.leads')).toEqual([]);
+    await expect.element(card('A')).toHaveAccessibleName(/^A: Stopped term 3, voted A/);
+  });
+
+  test('says where it ends if that is within a folded run', async () => {
+    await show(withLog(clusterOf(3), 0, { last: 5000, durableIndex: 5000 }));
+    expect(textsOf('[data-row="C"] .box')).toEqual(['≤ 5']);
+    expect(row('C', '.box')[0]?.title).toMatch(/This log ends with entry 5\.$/);
+  });
+
+  test('of a learner in a crowd is drawn on request, and observers are counted', async () => {
+    const cluster = clusterOf(20, 3);
+    const own = liveNode('own');
+    const live = { ...cluster.live, nodes: [...cluster.live.nodes, own] };
+    await show({ ...cluster, live, observers: { count: 2, self: own.memberId } });
+    expect(all('.member').map(({ dataset }) => dataset['row'])).toEqual(['A', 'B', 'C', '·']);
+    expect(textsOf('[data-row="·"] .facts b')).toEqual(['Observer']);
+    await expect.element(page.getByText(/2 observers: they get/)).toBeVisible();
+    await button('All 20 logs').click();
+    expect(all('.member')).toHaveLength(21);
+  });
+
+  test('does not give an entry the content of another term', () => {
+    expect(boxAt('B', 7).title).toBe('Entry 7 of term 2: content not known here, not committed.');
+  });
+
+  test('tells a screen reader its newest write', async () => {
+    await expect.element(card('A')).toHaveAccessibleName(/Entry 8 of term 3: y=2, not committed\./);
+    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 of term 2: x=1, committed\./);
+  });
+
+  test('shows the same writes in the grid of all logs', async () => {
+    await goTo('logs');
+    const cell = (name: string) => page.getByRole('gridcell', { name, exact: true });
+    await expect.element(cell('A, entry 6, term 2, applied, shown as 2 x=1')).toHaveTextContent('2 x=1');
+    await expect.element(cell('A, entry 7, term 3, applied, shown as 3 no-op')).toHaveClass('internal');
+    await expect.element(cell('B, entry 7, term 2, not committed')).toHaveTextContent(/^2$/);
+  });
+});
+
+describe('the client', () => {
+  test('shows what it has asked, and what it was told, the newest call first', async () => {
+    const cluster = clusterOf(3);
+    const calls = [
+      call({ answer: { outcome: 'unknown', at: 1 } }),
+      call({ kind: 'local-read', value: null }),
+      call({ kind: 'read', at: 'C' }),
+      call({ value: '2', answer: null }),
+    ];
+    await show({ ...cluster, live: { ...cluster.live, calls } });
+    expect(all('.calls li').map(textOf)).toEqual([
+      'write x=2 at B → waits…',
+      'read x at C → 1',
+      'local read x at B → nothing',
+      'write x=1 at B → unknown',
+    ]);
+  });
+
+  test('that uses ABD gets registers, tags and both phases, and no crown', async () => {
+    const tagged = { value: '1', counter: 2, writer: 'B' };
+    const operation = {
+      kind: 'write',
+      key: 'x',
+      queried: ['B', 'C'],
+      storing: tagged,
+      stored: ['B'],
+      outcome: null,
+    } as const;
+    const held = [{ key: 'x', ...tagged }];
+    const one = withReport(clusterOf(3), 1, {}, { registers: { held, hasMore: false, operation } });
+    const cluster = withReport(one, 2, {}, { registers: { held: [], hasMore: false, operation: null } });
+    await show({ ...cluster, live: { ...cluster.live, calls: [call({ algorithm: 'abd', answer: null })] } });
+    expect(all('.member .box').map(textOf)).toEqual(['1 2·B', '']);
+    expect(row('B', '.phases').map(textOf)).toEqual(['1 query (write x): B C 2 store 2·B: B']);
+    expect(textsOf('.card .value')).toEqual(['', 'x = 1', 'No value for x']);
+    expect(textsOf('.card .role')).toEqual(['Replica', 'Replica', 'Replica']);
+    expect(all('.leads, .role .icon')).toEqual([]);
+    await toggleDetails();
+    await page.getByRole('button', { name: 'ABD view' }).click();
+    await expect.element(card('A')).toHaveAccessibleName(/^A: Leader/);
+  });
+});
+
+describe('a sentence', () => {
+  test('marks what it names, also an old index on a phone', async () => {
+    await resize(390, 844);
+    stage().sentence = 'The client hears that B has entry 1 of term 3, and x=1.';
+    await stage().updateComplete;
+    expect(['A', 'B'].map((name) => columnsWith(name, '.named'))).toEqual([[], ['1', '6']]);
+    expect(all('.card.named').map(({ dataset }) => dataset['name'])).toEqual(['B']);
+    expect(all('.term.named')).toEqual(all('[data-name="B"] .term'));
+    expect(all('.calls .named')).toHaveLength(1);
+  });
+
+  test('keeps its picture when the cluster changes, until the reader asks for the present', async () => {
+    const said = { ...readyView(), ...clusterOf(3) };
+    stage().saidIn = said;
+    await show(said);
+    expect(all('.past')).toEqual([]);
+    await show(withReport(clusterOf(3), 0, { role: 'follower', term: 4 }));
+    await expect.element(card('A')).toHaveAccessibleName(/^A: Leader term 3/);
+    await page.getByRole('button', { name: 'Show now' }).click();
+    await expect.element(card('A')).toHaveAccessibleName(/^A: Follower term 4/);
+  });
+});
+
+describe('a violation', () => {
+  test.each([3, 9])('marks an old entry in each of %i logs on a phone, or its absence', async (count) => {
+    await resize(390, 844);
+    const cluster = clusterOf(count, count, { members: ['A', 'C'], index: 6, term: null });
+    await show(withLog(cluster, 0, { last: 5000, durableIndex: 5000 }));
+    const marked = (name: string): string[] => row(name, '.box.marked').map(textOf);
+    expect(['A', 'B', 'C'].map(marked)).toEqual([['x=1'], ['x=1'], ['']]);
+    expect(all('.card.marked').map(({ dataset }) => dataset['name'])).toEqual(['A', 'C']);
+    await expect
+      .element(card('C'))
+      .toHaveAccessibleName(/Involved in the violation\. Marked entry 6 is not in this log\./);
+    await expect.element(page.getByText('Violation: A, C, entry 6.')).toBeVisible();
+  });
+
+  test('marks only the votes of its term', async () => {
+    const cluster = clusterOf(3, 3, { members: ['A'], index: null, term: 3 });
+    await show(withReport(cluster, 1, { term: 4 }));
+    expect(all('mark').map(({ textContent }) => textContent)).toEqual(['term 3, voted A', 'term 3, voted B']);
+    await expect.element(card('C')).toHaveAccessibleName(/voted B\. This vote is marked\./);
+  });
+
+  test('shows the log of a member that has crashed since', async () => {
+    const cluster = clusterOf(3, 3, { members: ['A'], index: 6, term: null });
+    await show(withStates(cluster, { A: 'stopped' }));
+    await expect.element(card('A')).toHaveAccessibleName(/Stopped.*Marked entry 6 of term 2: x=1/);
+  });
+});
+
+describe('motion', () => {
+  /** B has just received a heartbeat and an append. A has just written and committed entry 9. */
+  async function showWrite(): Promise<void> {
+    const at = pageTime();
+    const fresh = withReport(clusterOf(3), 0, { at });
+    await show(fresh);
+    const events = (['heartbeat', 'appendRequest'] as const).map((message, seq): TraceEvent => ({
+      seq,
+      node: id('B'),
+      name: 'B',
+      time: at,
+      clock: {},
+      kind: 'receive',
+      from: id('A'),
+      message,
+      sent: seq,
+      sentAt: at,
+    }));
+    const { live, ...rest } = withLog(fresh, 0, {
+      last: 9,
+      durableIndex: 9,
+      commitIndex: 9,
+      appliedIndex: 9,
+    });
+    const entries = [...(live.entries ?? []), written(9, 3, 'z', '3')];
+    await show({ ...rest, live: { ...live, events, entries } });
+  }
+
+  async function preferMotion(value: 'reduce' | 'no-preference'): Promise<void> {
+    await cdp().send('Emulation.setEmulatedMedia', { features: [{ name: 'prefers-reduced-motion', value }] });
+    await expect.poll(isCalm).toBe(value === 'reduce');
+  }
+
+  test('shows a write slowly, and a heartbeat as a pulse', async () => {
+    await showWrite();
+    expect(textsOf('.slowed')).toEqual(['slow motion']);
+    expect(columnsWith('A', '.committed')).not.toContain('9');
+    expect(all('.pulse').flatMap((pulse) => pulse.getAnimations())).toHaveLength(1);
+  });
+
+  test('is absent if the person wants less of it, and a write shows at once', async ({ onTestFinished }) => {
+    onTestFinished(() => preferMotion('no-preference'));
+    await preferMotion('reduce');
+    await showWrite();
+    expect(columnsWith('A', '.committed')).toContain('9');
+    expect(stage().shadowRoot?.getAnimations()).toEqual([]);
+    await untilPainted();
+    expect(all('.slowed, .pulse, .token')).toEqual([]);
+  });
+});
+
+test('the counts of messages are under Inspect, and not on the first screen', async () => {
+  const counts = page.getByText(/0 messages drawn, 0 more under way, 0 left out by the nodes/);
+  await expect.element(counts).not.toBeVisible();
+  await goTo('timeline');
+  await expect.element(counts).toBeVisible();
+});
