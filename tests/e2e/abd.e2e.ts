@@ -69,10 +69,10 @@ test('the page’s panel reads and writes registers', async () => {
   await tab.page.getByText('Compare and set, registers').click();
   await tab.page.getByLabel('Algorithm', { exact: true }).selectOption('abd');
   await expect(tab.page.getByRole('button', { name: 'Compare and set' })).toBeDisabled();
-  await tab.page.getByLabel('Key', { exact: true }).fill('panel');
-  await tab.page.getByLabel('Value', { exact: true }).fill('written');
+  await tab.page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('panel');
+  await tab.page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('written');
   await tab.page.getByRole('button', { name: 'Put', exact: true }).click();
-  await expect(tab.page.getByText('abd put panel = "written"')).toBeVisible();
+  await expect(tab.page.locator('tabraft-data').getByText('abd put panel = "written"')).toBeVisible();
   await expect.poll(() => get(tab, 'panel')).toEqual({ outcome: 'ok', value: 'written' });
 });
 

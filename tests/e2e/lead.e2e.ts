@@ -65,7 +65,7 @@ test('a learner takes the place of a lost leader, whose page says so when it com
     expect(await reopened.put('back', '3')).toMatchObject({ outcome: 'ok' });
     expect(await fourth.get('back')).toEqual({ outcome: 'ok', value: '3' });
     expect(await kindsIn(fourth)).toEqual(expected);
-    await expect(reopened.page.getByText('Replaced as a voter')).toBeVisible();
+    await expect(reopened.page.getByRole('button', { name: 'Replaced as a voter' })).toBeVisible();
   } finally {
     await server.stop();
   }

@@ -1,6 +1,15 @@
 import type { Page } from '@playwright/test';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
-import { agreedLeader, expect, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
+import {
+  agreedLeader,
+  expect,
+  goTo,
+  openCluster,
+  openTabs,
+  showDetails,
+  test,
+  type Tab,
+} from './support/fixtures.ts';
 import { answers, goOn, lesson, next, sentence } from './support/lesson-reader.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
@@ -21,6 +30,7 @@ async function begin(tabs: readonly Tab[], title: string, where: 'leader' | 'fol
   const [own = '', leader = ''] = [(await tab.status()).name, (await leading.status()).name].map(String);
   const { page } = tab;
   await tab.show();
+  await goTo(page, 'Learn');
   // Shown where somebody has read another lesson.
   const allLessons = lesson(page).getByRole('button', { name: 'All lessons' });
   if (await allLessons.isVisible()) await allLessons.click();
@@ -119,9 +129,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const alive: Tab[] = [];
     for (const tab of tabs) if ((await tab.status()).role !== 'stopped') alive.push(tab);
     expect(alive.length).toBe(2);
-    await expect(
-      page.locator('tabraft-ring .member').filter({ hasText: 'Stopped (disk)' }).locator('.box.committed'),
-    ).not.toHaveCount(0);
+    await expect(page.locator('tabraft-stage .member.off .box.committed')).not.toHaveCount(0);
     const leading = await (await agreedLeader(alive)).status();
     const dead =
       ['A', 'B', 'C'].find((name) => alive.every((tab) => tab !== tabs['ABC'.indexOf(name)])) ?? '';
@@ -203,8 +211,9 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     const { page, leader } = reader;
     expect(await press(page, 'Write with both')).toMatch(/^Raft took .*s to commit x=1 .* ABD took .*s for/);
     await answerWrongly(page, 'Raft');
+    await showDetails(page);
     await page.getByRole('button', { name: 'ABD view' }).click();
-    await expect(page.locator('tabraft-ring .member .box').filter({ hasText: /^2·[ABC]2$/ })).toHaveCount(2);
+    await expect(page.locator('tabraft-stage .member .box').filter({ hasText: /^22·[ABC]$/ })).toHaveCount(2);
     expect(await answer(page, 'ABD')).toMatch(
       /Raft took .*, because it first had to elect a leader: [ABC], in term \d+/,
     );
@@ -227,7 +236,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
       .toContain('runs a test or a lesson');
     // Nobody there is urged to heal what the lesson has broken.
     await other.show();
-    await expect(other.page.getByRole('button', { name: 'Heal', exact: true })).toHaveCount(0);
+    await expect(other.page.getByRole('button', { name: /^(?:Heal|Resume|Restart)\b/ })).toHaveCount(0);
     await tabs.find((tab) => tab.page === page)?.show();
     await lesson(page).getByRole('button', { name: 'Leave' }).click();
     await expectHealed(reader, /You left\. All is healed\./);
@@ -257,6 +266,7 @@ test('all lessons, one after the other, in a browser as a person runs it: the ot
   if (page === undefined) throw new Error('three tabs');
   const hidden = tabs.map((tab) => tab.page.evaluate(() => document.visibilityState));
   expect(await Promise.all(hidden)).toEqual(['hidden', 'hidden', 'visible']);
+  await goTo(page, 'Learn');
   await page.getByRole('button', { name: `Begin: ${LESSONS[0].title}` }).click();
   for (const [at, { title }] of LESSONS.entries()) {
     await expect(lesson(page).getByRole('heading', { name: title, exact: true })).toBeVisible();
@@ -275,7 +285,8 @@ test('a lesson leaves what the person has set alone, and says what it lacks', as
   const { page } = first;
   await first.show();
   const lessons = page.locator('tabraft-lessons');
-  await expect(lessons.getByRole('button', { name: 'Open another tab' })).toBeVisible();
+  await goTo(page, 'Learn');
+  await expect(page.getByRole('button', { name: 'Open a tab' })).toBeVisible();
   await expect(lessons.getByRole('button', { name: 'Simulate: Figure 8' })).toBeVisible();
   const [third] = await openCluster(context, server.url, 1);
   if (third === undefined) throw new Error('a third tab');
@@ -285,7 +296,7 @@ test('a lesson leaves what the person has set alone, and says what it lacks', as
     window.tabraft.faults.set({ id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [1, 2] }),
   );
   await expect(lessons).toContainText('Something is broken. Press Heal');
-  await page.getByRole('button', { name: 'Heal', exact: true }).click();
+  await page.getByRole('button', { name: 'Heal all' }).click();
   await lessons.getByRole('button', { name: 'Begin: A stale read' }).click();
   await press(page, 'Set it to blue');
   await expect(page.evaluate(() => window.tabraft.startAnew())).rejects.toThrow('A test or a lesson runs');

@@ -114,7 +114,7 @@ test('a tab to which the signaling server never answers finds the others within 
   const third = await Tab.open(context, server.url, (page) =>
     page.routeWebSocket(/signaling/, () => undefined),
   );
-  await expect(third.page.getByText('Signaling server lost')).toBeVisible();
+  await expect(third.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
   await expectToWriteFor(third, tabs);
 });
 
@@ -191,9 +191,12 @@ test('the leader is isolated by the page’s button, and healed', async () => {
   expect((await successor.status()).term).toBeGreaterThan(term);
   expect(await successor.put('kept', '1')).toMatchObject({ outcome: 'ok' });
   expect((await lost).outcome).toBe('unknown');
-  await expect(leader.page.getByText(/no quorum/i).first()).toBeVisible();
+  await expect(leader.page.locator('.say')).toContainText(`${name} is cut off.`);
 
-  await leader.page.getByRole('button', { name: `Heal ${name}`, exact: true }).click();
+  await leader.page
+    .locator('tabraft-members')
+    .getByRole('button', { name: `Heal ${name}`, exact: true })
+    .click();
   await agreedLeader(tabs);
   await expect
     .poll(async () => {
@@ -308,7 +311,7 @@ test('the signaling server goes away and comes back', async () => {
   await cluster.server.stop();
   for (const tab of tabs) {
     await tab.show();
-    await expect(tab.page.getByText('Signaling server lost')).toBeVisible();
+    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
     expect(await tab.put('alone', 'still works')).toMatchObject({ outcome: 'ok' });
   }
   await cluster.server.start();
@@ -320,6 +323,6 @@ test('the signaling server goes away and comes back', async () => {
   for (const tab of [...tabs, fourth]) {
     await connectedTo(tab, 3);
     await tab.show();
-    await expect(tab.page.getByText('Signaling server lost')).toHaveCount(0);
+    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toHaveCount(0);
   }
 });

@@ -51,7 +51,7 @@ test('a tab that reloads gets the new version, and another goes on with all of t
     await kept(old);
     await old.show();
     await goTo(old.page, 'Use');
-    await old.page.getByLabel('Key', { exact: true }).fill('typed');
+    await old.page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('typed');
     await reloaded.show();
 
     for (const version of ['1.0.2', '1.0.3']) {
@@ -59,7 +59,10 @@ test('a tab that reloads gets the new version, and another goes on with all of t
       await buildVersion(version, distDir);
       await server.start();
       await expect(offerTo(reloaded)).toBeVisible();
-      await reloaded.page.getByRole('button', { name: 'Reload this tab' }).click();
+      await reloaded.page
+        .locator('tabraft-banner-list')
+        .getByRole('button', { name: 'Reload this tab' })
+        .click();
       await expect(versionOf(reloaded)).toHaveText(`tabraft ${version}`);
       await expect(offerTo(reloaded)).toHaveCount(0);
     }
@@ -74,7 +77,7 @@ test('a tab that reloads gets the new version, and another goes on with all of t
     await old.page.getByRole('button', { name: 'QR code' }).click();
     await expect(old.page.getByRole('img', { name: /^QR code/ })).toBeVisible();
     await old.page.getByRole('button', { name: 'Close', exact: true }).click();
-    await expect(old.page.getByLabel('Key', { exact: true })).toHaveValue('typed');
+    await expect(old.page.locator('tabraft-data').getByLabel('Key', { exact: true })).toHaveValue('typed');
     await expectToWork([old, reloaded]);
 
     // What nobody uses is deleted with the next version.
@@ -98,7 +101,7 @@ test('the page takes a changed configuration once the server answers again', asy
   try {
     const tab = await Tab.open(context, server.url);
     const expectServers = async (servers: number): Promise<void> =>
-      expect(tab.page.getByText(`With ${servers} tabs open`)).toBeAttached();
+      expect(tab.page.getByRole('button', { name: 'Open a tab' })).toHaveCount(servers - 1);
     await goTo(tab.page, 'Use');
     await expectServers(3);
     await kept(tab);
@@ -114,7 +117,7 @@ test('the page takes a changed configuration once the server answers again', asy
     // Without a reload, the page says so, and the browser keeps it for the time when the server is gone again.
     await server.stop();
     await configure(5);
-    await expect(tab.page.getByText('Signaling server lost')).toBeVisible();
+    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
     await server.start();
     await expect(tab.page.getByText('The configuration has changed')).toBeVisible();
     await server.stop();
@@ -146,14 +149,14 @@ test('the reload that the page offers waits for an operation in flight, and keep
     await server.stop();
     await writeFile(configFile, '{"timing":{"heartbeatMs":90}}');
     await server.start();
-    const reload = page.getByRole('button', { name: 'Reload this tab' });
+    const reload = page.locator('tabraft-banner-list').getByRole('button', { name: 'Reload this tab' });
     await expect(reload).toBeVisible();
 
     await goTo(page, 'Use');
     await page.getByText('Transaction', { exact: true }).first().click();
     await page.getByLabel('Row 1 key').fill('half a transaction');
-    await page.getByLabel('Key', { exact: true }).fill('seat');
-    await page.getByLabel('Value', { exact: true }).fill('Ada');
+    await page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('seat');
+    await page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('Ada');
     // The other tab founded the cluster, and has the only vote: nothing can be committed without it.
     await other.page.evaluate(() => window.tabraft.node.pause());
     await page.getByRole('button', { name: 'Put' }).click();
@@ -167,8 +170,8 @@ test('the reload that the page offers waits for an operation in flight, and keep
       /put seat = "Ada".*ok/s,
     );
     await expect(page.getByLabel('Row 1 key')).toHaveValue('half a transaction');
-    await expect(page.getByLabel('Key', { exact: true })).toHaveValue('seat');
-    await expect(page.getByLabel('Value', { exact: true })).toHaveValue('Ada');
+    await expect(page.locator('tabraft-data').getByLabel('Key', { exact: true })).toHaveValue('seat');
+    await expect(page.locator('tabraft-data').getByLabel('Value', { exact: true })).toHaveValue('Ada');
     await tab.ready();
     expect(await tab.get('seat')).toEqual({ outcome: 'ok', value: 'Ada' });
     await expect(reload).toHaveCount(0);

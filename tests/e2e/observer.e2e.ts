@@ -10,8 +10,8 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
   const tab = await Tab.open(context, server.url);
   const { page } = tab;
   expect(await tab.ready()).toMatchObject({ role: 'observer', name: null });
-  await expect(page.getByText('This tab observes', { exact: true })).toBeVisible();
-  const diagram = page.locator('tabraft-ring');
+  await expect(page.getByRole('button', { name: 'This tab observes' })).toBeVisible();
+  const diagram = page.locator('tabraft-stage');
   await expect(diagram.getByText('1 observer: it gets committed entries, and no vote')).toBeVisible();
 
   expect(await tab.put('key', 'log')).toMatchObject({ outcome: 'ok' });

@@ -18,10 +18,12 @@ test('nothing is asked of any other origin, and the page’s policy forbids noth
   const { page } = tab;
   const button = (name: string) => page.getByRole('button', { name, exact: true });
 
+  await button('Menu').click();
   for (const name of ['Dark', 'Light', 'System']) await page.getByRole('radio', { name }).check();
+  await page.keyboard.press('Escape');
   await goTo(page, 'Use');
-  await page.getByLabel('Key', { exact: true }).fill('k');
-  await page.getByLabel('Value', { exact: true }).fill('v');
+  await page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('k');
+  await page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('v');
   for (const name of ['Put', 'Get']) await button(name).click();
   await page.getByLabel('Set absent').check();
   await page.getByText('Transaction', { exact: true }).first().click();
@@ -32,7 +34,7 @@ test('nothing is asked of any other origin, and the page’s policy forbids noth
   await button('Add rule').click();
   await button('Edit rule drop-1').click();
   await button('Cancel').click();
-  await button('Heal').click();
+  await button('Heal all').click();
   await goTo(page, 'Invite');
   await button('QR code').click();
   await expect(page.getByRole('img', { name: /^QR code/ })).toBeVisible();

@@ -4,7 +4,7 @@ import { agreedLeader, expect, openCluster, test } from './support/fixtures.ts';
 
 /** The smallest text of the picture, as large as it is drawn, in CSS pixels. */
 async function smallestLabel(page: Page): Promise<number> {
-  return page.locator('tabraft-present tabraft-ring :is(.node, .head, .box.write)').evaluateAll((nodes) => {
+  return page.locator('tabraft-present tabraft-stage :is(.card, .head, .box.write)').evaluateAll((nodes) => {
     const labels = nodes.flatMap((node) => [node, ...node.querySelectorAll('*')]);
     const isText = (element: Element): boolean =>
       [...element.childNodes].some(

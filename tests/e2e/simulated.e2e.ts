@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { runCommand } from './support/command.ts';
 import { firefoxPath, test } from './support/firefox.ts';
-import { expect, MAIN, Tab } from './support/fixtures.ts';
+import { expect, goTo, MAIN, showDetails, Tab } from './support/fixtures.ts';
 import { goOn, next, sentence } from './support/lesson-reader.ts';
 import { kept } from './support/offline.ts';
 
@@ -22,13 +22,15 @@ test.describe('offline', () => {
       await kept(tab);
       await server.stop();
       await tab.reload();
+      await goTo(page, 'Learn');
       await button(page, 'Simulate: The leader dies').click();
-      await expect(page.getByText('Simulated: you act at A')).toBeVisible();
+      await expect(page.getByRole('status', { name: 'Cluster state' })).toHaveText(/Simulated: you act at A/);
       await expect(next(page)).toBeFocused();
       await expect(sentence(page)).toBeInViewport({ ratio: 1 });
       await goOn(page);
+      await button(page, 'Menu').click();
       await button(page, 'Real tabs').click();
-      await expect(page.getByText('Alone: this tab leads a cluster of one').first()).toBeVisible();
+      await expect(page.getByText('A is alone.')).toBeVisible();
       expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
     },
   );
@@ -41,10 +43,12 @@ test('the simulator loads on demand, and a link opens the same moment in Chromiu
 }) => {
   test.skip(firefoxPath === undefined, 'No Firefox is installed.');
   const { page } = await Tab.open(context, server.url);
+  await goTo(page, 'Learn');
   await expect(button(page, /^Simulate: /).first()).toBeVisible();
   expect(await page.evaluate(() => customElements.get('tabraft-time-bar') === undefined)).toBe(true);
   await button(page, 'Simulated').click();
   await button(page, 'Play').click();
+  await showDetails(page);
   await page.getByLabel('Nodes').selectOption('5');
   await page.getByLabel('Busy clients').selectOption('Raft');
   await button(page, 'Next commit').click();
@@ -95,6 +99,7 @@ test('the link of a failing seed leads to its violation, with the hash of the co
   await expect(notice(page)).toContainText('The invariant “one vote a term” is violated');
   await expect(hash(page)).toHaveText(printed);
   await expect(page.getByText(/Violation: .* votes of term/).first()).toBeVisible();
+  await showDetails(page);
   for (const name of ['Run', 'Next commit']) await expect(button(page, name)).toBeDisabled();
 });
 
@@ -117,7 +122,7 @@ test('a reload keeps a challenge, and the steps after its link', async ({ contex
   await button(page, 'Real tabs').click();
   await tab.reload();
   expect(await page.evaluate(() => sessionStorage.getItem('tabraft.simulated'))).toBeNull();
-  await expect(page.getByText('Alone: this tab leads a cluster of one').first()).toBeVisible();
+  await expect(page.getByText('A is alone.')).toBeVisible();
 
   const teacher = await context.newPage();
   const graded = teacher.locator('tabraft-challenges');

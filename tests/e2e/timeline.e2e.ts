@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { parseTrace } from '../../src/trace/lines.ts';
-import { agreedLeader, expect, test, type Tab, goTo } from './support/fixtures.ts';
+import { agreedLeader, expect, test, type Tab, goTo, showDetails } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
 async function looked(tabs: readonly Tab[]): Promise<Tab> {
@@ -86,10 +86,11 @@ test('the view freezes, goes back, steps and plays slowly, while the cluster goe
   const { page } = viewer;
   const leader = await agreedLeader(tabs);
   const { name, term } = await leader.status();
-  const ring = page.locator('tabraft-ring');
-  const member = ring.getByRole('button', { name: new RegExp(`^${name}:`) });
+  const stage = page.locator('tabraft-stage');
+  const member = stage.getByRole('button', { name: new RegExp(`^${name}:`) });
   await expect(member).toContainText('Leader');
   const bar = page.locator('tabraft-playback-bar');
+  await showDetails(page);
   await bar.getByRole('button', { name: 'Freeze' }).click();
   const [other] = tabs.filter((tab) => tab !== leader);
   const { name: otherName } = await (other ?? viewer).status();
@@ -100,7 +101,7 @@ test('the view freezes, goes back, steps and plays slowly, while the cluster goe
   await expect(member).toContainText('Leader');
 
   await bar.getByRole('button', { name: 'Live' }).click();
-  const successor = ring.getByRole('button', { name: new RegExp(`^${otherName}:`) });
+  const successor = stage.getByRole('button', { name: new RegExp(`^${otherName}:`) });
   await expect(successor).toContainText('Leader');
   await expect(member).toContainText('Follower');
 
@@ -128,26 +129,30 @@ test('the log of each member shows a write', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   await tabs.at(-1)?.put('x', '1');
-  await expect(page.locator('tabraft-ring').getByRole('button', { name: /: x=1, committed/ })).toHaveCount(3);
+  await expect(page.locator('tabraft-stage').getByRole('button', { name: /: x=1, committed/ })).toHaveCount(
+    3,
+  );
 });
 
-test('a member is acted on from the ring: by mouse, keyboard and touch', async () => {
+test('a member is acted on on the stage: by mouse, keyboard and touch', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   const leader = await (await agreedLeader(tabs)).status();
   const [name] = ['B', 'C'].filter((one) => one !== leader.name);
-  const ring = page.locator('tabraft-ring');
-  const member = ring.getByRole('button', { name: new RegExp(`^${name}:`) });
-  const panel = ring.getByRole('group', { name: `Act on ${name}` });
+  const stage = page.locator('tabraft-stage');
+  const member = stage.getByRole('button', { name: new RegExp(`^${name}:`) });
+  const panel = stage.getByRole('group', { name: `Act on ${name}` });
   await member.click();
-  await panel.getByRole('button', { name: `Pause: node ${name}` }).click();
+  await panel.getByRole('button', { name: 'Pause' }).click();
   await expect(member).toContainText('paused');
 
-  await panel.getByRole('button', { name: `Resume: node ${name}` }).focus();
+  await stage.getByRole('button', { name: `Resume ${name}` }).focus();
   await page.keyboard.press('Enter');
   await expect(member).toContainText('Follower');
 
-  await panel.getByRole('button', { name: 'Done' }).click();
+  await member.click();
+  await expect(panel).toBeVisible();
+  await page.keyboard.press('Escape');
   await expect(panel).toBeHidden();
   const session = await cluster.browser.newCDPSession(page);
   await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
@@ -163,7 +168,7 @@ test('a member is acted on from the ring: by mouse, keyboard and touch', async (
   await expect(panel).toBeVisible();
   await touch(panel.getByRole('button', { name: 'Isolate' }));
   await expect.poll(() => page.evaluate(() => window.tabraft.faults.list())).toHaveLength(2);
-  await touch(panel.getByRole('button', { name: 'Heal' }));
+  await touch(stage.getByRole('button', { name: `Heal ${name}` }));
   await expect.poll(() => page.evaluate(() => window.tabraft.faults.list())).toHaveLength(0);
 });
 

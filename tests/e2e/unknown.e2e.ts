@@ -10,8 +10,8 @@ test('a write of a tab that is cut off ends as unknown, and the page tells why a
   const { page } = tab;
   await tab.show();
   await goTo(page, 'Use');
-  await page.getByLabel('Key', { exact: true }).fill('seat');
-  await page.getByLabel('Value', { exact: true }).fill('Ada');
+  await page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('seat');
+  await page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('Ada');
   await page.getByRole('button', { name: 'Write while cut off' }).click();
   const outcome = page.getByRole('status', { name: 'Latest outcome' }).first();
   await expect(outcome).toContainText('unknown');

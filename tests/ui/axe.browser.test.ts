@@ -52,6 +52,13 @@ const STATES: Readonly<Record<string, State>> = {
   ready: (_, show) => {
     show({});
   },
+  'the tour, with a menu open': async (_, show) => {
+    show(clusterOf(3));
+    await button('Put').click();
+    await page.getByRole('button', { name: /^A:/ }).click();
+    await button('More').click();
+    await expect.element(button('Wipe')).toBeVisible();
+  },
   data: async (_, show) => {
     show({}).store.set('key', 'value');
     await page.getByText('Transaction', { exact: true }).first().click();
@@ -66,7 +73,7 @@ const STATES: Readonly<Record<string, State>> = {
   'operations and outcomes': async (_, show) => {
     const controller = show({});
     await page.getByText('Compare and set, registers').click();
-    await page.getByLabelText('Key', { exact: true }).fill('k');
+    await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k');
     await button('Put').click();
     controller.nextResult = { outcome: 'failed', code: 'assertion', reason: 'k: expected "a"' };
     await button('Compare and set').click();
@@ -206,7 +213,6 @@ const STATES: Readonly<Record<string, State>> = {
     const progress = [{ name: 'B', state: 'replicate', matchIndex: 3, nextIndex: 5 }] as const;
     const nodes = [{ ...leader, detail: { ...leader.detail, progress } }, liveNode('B'), liveNode('C')];
     show({ live: { nodes, events, skipped: 12, verdicts } });
-    await page.getByRole('button', { name: /^B:/ }).click();
     await page.getByText('Filter', { exact: true }).click();
     await page.getByRole('application').click();
     await userEvent.keyboard('{ArrowLeft}[[');
@@ -311,6 +317,8 @@ const STATES: Readonly<Record<string, State>> = {
 
 /** Where the page shows what the state is about. The others are at the lessons. */
 const PLACES: Readonly<Record<string, string>> = {
+  'the tour, with a menu open': 'start',
+  alone: 'start',
   data: 'data',
   'operations and outcomes': 'data',
   'rules and presets': 'faults',
@@ -359,6 +367,7 @@ async function open(name: string): Promise<void> {
   const state = STATES[name] ?? (() => undefined);
   // As a reloaded tab finds it.
   sessionStorage.setItem('tabraft.typed.place', JSON.stringify({ here: PLACES[name] ?? 'lessons' }));
+  localStorage.setItem('tabraft.details', String(PLACES[name] !== 'start'));
   sessionStorage.setItem('tabraft.typed.cluster', JSON.stringify({ isOpen: true }));
   const opened = new App(name.startsWith('simulated'));
   app = opened;
@@ -390,6 +399,7 @@ afterEach(() => {
     left.remove();
   chooseTheme('system');
   sessionStorage.clear();
+  localStorage.clear();
 });
 
 // Colours depend on the theme alone, and what fits on the width alone, so two of the four pairs show everything.
@@ -409,6 +419,8 @@ describe.each([
       nodes.map(({ target, failureSummary }) => `${id}: ${target.flat().join(' ')}: ${failureSummary ?? ''}`),
     );
     expect(found).toEqual([]);
+    // A menu covers what is beneath it, until it is closed.
+    if (page.getByRole('group', { name: /^Act on/ }).query() !== null) await userEvent.keyboard('{Escape}');
     expectReachable();
     if (width > PHONE.width) return;
     await page.viewport(PHONE.width, PHONE.height);

@@ -9,6 +9,7 @@ import { member, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 
 const { status } = readyView();
+const noMember = { ...status, members: [] };
 const cutOff: Partial<PageView> = {
   phase: 'no-quorum',
   phaseDetail: '2 of the voters cannot be reached',
@@ -28,23 +29,16 @@ const STATES: Readonly<Record<string, Partial<PageView>>> = {
   'sleeping tabs': { ...cutOff, nodes: ['B', 'C'].map((name) => ({ name, state: 'asleep' })) },
   faults: { ...cutOff, rules: [{ id: 'mine', kind: 'drop' }] },
   'no leader': { phase: 'no-quorum', status: { ...status, role: 'follower' } },
-  alone: { phase: 'alone' },
-  'one voter': { status: { ...status, members: [member('A'), member('B', { kind: 'learner' })] } },
-  observer: { status: { ...status, role: 'observer' } },
   joining: { phase: 'joining', phaseDetail: 'Waiting for the leader to add this tab' },
   'no room': { phase: 'joining', isRefused: true },
-  paused: { paused: true },
-  crashed: { phase: 'crashed' },
+  paused: { paused: true, status: noMember },
+  crashed: { phase: 'crashed', status: noMember },
   stopped: { phase: 'stopped' },
   outdated: { phase: 'stopped', stopCode: 'newer-version', phaseDetail: new NewerVersionError().message },
   removed: { phase: 'removed' },
-  replaced: { isReplaced: true },
-  discarded: { wasDiscarded: true },
   'little space': { status: { ...status, room: 'low' } },
   'no space': { status: { ...status, room: 'short' } },
   'no space elsewhere': { status: { ...status, fullMembers: ['B'] } },
-  'a lost server': server('lost'),
-  'a forgotten certificate': server('lost', 'wss://table.local/'),
   'a refusal': server('refused'),
   'a full server': server('full'),
   'a prompt': { blockedBy: 'prompt' },
@@ -86,7 +80,7 @@ test('the rest of a banner unfolds, and stays open while the view changes', asyn
 
 const hide = page.getByRole('button', { name: 'Hide this banner' });
 
-test.each(['a lost server', 'a forgotten certificate', 'observer'])(
+test.each(['a refusal', 'a denial'])(
   'the banner for %s stays closed until its state ends and returns',
   async (name) => {
     const state = STATES[name] ?? {};
@@ -108,6 +102,7 @@ test('a closed banner returns when its state gets worse', async () => {
 });
 
 test('a banner with the remedy for a paused node cannot be closed', async () => {
-  await show({ paused: true });
+  await show({ paused: true, status: noMember });
+  expect(list.hidden).toBe(false);
   expect(hide.elements()).toEqual([]);
 });

@@ -15,6 +15,7 @@ async function open(): Promise<void> {
   controller = new FakeController(readyView());
   app = document.createElement('tabraft-app');
   app.controller = controller;
+  app.here = 'lessons';
   document.body.append(app);
   await app.updateComplete;
 }
@@ -66,14 +67,14 @@ describe('the list', () => {
     controller.changeStatus({ members: [member('A')] });
     // A popup blocker allows one tab for each click.
     const open = vi.spyOn(window, 'open').mockReturnValue(null);
-    await button('Open another tab').click();
+    await button('Open a tab').first().click();
     expect(open).toHaveBeenCalledOnce();
     open.mockRestore();
     await expect.element(button('Simulate: The leader dies')).toBeVisible();
     controller.changeStatus({ members: [member('A'), member('B'), member('C')] });
     await expect.element(button('Begin: The leader dies')).toBeEnabled();
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] });
-    await button('Heal').click();
+    await button('Heal all').click();
     await expect.poll(() => controller.asked).toContain('faults.clear');
   });
 });
@@ -134,6 +135,7 @@ describe('a lesson under way', () => {
     ];
     controller.change({ lesson: lessonView({ kind: 'busy', text: 'Healing …' }, { steps: seen }) });
     await expect.element(spoken()).toHaveTextContent('It is split.');
+    await button('Details').click();
     await expect.element(page.getByLabelText('Speed')).toHaveValue('20');
     await button('Show it again, slowly').click();
     // The last sentence stays until the reader goes on.

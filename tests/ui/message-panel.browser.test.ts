@@ -14,9 +14,12 @@ import { expectReachable } from './reachable.ts';
 
 let app: App;
 
+beforeEach(() => localStorage.setItem('tabraft.details', 'true'));
+
 afterEach(() => {
   app.remove();
   sessionStorage.clear();
+  localStorage.clear();
 });
 
 const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
@@ -54,10 +57,15 @@ describe('a simulated message', () => {
   });
 
   test('is chosen by a click, which pauses the run, and says why it was granted once it has arrived', async () => {
-    const stage = page.elementLocator(button(/^A:/).element().parentElement ?? app);
-    const { width, height } = stage.element().getBoundingClientRect();
-    // Between A and the handle of its link to C, a little to the outside.
-    await stage.click({ position: { x: 0.42 * width - 12, y: 0.29 * height - 4 } });
+    const ring = button(/^A:/).element().parentElement ?? app;
+    await expect.poll(() => ring.querySelectorAll('.token').length).toBe(2);
+    // The request to C is the left one. It has just left the card of A, which covers its upper half.
+    const [left] = [...ring.querySelectorAll('.token')]
+      .map((token) => token.getBoundingClientRect())
+      .sort((one, other) => one.x - other.x);
+    const { x, y } = ring.getBoundingClientRect();
+    const position = { x: (left?.left ?? 0) + 10 - x, y: (left?.bottom ?? 0) - 6 - y };
+    await page.elementLocator(ring).click({ position });
     await expect
       .element(panel())
       .toHaveTextContent(/voteRequest from A to C.*term\s*2\s*lastIndex\s*1.*It arrives in 95 ms/);

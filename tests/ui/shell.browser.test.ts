@@ -27,7 +27,7 @@ function focused(root: DocumentOrShadowRoot = document): Element | null {
   return (inner && focused(inner)) ?? root.activeElement;
 }
 
-test.each(['lessons', 'data', 'faults', 'join'])(
+test.each(['start', 'lessons', 'data', 'faults', 'join'])(
   'the first Tab stop skips to the first control of the place %s',
   async (here) => {
     await page.viewport(1280, 800);
@@ -58,13 +58,13 @@ test.each([
   [1280, 800],
 ])('a report and a banner cover no control in a window of %i by %i', async (width, height) => {
   await page.viewport(width, height);
-  const signaling = { state: 'lost', url: 'ws://localhost/', detail: null } as const;
+  const signaling = { state: 'refused', url: 'ws://localhost/', detail: null } as const;
   const controller = new FakeController({ ...readyView(), signaling });
   controller.nextError = new Error('It failed.');
   await open('faults', controller);
   await button('A to B: open').click();
   await expect.element(page.getByText('It failed.')).toBeVisible();
   scrollTo(0, 0);
-  for (const name of ['Dismiss', 'Hide this banner', 'Use']) expectInSight(button(name).element());
+  for (const name of ['Dismiss', 'Use']) expectInSight(button(name).element());
   expectReachable();
 });

@@ -26,7 +26,7 @@ function within(...path: string[]): HTMLElement[] {
   );
 }
 const inLesson = (selector: string): HTMLElement[] => within('tabraft-lessons', 'tabraft-lesson', selector);
-const inDiagram = (selector: string): HTMLElement[] => within('tabraft-cluster', 'tabraft-ring', selector);
+const inDiagram = (selector: string): HTMLElement[] => within('tabraft-cluster', 'tabraft-stage', selector);
 
 /** Runs the cluster until the lesson waits for its reader, and the page has drawn that. */
 async function settle(controller: SimulatedController): Promise<void> {
@@ -75,8 +75,8 @@ describe.each([
         const named = namedIn(wrong === undefined ? sentence : wrong.textContent, ['A', 'B', 'C']);
         const marked = inDiagram('.heading .named').map(({ textContent }) => Number(textContent));
         expect(new Set(marked)).toEqual(new Set(named.indexes));
-        expect(inDiagram('.node.named').map(({ dataset }) => dataset['name'])).toEqual(named.members);
-        expect(inDiagram('.layout')[0]?.textContent).not.toMatch(/lesson|…=|=\w*…/);
+        expect(inDiagram('.card.named').map(({ dataset }) => dataset['name'])).toEqual(named.members);
+        expect(inDiagram('.stage')[0]?.textContent).not.toMatch(/lesson|…=|=\w*…/);
         // After a wrong answer, the next one is tried.
         await userEvent.keyboard(wrong === undefined ? '{Enter}' : '{Tab}{Enter}');
       }

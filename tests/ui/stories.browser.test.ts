@@ -28,10 +28,8 @@ function textsOf(dialog: StoryDialog, selector: string): string[] {
   return all(dialog, selector).map(({ textContent }) => textContent.trim());
 }
 
-function fitsItsRoom(ring: Element): boolean {
-  const { width, height } = ring.getBoundingClientRect();
-  const { clientWidth = 0, clientHeight = 0 } = ring.parentElement ?? {};
-  return Math.abs(width - clientWidth) <= 3 && height <= clientHeight + 1;
+function needsNoScrolling({ scrollHeight, clientHeight }: Element): boolean {
+  return scrollHeight <= clientHeight + 1;
 }
 
 afterEach(async () => {
@@ -50,7 +48,7 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
       [1280, 800],
     ] as const) {
       await page.viewport(width, height);
-      await expect.poll(() => all(dialog, 'tabraft-ring').every(fitsItsRoom)).toBe(true);
+      await expect.poll(() => all(dialog, '.sides, .side').every(needsNoScrolling)).toBe(true);
       expect(textsOf(dialog, '.verdict').map((text) => text.split(':')[0])).toEqual(
         rule === null ? [] : ['Linearizable', 'Not linearizable'],
       );
@@ -84,7 +82,7 @@ test('the opening story moves by itself, and ends with the offer of another tab'
     { capture: true },
   );
   const dialog = await open('opening', app);
-  const calls = () => dialog.renderRoot.querySelector('tabraft-ring')?.view?.live.calls ?? [];
+  const calls = () => dialog.renderRoot.querySelector('tabraft-stage')?.view?.live.calls ?? [];
   await expect.poll(() => calls().length, { timeout: 10_000 }).toBe(1);
   await userEvent.keyboard('{ArrowRight}'.repeat(16));
   await button('Open another tab').click();

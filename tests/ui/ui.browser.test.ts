@@ -9,7 +9,7 @@ import '../../src/lab/shell/app.ts';
 import './all-views.ts';
 import type { App } from '../../src/lab/shell/app.ts';
 import type { Banner } from '../../src/lab/shell/banner.ts';
-import { bannersOf } from '../../src/lab/shell/banners.ts';
+import { bannersOf, marksOf } from '../../src/lab/shell/banners.ts';
 import { faultSentence } from '../../src/lab/inspect/texts/fault-rule.ts';
 import { GoToEvent } from '../../src/lab/shell/header.ts';
 import { saveText } from '../../src/lab/common/save.ts';
@@ -36,6 +36,8 @@ import {
 import { id } from '../support/core-cluster.ts';
 import { untilPainted } from './painting.ts';
 
+const NO_MEMBER = { ...readyView().status, members: [] };
+
 let app: App;
 let controller: FakeController;
 
@@ -51,12 +53,17 @@ beforeEach(async () => {
 afterEach(() => {
   app.remove();
   sessionStorage.clear();
+  localStorage.clear();
   chooseTheme('system');
   vi.restoreAllMocks();
 });
 
 const button = (name: string) => page.getByRole('button', { name, exact: true });
-const field = (name: string) => page.getByLabelText(name, { exact: true });
+/** The hidden form of Start has a key and a value too. */
+const field = (name: string) =>
+  ['Key', 'Value'].includes(name)
+    ? page.getByRole('textbox', { name, exact: true })
+    : page.getByLabelText(name, { exact: true });
 /** Within shadow roots, where the document's active element is the host. */
 const hasFocus = (name: string) => button(name).query()?.matches(':focus') === true;
 /** Shows another place beside the picture. */
@@ -73,7 +80,13 @@ async function openData(): Promise<void> {
     folded.open = true;
 }
 const wordsOf = (banner?: Banner): string => `${banner?.text ?? ''} ${banner?.more ?? ''}`.trim();
-const openMembers = () => page.getByText('Members, and this node').click();
+async function openMembers(): Promise<void> {
+  await button('Details').click();
+  await page.getByText('Members, and this node').click();
+}
+const inMembers = (name: string) =>
+  page.getByRole('group', { name: /^(?:Member |This node)/ }).getByRole('button', { name, exact: true });
+const explanationsOf = (view: PageView): Banner[] => [...bannersOf(view), ...marksOf(view)];
 const lastCall = () => controller.calls.filter(({ name }) => name !== 'excerpt').at(-1);
 
 describe('what the page says', () => {
@@ -87,7 +100,6 @@ describe('what the page says', () => {
   });
 
   test.each([
-    ['alone', { phase: 'alone' }, 'A cluster of one', /Open|tabs open/],
     [
       'joining',
       { phase: 'joining', phaseDetail: 'Looking' },
@@ -95,7 +107,7 @@ describe('what the page says', () => {
       /Looking\. It happens by itself/,
     ],
     ['no quorum', { phase: 'no-quorum' }, 'No quorum', /^Reads and writes wait until 2 of the 3 voters/],
-    ['paused', { paused: true }, 'Paused', /neither sends/],
+    ['paused before it is a member', { paused: true, status: NO_MEMBER }, 'Paused', /neither sends/],
     [
       'signaling lost',
       { signaling: { state: 'lost', url: 'ws://x', detail: null } },
@@ -129,12 +141,11 @@ describe('what the page says', () => {
       /This cluster uses a newer version\. Reload the page\. What it has stored stays/,
     ],
     [
-      'starting',
-      { phase: 'starting', phaseDetail: 'Opening this tab’s storage' },
-      'Starting',
-      /^Opening this tab’s storage\.$/,
+      'crashed before it is a member',
+      { phase: 'crashed', status: NO_MEMBER },
+      'Crashed on purpose',
+      /what it had stored is not/,
     ],
-    ['crashed', { phase: 'crashed' }, 'Crashed on purpose', /what it had stored is not/],
     ['removed', { phase: 'removed' }, 'Removed from the cluster', /comes back only as a new member/],
     ['replaced', { isReplaced: true }, 'Replaced as a voter', /a learner was given its vote/],
     ['discarded', { wasDiscarded: true }, 'This tab was asleep', /save memory.*pin them.*performance/],
@@ -177,7 +188,7 @@ describe('what the page says', () => {
   ] satisfies [string, Partial<PageView>, string, RegExp][])(
     '%s has a text of its own',
     (_, change, title, text) => {
-      const [banner] = bannersOf({ ...readyView(), ...change });
+      const [banner] = explanationsOf({ ...readyView(), ...change });
       expect(banner?.title).toBe(title);
       expect(wordsOf(banner)).toMatch(text);
     },
@@ -185,7 +196,7 @@ describe('what the page says', () => {
 
   test('a lost server that made its own certificate may only be distrusted', () => {
     const bannerFor = (url: string) =>
-      bannersOf({ ...readyView(), signaling: { state: 'lost', url, detail: null } })[0];
+      marksOf({ ...readyView(), signaling: { state: 'lost', url, detail: null } })[0];
     for (const host of ['192.168.1.7:5173', '[2001:db8::7]', 'table', 'table.local']) {
       const banner = bannerFor(`wss://${host}/signaling`);
       expect(banner?.text).toContain('open this page in another tab, and accept the certificate again.');
@@ -226,13 +237,23 @@ describe('what the page says', () => {
 
   test('the person who comes back to a discarded tab is told so until it was read', async () => {
     controller.change({ wasDiscarded: true });
-    await expect.element(page.getByText('This tab was asleep')).toBeVisible();
+    await button('This tab was asleep').click();
     await button('Got it').click();
-    await expect.element(page.getByText('This tab was asleep')).not.toBeInTheDocument();
+    await expect.element(button('This tab was asleep')).not.toBeInTheDocument();
   });
 
   test('a ready cluster needs no explanation', () => {
-    expect(bannersOf(readyView())).toEqual([]);
+    expect(explanationsOf(readyView())).toEqual([]);
+  });
+
+  test.each<Partial<PageView>>([
+    { phase: 'starting' },
+    { phase: 'alone' },
+    { phase: 'crashed' },
+    { paused: true },
+    { signaling: { state: 'lost', url: 'ws://x', detail: null } },
+  ])('a state that the stage shows, or in which everything works, has no banner: %o', (change) => {
+    expect(bannersOf({ ...readyView(), ...change })).toEqual([]);
   });
 
   test('an error before there is a controller names the problem', async () => {
@@ -469,7 +490,7 @@ describe('actions', () => {
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'B' }] });
     await button('Isolate A').click();
     expect(lastCall()).toEqual({ name: 'faults.preset', args: ['isolate', 'A'] });
-    await button('Heal A').click();
+    await inMembers('Heal A').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['isolate:A:out', 'isolate:A:in']] });
     await goTo('faults');
     await button('Heal: rule mine').click();
@@ -544,7 +565,7 @@ describe('actions', () => {
   test('the node’s own actions', async () => {
     await openMembers();
     await button('Pause').click();
-    await button('Resume').click();
+    await inMembers('Resume').click();
     await button('Force election').click();
     await button('Restart').click();
     await button('Wipe').click();
@@ -677,7 +698,7 @@ describe('actions', () => {
     await button('Change rule').click();
     const rule = { id: 'mine', kind: 'hold', from: 'A', to: 'B', probability: 0.7 };
     expect(lastCall()).toEqual({ name: 'faults.set', args: [rule] });
-    await button('Heal').click();
+    await button('Heal all').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [undefined] });
   });
 
@@ -703,9 +724,9 @@ describe('actions', () => {
   test('without a quorum, rules that may be the cause can be cleared at once', async () => {
     controller.change({ phase: 'no-quorum' });
     await expect.element(page.getByText('No quorum', { exact: true })).toBeVisible();
-    expect(button('Heal').query()).toBeNull();
+    expect(button('Heal all').query()).toBeNull();
     controller.change({ rules: [{ id: 'isolate:A:out', kind: 'drop', from: 'A' }] });
-    await button('Heal').click();
+    await button('Heal all').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [undefined] });
   });
 
@@ -870,29 +891,22 @@ describe('the tests', () => {
   });
 });
 
-describe('the ring', () => {
+describe('the stage', () => {
   const node = (name: string) => page.getByRole('button', { name: new RegExp(`^${name}:`) });
-  const canvas = (): HTMLCanvasElement => {
-    const ring = app.shadowRoot?.querySelector('tabraft-cluster')?.shadowRoot?.querySelector('tabraft-ring');
-    const found = ring?.shadowRoot?.querySelector('canvas');
-    if (found === null || found === undefined) throw new Error('there is no canvas');
-    return found;
+  const onStage = (selector: string): Element[] => {
+    const stage = app.shadowRoot
+      ?.querySelector('tabraft-cluster')
+      ?.shadowRoot?.querySelector('tabraft-stage');
+    return [...(stage?.shadowRoot?.querySelectorAll(selector) ?? [])];
   };
-  const isDrawnOn = (): boolean => {
-    const { width, height } = canvas();
-    const data = canvas().getContext('2d')?.getImageData(0, 0, width, height).data;
-    return data !== undefined && new Uint32Array(data.buffer).some((pixel) => pixel !== 0);
-  };
+  const isDrawnOn = (): boolean => onStage('.token').length > 0;
 
-  test('lets go of a member by Done or Escape, and the focus goes back to it', async () => {
+  test('lets go of a member by Escape, and the focus goes back to it', async () => {
     const focused = (): string | undefined => {
       let element = document.activeElement;
       while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
       return (element as HTMLElement | null)?.dataset['name'];
     };
-    await node('B').click();
-    await page.getByRole('button', { name: 'Done', exact: true }).click();
-    expect(focused()).toBe('B');
     await node('B').click();
     await userEvent.keyboard('{Escape}');
     expect(page.getByRole('group', { name: 'Act on B' }).query()).toBeNull();
@@ -921,14 +935,11 @@ describe('the ring', () => {
   });
 
   test('draws a link as the rules leave it', async () => {
-    const lines = (): string[] =>
-      [...(canvas().parentElement?.querySelectorAll('line') ?? [])].map(
-        (line) => line.getAttribute('class') ?? '',
-      );
-    expect(lines()).toEqual(['open', 'open', 'open']);
+    const lines = (): string[] => onStage('line').map((line) => line.getAttribute('class') ?? '');
+    await expect.poll(lines).toEqual(['open', 'open', 'open']);
     controller.change({
       rules: [
-        { id: 'cut', kind: 'drop', from: 'B', to: 'A' },
+        { id: 'cut', kind: 'drop', from: ['A', 'B'], to: ['A', 'B'] },
         { id: 'slow', kind: 'delay', from: 'B', to: 'C', delayMs: [100, 200] },
       ],
     });
@@ -943,11 +954,10 @@ describe('the ring', () => {
     controller.change({ live });
     await app.updateComplete;
     controller.changeStatus({ members });
-    // This button comes with the diagram's details, which load later than its members.
-    await expect.element(button('Messages')).toBeVisible();
-    // On a phone, a panel takes its own room below the diagram, so that it covers nothing.
+    // The client comes with the stage's parts, which load later than its members.
+    await expect.element(page.getByRole('group', { name: 'Client' })).toBeVisible();
     const top = (): number => {
-      const below = (width === 390 ? button('Messages') : page.getByText('Members, and this node')).element();
+      const below = button('Details').element();
       return Math.round(below.getBoundingClientRect().top + scrollY);
     };
     const before = top();
@@ -963,7 +973,8 @@ describe('the ring', () => {
     await expect.element(page.getByText('At that moment this tab knew of no member.')).toBeVisible();
     expect(top()).toBe(before);
     controller.change({ paused: true });
-    await expect.element(button('Resume this node')).toBeInViewport();
+    controller.change({ nodes: [{ name: 'A', state: 'paused' }, ...controller.view.nodes.slice(1)] });
+    await expect.element(button('Heal all')).toBeInViewport();
     expect(top()).toBe(before);
   });
 
@@ -982,6 +993,7 @@ describe('the ring', () => {
     });
     controller.change({ live: { ...controller.view.live, events: [event(1, time), event(2, time + 1)] } });
     await expect.element(page.getByText('A: vote', { exact: true })).not.toBeInTheDocument();
+    await button('Details').click();
     await button('Step back').click();
     await expect.element(page.getByText('A: vote', { exact: true })).toBeVisible();
   });
@@ -1318,8 +1330,8 @@ describe('the theme', () => {
     const { backgroundColor, color, colorScheme } = getComputedStyle(document.documentElement);
     return { backgroundColor, color, colorScheme };
   };
-  const LIGHT = { backgroundColor: 'rgb(244, 242, 236)', color: 'rgb(28, 32, 36)' };
-  const DARK = { backgroundColor: 'rgb(19, 22, 24)', color: 'rgb(232, 230, 223)' };
+  const LIGHT = { backgroundColor: 'rgb(246, 247, 249)', color: 'rgb(27, 32, 40)' };
+  const DARK = { backgroundColor: 'rgb(16, 19, 24)', color: 'rgb(233, 236, 241)' };
 
   /** The page's own, of which this test page has none. */
   const metas = new DOMParser()
@@ -1329,7 +1341,10 @@ describe('the theme', () => {
   const barColours = () =>
     [...metas].filter(({ media }) => matchMedia(media).matches).map(({ content }) => content);
 
+  const openMenu = () => button('Menu').click();
+
   beforeEach(() => document.head.append(...metas));
+  beforeEach(openMenu);
   afterEach(() => metas.forEach((meta) => meta.remove()));
 
   test('is the system’s until another is chosen, and again when it is chosen', async () => {
@@ -1352,10 +1367,10 @@ describe('the theme', () => {
   });
 
   test('reaches what components draw', async () => {
-    const panel = app.shadowRoot?.querySelector('tabraft-join')?.shadowRoot?.querySelector('section');
+    const panel = app.shadowRoot?.querySelector('.panel');
     if (!panel) throw new Error('no panel');
     await radio('Dark').click();
-    expect(getComputedStyle(panel).backgroundColor).toBe('rgb(26, 30, 33)');
+    expect(getComputedStyle(panel).backgroundColor).toBe('rgb(24, 28, 35)');
   });
 
   test('reaches what is painted, though it stands still', async () => {
@@ -1381,6 +1396,7 @@ describe('the theme', () => {
       term: 1,
     };
     await button('Freeze').click();
+    await openMenu();
     await radio('Light').click();
     controller.change({ live: { ...controller.view.live, events: [event] } });
     canvas.scrollIntoView();
@@ -1409,6 +1425,7 @@ describe('the theme', () => {
     await runEarlyScript();
     expect(state()).toEqual(chosen);
     document.body.append(app);
+    await openMenu();
     await expect.element(radio('Dark')).toBeChecked();
     expect(colours()).toEqual({ ...DARK, colorScheme: 'dark' });
   });
@@ -1418,6 +1435,7 @@ describe('the theme', () => {
     await runEarlyScript();
     app.remove();
     document.body.append(app);
+    await openMenu();
     await expect.element(radio('System')).toBeChecked();
     expect(colours().colorScheme).toBe('light dark');
   });
@@ -1531,7 +1549,7 @@ describe('live data', () => {
   test('a toggled button keeps its focus', async () => {
     await openMembers();
     await button('Isolate B').click();
-    await expect.poll(() => hasFocus('Heal B')).toBe(true);
+    await expect.poll(() => inMembers('Heal B').query()?.matches(':focus')).toBe(true);
   });
 
   test('the page lets go of a controller that it no longer shows', async () => {

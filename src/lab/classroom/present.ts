@@ -49,15 +49,15 @@ export class Present extends LitElement {
         max-inline-size: none;
         max-block-size: none;
         margin: 0;
-        padding: 3vmin 4vmin 1.5vmin;
+        padding: 2vmin 4vmin 1vmin;
         border: 0;
         background: var(--ground);
         color: var(--ink);
-        overflow: hidden;
+        overflow: auto;
       }
       dialog[open] {
         display: grid;
-        grid-template-rows: minmax(0, 1fr) auto;
+        grid-template-rows: 1fr auto;
         gap: 1vmin;
       }
       dialog:focus-visible {
@@ -71,13 +71,15 @@ export class Present extends LitElement {
         text-wrap: balance;
       }
       tabraft-stage {
-        --stage-em: clamp(11px, min(2.6cqi, 2.35dvh), 60px);
+        --stage-em: clamp(11px, min(2.6cqi, 2.7dvh), 60px);
+        --stage-small: 0.97em;
         --stage-ring: 12;
         --stage-row: 2;
       }
       .invitation {
         display: grid;
         grid-template-rows: auto minmax(0, 1fr);
+        contain: size;
         justify-items: center;
       }
       .code {

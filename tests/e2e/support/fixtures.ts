@@ -104,8 +104,15 @@ export async function goTo(
   if (place !== null) await press('Places', place);
 }
 
-/** Opens what is folded below the picture. */
+export async function showDetails(page: Page): Promise<void> {
+  const details = page.getByRole('button', { name: 'Details', exact: true });
+  if ((await details.getAttribute('aria-pressed')) === 'false') await details.click();
+  await expect(details).toHaveAttribute('aria-pressed', 'true');
+}
+
+/** Opens what is folded below the stage. */
 export async function openMembers(page: Page): Promise<void> {
+  await showDetails(page);
   const folded = page.locator('tabraft-cluster details:not([open])');
   if ((await folded.count()) > 0) await folded.locator('summary').click();
 }

@@ -120,7 +120,7 @@ const cardStyles = css`
     max-inline-size: 100%;
     overflow: hidden;
     color: var(--ink-soft);
-    font-size: 0.82em;
+    font-size: var(--stage-small, 0.82em);
     font-variant-numeric: tabular-nums;
     text-overflow: ellipsis;
   }
@@ -135,7 +135,7 @@ const cardStyles = css`
   }
   .card .value.none {
     color: var(--ink-soft);
-    font: 0.9em/1.3 var(--font);
+    font: var(--stage-small, 0.9em) / 1.3 var(--font);
   }
   /* The election timer. */
   .timer {
@@ -492,7 +492,7 @@ const rowStyles = css`
     inline-size: calc(var(--head) * var(--em));
   }
   .stage .head .badge {
-    font-size: min(0.85em, var(--row) / 2.2);
+    font-size: var(--stage-small, min(0.85em, var(--row) / 2.2));
   }
   .facts {
     display: grid;
@@ -567,7 +567,7 @@ const boxStyles = css`
     overflow: hidden;
     border: 1.5px dashed var(--edge);
     border-radius: 0.45em;
-    font: 600 0.87em/1.05 var(--mono);
+    font: 600 var(--stage-small, 0.87em) / 1.05 var(--mono);
     transition: background-color 250ms;
     /* Its fill carries the meaning. */
     forced-color-adjust: none;

@@ -4,7 +4,7 @@ import { listed } from './words.ts';
 export const noCluster = 'Lessons begin once this tab is part of a cluster.';
 export const testRuns = 'A consistency test is under way. Wait for its end, or cancel it.';
 export const lessonElsewhere = 'A lesson is under way in another tab. It heals the cluster at its end.';
-export const broken = 'Something is broken. Press Heal, and a lesson can begin.';
+export const broken = 'Something is broken. Press Heal all, and a lesson can begin.';
 export const votesCome = 'Three tabs are open. They get their votes in a moment.';
 export const threeTabs = 'Lessons need three tabs. Open them, or simulate a lesson here.';
 
