@@ -1,7 +1,7 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { NewerVersionError } from '../../src/core/cluster-version.ts';
-import '../../src/lab/shell/banner-list.ts';
+import { PATIENCE_MS } from '../../src/lab/shell/banner-list.ts';
 import '../../src/lab/shell/library.ts';
 import '../../src/lab/shell/theme.css';
 import type { PageView } from '../../src/lab/view.ts';
@@ -55,7 +55,12 @@ async function show(change: Partial<PageView>): Promise<void> {
   list.view = { ...readyView(), ...change };
   // The page's margins.
   list.style.marginInline = '1rem';
+  // A state that usually passes gets its banner only after a while.
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
   document.body.append(list);
+  await list.updateComplete;
+  vi.advanceTimersByTime(PATIENCE_MS);
+  vi.useRealTimers();
   await untilPainted();
 }
 

@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { isAway, isInPreVote } from '../../view.ts';
 import { icon, type IconName } from '../../common/icons.ts';
 import { hueOf } from '../../common/names.ts';
@@ -50,7 +51,7 @@ export function cardOf(figure: Figure, { isAbd, isSelf, isChosen, facts, onChoos
     >
     <span class="face" aria-hidden="true">
       <span class="badge">${name.slice(0, 2)}</span>
-      <b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, isAbd)}</span></b>
+      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, isAbd)}</span></b>`)}
       ${facts?.body} ${isSelf ? html`<span class="self">${thisTab}</span>` : nothing}
     </span>
   </button>`;

@@ -60,7 +60,7 @@ export function placesOf(members: Members, seats: number, room: Size): readonly 
   const voterCount = members.filter(({ kind }) => kind === 'voter').length;
   const otherCount = members.length - voterCount;
   // Two dots at a corner are closer to each other than two on one side.
-  const dot = Math.min(MAX_DOT, (1.2 * (ring.width + ring.height)) / otherCount);
+  const dot = Math.min(MAX_DOT, (0.9 * (ring.width + ring.height)) / otherCount);
   const margin = 2 * (dot + CROWD_GAP);
   const voters = largestCards(voterCount, centre, {
     width: ring.width - margin,

@@ -36,7 +36,7 @@ export const styles = css`
   .ring {
     position: relative;
     flex: 1 0 calc(var(--em) * var(--stage-ring, 17));
-    margin-block: 0.2em 0.9em;
+    margin: 0.2em 1px 0.9em;
   }
   .logs {
     min-block-size: calc(var(--rows) * var(--row) + 5.6em);

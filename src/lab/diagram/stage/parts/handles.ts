@@ -1,4 +1,5 @@
 import { html, nothing, svg } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { FaultRule } from '../../../api.ts';
 import { linkState } from '../../../../faults/rules.ts';
@@ -8,9 +9,9 @@ import { isHeldByLesson, isOfLesson } from '../../../learn/lessons/rule-prefix.t
 import type { Picture } from '../../../view.ts';
 import type { DrawnLink } from '../links.ts';
 import { positionOf, type Size } from '../places.ts';
-import { freeSpot, type Area } from './free-spot.ts';
+import { alongLink, freeSpot, type Area } from './free-spot.ts';
 import { faultOf } from './link-faults.ts';
-import { remedyAreaOf } from './member-menu.ts';
+import { remedyAreas } from './member-menu.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
 import type { Sight } from './sight.ts';
 import { linkText, paths, withPath } from '../../texts/ring/link.ts';
@@ -21,7 +22,9 @@ import * as text from '../../texts/stage/menu.ts';
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
 
 /** The size of a tag, in em: its height, and the width of a character, of its padding and of the button that heals. */
-const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.3, heal: 3 };
+const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
+/** A large ring has room for the words of so many broken links. */
+const MAX_WORDS = 10;
 
 /** What a person can do to both directions of a link. The links of the section Faults use the same ids for `drop`. */
 const FAULTS = {
@@ -40,19 +43,20 @@ export function handles(sight: Sight): unknown {
   const { figures, links, choice, host } = sight;
   const names = figures.flatMap(({ name, place }) => (place.card === 'dot' ? [] : name));
   const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
-  const shown = links.filter(
-    (link) =>
-      link.ends.every((name) => names.includes(name)) &&
-      (choice.hub === null || link.ends.includes(choice.hub)) &&
-      (host.isFixed ? isBroken(link) : link.state !== 'absent'),
-  );
-  const taken: Area[] = figures.flatMap((figure) => [figure.place, remedyAreaOf(sight, figure) ?? []].flat());
-  const tags = shown.map((link) => {
+  const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
+  const isAtHub = ({ ends }: DrawnLink): boolean => choice.hub === null || ends.includes(choice.hub);
+  const broken = among.filter(isBroken);
+  const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
+  const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
+  // Words need more room than scissors, so they choose first.
+  const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
     const tag = tagOf(sight, link);
-    const area = freeSpot(link.a, link.b, sizeOf(tag), taken, host.room);
+    const area = freeSpot(alongLink(link.a, link.b), sizeOf(tag), taken, host.room);
     taken.push(area);
     return { ...tag, area };
   });
+  // The order of the Tab key stays the same.
+  tags.sort((one, other) => links.indexOf(one.link) - links.indexOf(other.link));
   return repeat(
     tags,
     ({ link }) => String(link.ends),
@@ -105,7 +109,7 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
         @click=${() => choice.choose(about)}
       >
         <span class="hidden-text">${name}</span>
-        <span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>
+        ${keyed(words, html`<span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>`)}
       </button>
       ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
       ${path === null ? nothing : html`<span class="path" aria-hidden="true">${paths[path]}</span>`}

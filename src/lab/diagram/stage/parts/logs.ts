@@ -39,8 +39,10 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
   const wanted = [...(marked === null ? [] : [marked]), ...sight.unfolded];
   const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
   const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
+  // Entries that are named need their room more than the numbers.
+  const hasNumbers = topics.indexes && widthOf(columns) + 3 * numberWidth <= room;
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
-    topics.indexes
+    hasNumbers
       ? html`<span class="numbers" style="--width: ${numberWidth}"
           >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
         >`
@@ -114,8 +116,9 @@ function memoryNote({ last, durableIndex }: LogSummary, columns: readonly Column
 function foldOf(column: Column & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
   if (log.last < column.from) return nothing;
   const isCommitted = log.commitIndex >= column.to;
+  const isInMemory = log.durableIndex < Math.min(log.last, column.to);
   return html`<i
-    class="box fold ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    class="box fold ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
     style="--term: ${term ?? 0}"
     title=${text.fold(column, log.last, isCommitted)}
     >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : FOLDED}</i

@@ -7,15 +7,15 @@ import { isHeldByLesson } from '../../../learn/lessons/rule-prefix.ts';
 import { stateOf, type Picture } from '../../../view.ts';
 import type { Figure } from '../figures.ts';
 import { positionOf } from '../places.ts';
-import type { Area } from './free-spot.ts';
-import { buttonOf, isInLowerHalf, menuOf, type Offer } from './menu.ts';
+import { aroundCard, freeSpot, type Area } from './free-spot.ts';
+import { buttonOf, menuOf, type Offer } from './menu.ts';
 import type { Sight } from './sight.ts';
 import { actOn } from '../../texts/ring/member-panel.ts';
 import { openTab } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/menu.ts';
 
 /** The button that mends a member: its height, the width of a character and of its padding, in em. */
-const REMEDY = { height: 2.1, character: 0.52, padding: 1.7 };
+const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
 
 /** The open menu of a member, or else the button that mends it. People act on the present, so both follow that. */
 export function atMember(sight: Sight, figure: Figure): unknown {
@@ -26,26 +26,25 @@ export function atMember(sight: Sight, figure: Figure): unknown {
   if (sight.choice.isChosen(about))
     return menuOf(sight, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
   const remedy = remedyOf(sight, figure);
-  const area = remedyAreaOf(sight, figure);
-  if (remedy === null || area === null) return nothing;
+  const area = remedy && remedyAreas(sight).get(name);
+  if (remedy === null || !area) return nothing;
   return html`<div class="remedy" style=${positionOf(area)}>
     ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
   </div>`;
 }
 
-/** Where the button that mends a member stands: on the side of its card that faces the ring. Null: there is none. */
-export function remedyAreaOf(sight: Sight, figure: Figure): Area | null {
-  const remedy = remedyOf(sight, figure);
-  if (remedy === null) return null;
-  const { place } = figure;
-  const width = REMEDY.padding + REMEDY.character * remedy.label.length;
-  const distance = place.height / 2 + REMEDY.height / 2 + 0.3;
-  return {
-    x: Math.min(Math.max(place.x, width / 2), sight.host.room.width - width / 2),
-    y: place.y + (isInLowerHalf(sight, place) ? -distance : distance),
-    width,
-    height: REMEDY.height,
-  };
+/** Where the buttons that mend members stand, by the members' names. They cover no card, and not each other. */
+export function remedyAreas(sight: Sight): Map<string, Area> {
+  const { figures, host } = sight;
+  const areas = new Map<string, Area>();
+  for (const figure of figures) {
+    const remedy = remedyOf(sight, figure);
+    if (remedy === null) continue;
+    const size = { width: REMEDY.padding + REMEDY.character * remedy.label.length, height: REMEDY.height };
+    const taken = [...figures.map(({ place }) => place), ...areas.values()];
+    areas.set(figure.name, freeSpot(aroundCard(figure.place, size, host.room), size, taken, host.room));
+  }
+  return areas;
 }
 
 function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more: Offer[] } {

@@ -29,15 +29,18 @@ export interface Menu {
 
 /** Between a menu and its object, in em. */
 const DISTANCE = 0.5;
+/** With less room to its right, a row would put its first choice far from its object. The menu then has two rows. */
+const LEAST_ROOM = 10.5;
 
 /** Three choices and *More*, on that side of their object which faces the middle of the ring. */
 export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): unknown {
-  const { choice } = sight;
-  const isAbove = isInLowerHalf(sight, at);
+  const { choice, host } = sight;
+  const isAbove = at.y > host.room.height / 2 + 1;
+  const isSquare = host.room.width - (at.x - at.width / 2) < LEAST_ROOM;
   const y = at.y + (isAbove ? -1 : 1) * (at.height / 2 + DISTANCE);
   const buttons = (offers: readonly Offer[]): unknown => offers.map((offer) => buttonOf(sight, about, offer));
   return html`<div
-    class="menu ${isAbove ? 'above' : ''}"
+    class="menu ${isAbove ? 'above' : ''} ${isSquare ? 'square' : ''}"
     role="group"
     aria-label=${name}
     style=${positionOf({ x: at.x, y })}
@@ -50,10 +53,6 @@ export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): un
     </div>
     ${choice.showsMore ? html`<div class="more">${buttons(more)}</div>` : nothing}
   </div>`;
-}
-
-export function isInLowerHalf({ host }: Sight, { y }: Point): boolean {
-  return y > host.room.height / 2 + 1;
 }
 
 export function buttonOf({ choice }: Sight, about: Chosen, offer: Offer): unknown {

@@ -246,6 +246,13 @@ const menuStyles = css`
   .choices {
     display: flex;
   }
+  .square .choices {
+    display: grid;
+    grid-template-columns: 1fr 1fr;
+  }
+  .square .more {
+    grid-template-columns: 1fr;
+  }
   .more {
     display: grid;
     grid-template-columns: 1fr 1fr;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FaultRule } from '../../../../../src/lab/api.ts';
-import { freeSpot } from '../../../../../src/lab/diagram/stage/parts/free-spot.ts';
+import { alongLink, freeSpot } from '../../../../../src/lab/diagram/stage/parts/free-spot.ts';
 import { edgeOf, placesOf, type Size } from '../../../../../src/lab/diagram/stage/places.ts';
 import { both, drawn, momentWith, ROOM } from './support.ts';
 
@@ -126,7 +126,7 @@ describe('a link', () => {
 describe('the tag of a link', () => {
   const spot = (taken: { x: number; width: number }[], y = 10) => {
     const areas = taken.map((area) => ({ ...area, y, height: 5 }));
-    const found = freeSpot({ x: 0, y }, { x: 40, y }, { width: 4, height: 2 }, areas, ROOM);
+    const found = freeSpot(alongLink({ x: 0, y }, { x: 40, y }), { width: 4, height: 2 }, areas, ROOM);
     return [found.x, found.y];
   };
 
@@ -136,7 +136,7 @@ describe('the tag of a link', () => {
   });
 
   test('stands beside a link that is covered, but within the room', () => {
-    expect(spot([{ x: 20, width: 40 }])).toEqual([20, 5.8]);
-    expect(spot([{ x: 20, width: 40 }], 3)).toEqual([20, 7.2]);
+    expect(spot([{ x: 20, width: 40 }])).toEqual([20, 5.6]);
+    expect(spot([{ x: 20, width: 40 }], 3)).toEqual([20, 7.4]);
   });
 });
