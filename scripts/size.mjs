@@ -16,9 +16,9 @@ const KB = 1024;
  * same commit.
  */
 const USUAL_KB = {
-  page: 109.9,
-  worker: 97.3,
-  both: 207.2,
+  page: 114.3,
+  worker: 98.0,
+  both: 212.3,
   library: 76.8,
   'library worker': 78.2,
   'OPFS on demand': 11.1,

@@ -151,6 +151,7 @@ for (const [how, press] of [
 
     await server.stop();
     await Promise.all([c.page.waitForEvent('load'), press(button(c.page, 'Reload this tab'))]);
+    await untilLoaded(c.page);
     await c.ready();
     await expectDone(c, 4);
     for (const tab of [a, b]) {

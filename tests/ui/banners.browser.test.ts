@@ -27,7 +27,11 @@ const server = (state: PageView['signaling']['state'], url = 'ws://localhost/'):
 const STATES: Readonly<Record<string, Partial<PageView>>> = {
   'closed tabs': cutOff,
   'sleeping tabs': { ...cutOff, nodes: ['B', 'C'].map((name) => ({ name, state: 'asleep' })) },
-  faults: { ...cutOff, rules: [{ id: 'mine', kind: 'drop' }] },
+  'faults and closed tabs': {
+    ...cutOff,
+    nodes: ['B', 'C'].map((name) => ({ name, state: 'gone' })),
+    rules: [{ id: 'mine', kind: 'drop' }],
+  },
   'no leader': { phase: 'no-quorum', status: { ...status, role: 'follower' } },
   joining: { phase: 'joining', phaseDetail: 'Waiting for the leader to add this tab' },
   'no room': { phase: 'joining', isRefused: true },
@@ -57,7 +61,7 @@ async function show(change: Partial<PageView>): Promise<void> {
   list.style.marginInline = '1rem';
   // A state that usually passes gets its banner only after a while.
   vi.useFakeTimers({ toFake: ['setTimeout'] });
-  document.body.append(list);
+  if (!list.isConnected) document.body.append(list);
   await list.updateComplete;
   vi.advanceTimersByTime(PATIENCE_MS);
   vi.useRealTimers();

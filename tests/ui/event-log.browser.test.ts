@@ -8,7 +8,7 @@ import './all-views.ts';
 import '../../src/lab/shell/theme.css';
 import type { EventLog } from '../../src/lab/inspect/timeline/event-log.ts';
 import { FakeController, readyView } from './fake-controller.ts';
-import { countShifts, untilPainted } from './painting.ts';
+import { shiftsWhile, untilPainted } from './painting.ts';
 import { randomTrace } from '../support/random-trace.ts';
 
 /** As many as the page keeps, and as many again that come later. */
@@ -149,14 +149,14 @@ describe('the picture in words', () => {
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     tell(KEPT + 4);
     await expect.poll(() => isSeen(TRACE[KEPT + 3])).toBe(true);
-    const shifts = await countShifts(async () => {
+    const shifts = await shiftsWhile(async () => {
       for (let at = 2; at <= 12; at += 1) {
         tell(KEPT + at * 4);
         await expect.poll(() => isSeen(TRACE[KEPT + at * 4 - 1])).toBe(true);
         await untilPainted();
       }
     });
-    expect(shifts).toBe(0);
+    expect(shifts).toEqual([]);
   });
 
   test('rows stand below each other, however wide they are', async () => {

@@ -8,6 +8,9 @@ import '../../src/lab/shell/theme.css';
 import type { LessonMoment } from '../../src/lab/view.ts';
 import { FakeController, lessonView, liveNode, member, readyView } from './fake-controller.ts';
 
+/** The tests' frame is scaled, so the browser's ratio for a box that is wholly in sight can be 1 less a rounding error. */
+const WHOLE = { ratio: 0.9999 };
+
 let app: App;
 let controller: FakeController;
 
@@ -190,29 +193,25 @@ describe('a lesson under way', () => {
     await page.viewport(width, height);
     show({ kind: 'ready', button: 'Split the network' });
     const top = (): number => Math.round(button('Back').element().getBoundingClientRect().top);
-    await expect.element(button('Next')).toBeInViewport({ ratio: 1 });
+    await expect.element(button('Next')).toBeInViewport(WHOLE);
     const tops = new Set([top()]);
     while (button('Next').query() !== null) {
       await button('Next').click();
       await app.updateComplete;
       tops.add(top());
     }
-    await expect.element(button('Split the network')).toBeInViewport({ ratio: 1 });
+    await expect.element(button('Split the network')).toBeInViewport(WHOLE);
     if (width === 1280) expect([...tops]).toHaveLength(1);
-    await expect
-      .element(app.shadowRoot?.querySelector('tabraft-cluster') ?? null)
-      .toBeInViewport({ ratio: 1 });
+    await expect.element(app.shadowRoot?.querySelector('tabraft-cluster') ?? null).toBeInViewport(WHOLE);
   });
 
   test('on a projector at 200 %, the members are in sight beside what is told', async () => {
     await page.viewport(960, 470);
     const nodes = ['A', 'B', 'C'].map((name) => liveNode(name));
     controller.change({ live: { ...readyView().live, nodes }, lesson: lessonView() });
-    await expect.element(button('Next')).toBeInViewport({ ratio: 1 });
+    await expect.element(button('Next')).toBeInViewport(WHOLE);
     for (const name of ['A', 'B', 'C'])
-      await expect
-        .element(page.getByRole('button', { name: new RegExp(`^${name}:`) }))
-        .toBeInViewport({ ratio: 1 });
+      await expect.element(page.getByRole('button', { name: new RegExp(`^${name}:`) })).toBeInViewport(WHOLE);
   });
 
   test('leaves the focus where the reader has taken it', async () => {

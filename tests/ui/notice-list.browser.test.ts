@@ -4,7 +4,7 @@ import '../../src/lab/inspect/notice-list.ts';
 import type { NoticeList } from '../../src/lab/inspect/notice-list.ts';
 import '../../src/lab/shell/theme.css';
 import { notice } from './fake-controller.ts';
-import { countShifts, untilPainted } from './painting.ts';
+import { shiftsWhile, untilPainted } from './painting.ts';
 
 /** As many as are kept: with each that comes, the oldest goes. */
 const KEPT = 200;
@@ -55,22 +55,22 @@ describe('what happened here', () => {
   });
 
   test('is laid out anew by nothing that comes', async () => {
-    const shifts = await countShifts(async () => {
+    const shifts = await shiftsWhile(async () => {
       for (let until = KEPT + 1; until < KEPT + 10; until += 1) {
         await tell(until);
         await untilPainted();
       }
       await expect.poll(() => row(8) === undefined).toBe(true);
     });
-    expect(shifts).toBe(0);
+    expect(shifts).toEqual([]);
   });
 
   test('is counted as laid out anew where it is', async () => {
-    const shifts = await countShifts(async () => {
+    const shifts = await shiftsWhile(async () => {
       list.style.marginBlockStart = '60px';
       await untilPainted();
     });
-    expect(shifts).toBeGreaterThan(0);
+    expect(shifts).not.toEqual([]);
   });
 
   test('shows the newest, however wide it becomes', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { FaultRule } from '../../src/lab/api.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
-import { countShifts } from './painting.ts';
+import { shiftsWhile } from './painting.ts';
 import {
   all,
   goTo,
@@ -76,7 +77,7 @@ function flaws(): string[] {
   ];
 }
 
-const SLOW = { kind: 'delay', delayMs: [300, 600] } as const;
+const SLOW: Omit<FaultRule, 'id'> = { kind: 'delay', delayMs: [300, 600] };
 
 /** What can be the matter with a cluster of so many members. */
 function statesOf(count: number, voters: number): Record<string, Partial<PageView>> {
@@ -145,12 +146,15 @@ describe.each([
     await show(clusterOf(1));
     const before = boxes();
     for (const cluster of [clusterOf(2, 1), clusterOf(3, 1), clusterOf(3)]) {
-      expect(await countShifts(() => show(cluster))).toBe(0);
+      expect(await shiftsWhile(() => show(cluster))).toEqual([]);
       expect(boxes()).toEqual(before);
     }
   });
 
   test('nothing moves when a fault begins or ends', async () => {
+    // The first fault takes the tour to its next step, which is meant to be seen.
+    await show({ rules: isolationOf('C') });
+    await show({});
     await resize(width, height);
     const before = boxes();
     const cluster = clusterOf(3);
@@ -161,7 +165,7 @@ describe.each([
       { rules: onLink('B', 'C', SLOW) },
     ];
     for (const state of faults.flatMap((fault) => [fault, cluster])) {
-      expect(await countShifts(() => show(state))).toBe(0);
+      expect(await shiftsWhile(() => show(state))).toEqual([]);
       expect(boxes()).toEqual(before);
     }
   });

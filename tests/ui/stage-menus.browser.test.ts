@@ -236,7 +236,7 @@ describe('a link', () => {
       ],
     ];
     for (const [rules, words, name] of told) {
-      await show({ rules });
+      await show({ rules: [...rules] });
       expect(textsOf('.words')).toEqual([words, '', '']);
       await expect.element(link('A', 'B')).toHaveAccessibleName(name);
     }

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect } from 'vitest';
 import { page, type Locator } from 'vitest/browser';
 import type { Stage } from '../../src/lab/diagram/stage/stage.ts';
 import { App } from '../../src/lab/shell/app.ts';
-import { GoToEvent } from '../../src/lab/shell/header.ts';
+import { GoToEvent } from '../../src/lab/shell/go-to.ts';
 import '../../src/lab/shell/theme.css';
 import type { PageView } from '../../src/lab/view.ts';
 import './all-views.ts';

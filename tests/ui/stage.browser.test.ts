@@ -396,6 +396,7 @@ describe('motion', () => {
       clock: {},
       kind: 'receive',
       from: id('A'),
+      facts: {},
       message,
       sent: seq,
       sentAt: at,

@@ -11,7 +11,7 @@ import type { App } from '../../src/lab/shell/app.ts';
 import type { Banner } from '../../src/lab/shell/banner.ts';
 import { bannersOf, marksOf } from '../../src/lab/shell/banners.ts';
 import { faultSentence } from '../../src/lab/inspect/texts/fault-rule.ts';
-import { GoToEvent } from '../../src/lab/shell/header.ts';
+import { GoToEvent } from '../../src/lab/shell/go-to.ts';
 import { saveText } from '../../src/lab/common/save.ts';
 import type { Timeline } from '../../src/lab/inspect/timeline/timeline.ts';
 import { documentTitle } from '../../src/lab/shell/texts/status.ts';

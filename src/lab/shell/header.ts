@@ -4,18 +4,12 @@ import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
 import type { PageView } from '../view.ts';
+import { GoToEvent } from './go-to.ts';
 import { styles } from './header-styles.ts';
 import { popoverStyles } from './popover-styles.ts';
 import * as text from './texts/header.ts';
 import './theme-switch.ts';
 import { SIMULATED_VIEWS, viewOf, VIEWS } from './views.ts';
-
-/** Asks the page to show another place. */
-export class GoToEvent extends CustomEvent<string> {
-  constructor(id: string) {
-    super('tabraft-go-to', { detail: id, bubbles: true, composed: true });
-  }
-}
 
 /** The bar at the top of the page: the views, the kind of cluster, and a menu with the rest. */
 @customElement('tabraft-header')
@@ -97,8 +91,5 @@ const BRAND = html`<h1>
 declare global {
   interface HTMLElementTagNameMap {
     'tabraft-header': Header;
-  }
-  interface HTMLElementEventMap {
-    'tabraft-go-to': GoToEvent;
   }
 }

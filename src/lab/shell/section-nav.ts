@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
-import { GoToEvent } from './header.ts';
+import { GoToEvent } from './go-to.ts';
 import type { Place } from './views.ts';
 import * as text from './texts/section-nav.ts';
 

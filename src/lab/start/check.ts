@@ -5,7 +5,7 @@ import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { cancel } from '../common/texts/actions.ts';
 import { sentence } from '../common/texts/format.ts';
-import { GoToEvent } from '../shell/header.ts';
+import { GoToEvent } from '../shell/go-to.ts';
 import type { PageView, TestView } from '../view.ts';
 import { haltedIn, openTabsIn, TOUR_TABS, type Verdict } from './evidence.ts';
 import { startStyles } from './styles.ts';

@@ -3,7 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon, type IconName } from '../common/icons.ts';
-import { GoToEvent } from '../shell/header.ts';
+import { GoToEvent } from '../shell/go-to.ts';
 import type { PageView } from '../view.ts';
 import { VERDICT_TONES } from './check.ts';
 import type { Verdict } from './evidence.ts';

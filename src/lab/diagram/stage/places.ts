@@ -36,6 +36,8 @@ const LETTER = { card: 'letter', width: 2.3, height: 2.3 } as const;
 const LINK_ROOM = { width: 3.6, height: 2 };
 /** The ring is at most so many times wider than it is high, unless its cards need more room. */
 const MAX_STRETCH = 2.15;
+/** A low ring is still so many cards wide. Otherwise its links are too short for their tags. */
+const MIN_CARDS_ACROSS = 3.4;
 /** So many members have room on one circle. */
 const MAX_ON_CIRCLE = 9;
 /** In a crowd, the voters leave this much room to the others, who stand along the edge. */
@@ -73,8 +75,11 @@ export function placesOf(members: Members, seats: number, room: Size): readonly 
 
 function largestCards(count: number, centre: Point, ring: Size): Place[] {
   const corners = polygon(count);
-  const narrow = { ...ring, width: Math.min(ring.width, MAX_STRETCH * ring.height) };
-  const choices = CARDS.flatMap((card) => [narrow, ring].map((size) => spread(corners, card, centre, size)));
+  const choices = CARDS.flatMap((card) => {
+    const pleasing = Math.max(MAX_STRETCH * ring.height, MIN_CARDS_ACROSS * card.width);
+    const narrow = { ...ring, width: Math.min(ring.width, pleasing) };
+    return [narrow, ring].map((size) => spread(corners, card, centre, size));
+  });
   return choices.find((places) => haveRoom(places, ring)) ?? spread(corners, LETTER, centre, ring);
 }
 

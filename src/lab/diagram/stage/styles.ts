@@ -180,7 +180,7 @@ export const styles = css`
   }
   .self {
     position: absolute;
-    inset: -0.8em 1em auto auto;
+    inset: -0.95em 1em auto auto;
     padding: 0.1em 0.6em;
     border: 1px solid var(--line-strong);
     border-radius: 1em;

@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { LogSummary, NodeDetail } from '../../../node/contract.ts';
 import type { LiveNode } from '../../../view.ts';
@@ -50,7 +51,11 @@ function valueOf(sight: Sight, { detail: { log } }: LiveNode, copy: NodeDetail['
     return html`<span class="value none">${hasNoData(sight, log) ? text.noData : nothing}</span>`;
   const key = shortKey(copy.key);
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
-  return html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`;
+  // Another key gets new nodes. Otherwise the browser takes the value after it for one that has moved.
+  return keyed(
+    key,
+    html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`,
+  );
 }
 
 /** Whether the page knows all entries that the member has applied, and none of them is a write. */

@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import type { Action } from '../../../common/action.ts';
 import { label } from '../../../common/label.ts';
-import { positionOf, type Point } from '../places.ts';
+import { positionOf } from '../places.ts';
 import type { Chosen } from './choice.ts';
 import type { Area } from './free-spot.ts';
 import type { Sight } from './sight.ts';
