@@ -6,8 +6,6 @@ import type { Playback } from '../common/playback/playback.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import type { PageView, Said } from '../view.ts';
 import './stage/stage.ts';
-import * as ownNode from '../shell/texts/own-node.ts';
-import { statusText } from '../shell/texts/status.ts';
 import * as text from './texts/cluster.ts';
 
 const DETAILS_KEY = 'tabraft.details';
@@ -82,10 +80,6 @@ export class Cluster extends LitElement {
     return html`
       <section aria-labelledby="heading">
         <h2 id="heading" class="hidden-text">${text.cluster}</h2>
-        <p class="hidden-text">${ownNode.thisNodeIs} ${status.name ?? ownNode.noName}</p>
-        <p class="hidden-text" role="status" aria-label=${ownNode.state} aria-atomic="true">
-          ${simulated?.seatText ?? statusText(view)}
-        </p>
         <tabraft-stage
           .view=${view}
           .showsDetails=${showsDetails}

@@ -75,6 +75,8 @@ export class Lesson extends LitElement {
         align-content: start;
         gap: var(--gap-3);
         overflow-wrap: anywhere;
+      }
+      .screen > * {
         scroll-margin-block-end: calc(var(--control) + var(--gap-5));
       }
       /* It starts at its end. */
@@ -241,7 +243,7 @@ export class Lesson extends LitElement {
     if (takesFocus) target?.focus({ preventScroll: true });
     requestAnimationFrame(() => {
       // The buttons stick to the lower edge. If the sentence and its answers do not fit, its start wins.
-      for (const part of ['.screen', '.text'])
+      for (const part of ['.screen > :last-child', '.text'])
         this.renderRoot.querySelector(part)?.scrollIntoView({ block: 'nearest' });
     });
   }

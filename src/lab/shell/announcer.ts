@@ -3,8 +3,10 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
 import type { PageView } from '../view.ts';
 import * as text from './texts/announcer.ts';
+import * as ownNode from './texts/own-node.ts';
+import { statusText } from './texts/status.ts';
 
-/** Tells screen readers of elections and changes of faults. */
+/** Tells screen readers of this tab's node, of elections and of changes of faults. */
 @customElement('tabraft-announcer')
 export class Announcer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -23,7 +25,14 @@ export class Announcer extends LitElement {
   }
 
   override render(): unknown {
-    return html`<p class="hidden-text" role="status" aria-label=${text.subject}>${this.text}</p>`;
+    const { view } = this;
+    return html`<div class="hidden-text">
+      <p>${ownNode.thisNodeIs} ${view?.status.name ?? ownNode.noName}</p>
+      <p role="status" aria-label=${ownNode.state} aria-atomic="true">
+        ${view && (view.simulated?.seatText ?? statusText(view))}
+      </p>
+      <p role="status" aria-label=${text.subject}>${this.text}</p>
+    </div>`;
   }
 
   #election({ status: { leader, term } }: PageView): string | null {

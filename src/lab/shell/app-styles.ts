@@ -102,6 +102,10 @@ export const styles = css`
       position: relative;
       overflow: auto;
     }
+    [data-task] tabraft-cluster {
+      --stage-ring: 14;
+      --stage-row: 2;
+    }
     [data-task] .place {
       align-content: stretch;
       padding-block: var(--gap-2) 0;

@@ -175,9 +175,9 @@ export class App extends LitElement {
   #renderPage(current: PageView): unknown {
     const view = (id: string): PageView => this.#views.of(id, current);
     return html`
-      <tabraft-announcer .view=${current}></tabraft-announcer>
       <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
+        <tabraft-announcer .view=${current}></tabraft-announcer>
         <tabraft-header .view=${current} .here=${this.here} @present=${this.#present}></tabraft-header>
         ${this.#renderFatal()}
         <div class="columns" data-view=${this.#shownView.id}>

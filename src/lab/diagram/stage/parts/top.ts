@@ -38,7 +38,7 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
   if (host.isFixed || host.view === null) return nothing;
   if (isHeld)
     return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
-  if (!isBroken(host.view)) return nothing;
+  if (!canHeal(host.view, host.sentence !== '')) return nothing;
   const heal = (): void => {
     // The button goes when all is healed, and the focus must not go with it.
     host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
@@ -48,8 +48,8 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
 }
 
 /** Whether there is something to heal. A lesson heals what it has broken itself. */
-function isBroken(view: Picture): boolean {
+function canHeal(view: Picture, isInLesson: boolean): boolean {
   const { rules, nodes } = view;
-  if (isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
+  if (isInLesson || isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
   return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
 }
