@@ -114,9 +114,10 @@ function merged(englishFile: string, translatedFile: string): string {
 /** An older translation's `banners.ts` builds whole banners. The page still chooses which banners appear. */
 function formerBanners(translatedFile: string): string {
   return [
-    `import { bannersOf as english } from ${JSON.stringify(BANNERS)};`,
+    `import * as english from ${JSON.stringify(BANNERS)};`,
     `import { bannersOf as translated } from ${JSON.stringify(translatedFile)};`,
     `import { withFormerBanners } from ${JSON.stringify(FALLBACK)};`,
-    'export const bannersOf = (...given) => withFormerBanners(translated(...given), english(...given));',
+    'export const bannersOf = (view) => withFormerBanners(translated(view), english.bannersOf(view));',
+    'export const marksOf = (view) => withFormerBanners(translated(view), english.marksOf(view));',
   ].join('\n');
 }

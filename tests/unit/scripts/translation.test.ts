@@ -22,7 +22,7 @@ const TRANSLATION = {
     import { isOfLesson } from '../lessons/rule-prefix.ts';
     import { hasEnded } from '../view.ts';
     export const bannersOf = (view) =>
-      hasEnded(view.phase) || view.rules.some(isOfLesson) ? [] : [{ id: 'paused', title: 'Angehalten' }];`,
+      hasEnded(view.phase) || view.rules.some(isOfLesson) ? [] : [{ id: 'paused', title: 'Angehalten' }, { id: 'replaced', title: 'Ersetzt' }];`,
   // This one imports as its English original does.
   'announcer.ts': `
     import { plural } from '../../common/texts/format.ts';
@@ -35,11 +35,12 @@ const PAGE = `
   export * as hindrance from './learn/texts/lessons/hindrance.ts';
   export * as views from './shell/texts/views.ts';
   export { roles } from './common/texts/roles.ts';
-  export { bannersOf } from './shell/banners.ts';`;
+  export { bannersOf, marksOf } from './shell/banners.ts';`;
 
 let folder: string;
 let page: Record<'actions' | 'announcer' | 'hindrance' | 'views' | 'roles', Record<string, unknown>> & {
   bannersOf(view: unknown): { title: string }[];
+  marksOf(view: unknown): { title: string }[];
 };
 
 beforeAll(async () => {
@@ -92,8 +93,10 @@ test('an English sentence does not use the grammar of the translation', () => {
 });
 
 test('an older translation that builds whole banners shows those that it knows', () => {
-  const banners = page.bannersOf({ ...readyView(), paused: true, wasDiscarded: true });
-  expect(banners.map(({ title }) => title)).toEqual(['Angehalten', 'This tab was asleep']);
+  const status = { ...readyView().status, members: [] };
+  const view = { ...readyView(), status, paused: true, isReplaced: true, wasDiscarded: true };
+  expect(page.bannersOf(view).map(({ title }) => title)).toEqual(['Angehalten']);
+  expect(page.marksOf(view).map(({ title }) => title)).toEqual(['Ersetzt', 'This tab was asleep']);
 });
 
 test('no two features have texts at the same path, because a translation is one folder', () => {
