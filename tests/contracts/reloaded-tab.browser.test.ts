@@ -39,11 +39,13 @@ afterEach(() => {
 });
 
 const field = (name: string) => page.getByLabelText(name, { exact: true });
+/** Finds only what is shown. The hidden first screen has fields of the same names. */
+const textbox = (name: string) => page.getByRole('textbox', { name, exact: true });
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 
 test('a reloaded tab has what was typed and chosen in its forms', async () => {
-  await field('Key').fill('seat');
-  await field('Value').fill('Ada');
+  await textbox('Key').fill('seat');
+  await textbox('Value').fill('Ada');
   await page.getByText('Compare and set, registers').click();
   await page.getByRole('checkbox', { name: 'Expect absent' }).click();
   await field('Algorithm').selectOptions('abd');
@@ -55,8 +57,8 @@ test('a reloaded tab has what was typed and chosen in its forms', async () => {
   reload();
   await expect.element(field('Seed')).toBeVisible();
   await goTo('data');
-  await expect.element(field('Key')).toHaveValue('seat');
-  await expect.element(field('Value')).toHaveValue('Ada');
+  await expect.element(textbox('Key')).toHaveValue('seat');
+  await expect.element(textbox('Value')).toHaveValue('Ada');
   await page.getByText('Compare and set, registers').click();
   await expect.element(page.getByRole('checkbox', { name: 'Expect absent' })).toBeChecked();
   await expect.element(field('Algorithm')).toHaveValue('abd');
@@ -70,7 +72,7 @@ test('a reloaded tab says that the outcome of an operation in flight is unknown'
   app.remove();
   open(controller);
   await goTo('data');
-  await field('Key').fill('seat');
+  await textbox('Key').fill('seat');
   await button('Put').click();
   reload();
   await expect
@@ -79,12 +81,12 @@ test('a reloaded tab says that the outcome of an operation in flight is unknown'
 });
 
 test('a tab without what it once stored starts with empty forms', async () => {
-  await field('Key').fill('seat');
+  await textbox('Key').fill('seat');
   reload();
-  await expect.element(field('Key')).toHaveValue('seat');
+  await expect.element(textbox('Key')).toHaveValue('seat');
   dispatchEvent(new PageTransitionEvent('pagehide'));
   app.remove();
   sessionStorage.setItem('tabraft.typed.key-value', 'not JSON');
   open();
-  await expect.element(field('Key')).toHaveValue('');
+  await expect.element(textbox('Key')).toHaveValue('');
 });

@@ -79,7 +79,7 @@ export function withLog(cluster: Reports, at: number, change: Partial<LiveNode['
 }
 
 export function withStates(cluster: Reports, states: Readonly<Record<string, NodeState>>): Reports {
-  const nodes = cluster.nodes.map((node) => ({ ...node, state: states[node.name ?? ''] ?? node.state }));
+  const nodes = cluster.nodes.map((node) => ({ ...node, state: states[node.name] ?? node.state }));
   return { ...cluster, nodes };
 }
 
