@@ -8,6 +8,7 @@ import { expect } from './support/fixtures.ts';
 
 declare global {
   /** The numbers of the values that have arrived. */
+  var isFlooding: boolean;
   var arrived: number[];
 }
 
@@ -88,16 +89,21 @@ for (const path of ['direct', 'server']) {
 
     // The rate limit lets 25 KB a second through.
     await limit(6000);
-    const sent = await guest.page.evaluate(async () => {
+    const flood = guest.page.evaluate(async () => {
       const channel = appCluster.channel('flood');
       let count = 0;
+      globalThis.isFlooding = true;
       const timer = setInterval(() => {
         while (channel.send([count, 'x'.repeat(1000)])) count += 1;
       }, 20);
-      while (count < 170) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
+      while (isFlooding) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
       clearInterval(timer);
-      return count;
     });
+    // Chromium applies the limit a little later. How many values get through before that varies.
+    const hasGap = () => host.page.evaluate(() => arrived.some((number, at) => number > at));
+    await expect.poll(hasGap, { intervals: [250], timeout: 60_000 }).toBe(true);
+    await guest.page.evaluate(() => (globalThis.isFlooding = false));
+    await flood;
     await limit(1e7);
     const hasRecovered = async (): Promise<boolean> => {
       await guest.page.evaluate(() => appCluster.channel('flood').send([-1, '']));
@@ -105,8 +111,6 @@ for (const path of ['direct', 'server']) {
     };
     await expect.poll(hasRecovered, { intervals: [100] }).toBe(true);
     const numbers = await host.page.evaluate(() => arrived.filter((number) => number >= 0));
-    expect(numbers.length).toBeGreaterThan(0);
-    expect(numbers.length).toBeLessThan(sent);
     expect(numbers).toEqual([...new Set(numbers)].sort((a, b) => a - b));
     expect(await guest.paths()).toEqual({ A: path });
   });
