@@ -423,6 +423,14 @@ describe('motion', () => {
     expect(all('.pulse').flatMap((pulse) => pulse.getAnimations())).toHaveLength(1);
   });
 
+  test('ends a pulse when the members move', async () => {
+    await showWrite();
+    for (const animation of all('.pulse').flatMap((pulse) => pulse.getAnimations())) animation.pause();
+    expect(all('.pulse')).toHaveLength(1);
+    await show(clusterOf(5));
+    expect(all('.pulse')).toEqual([]);
+  });
+
   test('is absent if the person wants less of it, and a write shows at once', async ({ onTestFinished }) => {
     onTestFinished(() => preferMotion('no-preference'));
     await preferMotion('reduce');

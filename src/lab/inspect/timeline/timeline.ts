@@ -343,15 +343,16 @@ export class Timeline extends LitElement {
       this.#count(painted);
   }
 
-  /** Shows the newest of the counts that come within a while. */
+  /** Shows the first count at once, and then the newest of the counts that come within a while. */
   #count(painted: Painted): void {
     const isWaiting = this.#counted !== null;
     this.#counted = painted;
     if (isWaiting) return;
-    setTimeout(() => {
+    const show = (): void => {
       this.painted = this.#counted ?? this.painted;
       this.#counted = null;
-    }, COUNT_PERIOD_MS);
+    };
+    setTimeout(show, this.painted.arrows === 0 ? 0 : COUNT_PERIOD_MS);
   }
 
   #show(shown: Span): void {

@@ -21,6 +21,8 @@ export class Pulse implements ReactiveController {
   #pulsedAt = -Infinity;
   /** The time of the newest heartbeat that a pulse has shown. */
   #shownUntil = -Infinity;
+  /** Where the members stood when the glows began. */
+  #places = '';
 
   constructor(host: StageHost) {
     host.addController(this);
@@ -28,7 +30,12 @@ export class Pulse implements ReactiveController {
 
   hostUpdated(): void {
     const { sight } = this;
-    if (sight === null || performance.now() < this.#pulsedAt + PERIOD_MS) return;
+    if (sight === null) return;
+    const places = sight.figures.map(({ place }) => `${place.x} ${place.y}`).join();
+    // A glow would run on beside a link that has moved.
+    if (places !== this.#places) this.layer.replaceChildren();
+    this.#places = places;
+    if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
     const isOff = sight.topics.heartbeats || sight.isPast || sight.algorithm === 'abd';
     if (isOff || isCalm() || document.hidden) return;
     const heartbeats = recentHeartbeats(sight);
