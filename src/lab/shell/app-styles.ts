@@ -101,6 +101,7 @@ export const styles = css`
     [data-task] :is(tabraft-cluster, .scroller) {
       position: relative;
       overflow: auto;
+      scrollbar-gutter: stable;
     }
     [data-task] tabraft-cluster {
       --stage-ring: 14;
@@ -128,8 +129,12 @@ export const styles = css`
       grid-template-columns: minmax(0, 3fr) minmax(0, 4fr);
     }
     tabraft-cluster {
+      position: relative;
       block-size: 100%;
       overflow: auto;
+      /* The stage's size follows its width. Without a fixed gutter, each layout would compute all its styles twice. */
+      scrollbar-gutter: stable;
+      scrollbar-width: thin;
     }
     .panel {
       --inset: var(--gap-5);

@@ -28,7 +28,7 @@ export class Parts {
 
   constructor(private readonly host: StageHost) {
     this.#traffic = new Traffic(host, this.#slowMotion);
-    this.#pulse = new Pulse(host);
+    this.#pulse = new Pulse(host, this.#slowMotion);
     this.choice = new Choice(host, () => this.#traffic.inFlight());
   }
 
@@ -65,6 +65,7 @@ export class Parts {
   onLinks(sight: Sight): unknown {
     // In slow motion, the request is the first step of the followed write.
     const sent = this.#slowMotion.isOn ? nothing : request(sight);
-    return html`${this.#pulse.layer}${handles(sight)}${this.#traffic.layer}${sent}`;
+    const { beneath, above } = this.#traffic.layers;
+    return html`${this.#pulse.layer}${handles(sight)}${beneath}${above}${sent}`;
   }
 }

@@ -3,7 +3,9 @@ import type { TraceEvent } from '../../../../trace/event.ts';
 import { isCalm } from '../../../common/reduced-motion.ts';
 import { edgeOf } from '../places.ts';
 import type { StageHost } from './host.ts';
+import { createLayer } from './layer.ts';
 import type { Sight } from './sight.ts';
+import type { SlowMotion } from './slow-motion.ts';
 
 /** A leader sends ten heartbeats a second. One pulse stands for all of them, so that an idle page draws few frames. */
 const PERIOD_MS = 3000;
@@ -15,7 +17,7 @@ type Heartbeat = TraceEvent & { kind: 'receive' };
 
 /** Now and then lets a glow run along each link over which a heartbeat has just arrived. */
 export class Pulse implements ReactiveController {
-  readonly layer = Object.assign(document.createElement('div'), { className: 'layer', ariaHidden: 'true' });
+  readonly layer = createLayer('layer');
   /** What the stage has drawn last. */
   sight: Sight | null = null;
   #pulsedAt = -Infinity;
@@ -24,7 +26,10 @@ export class Pulse implements ReactiveController {
   /** Where the members stood when the glows began. */
   #places = '';
 
-  constructor(host: StageHost) {
+  constructor(
+    host: StageHost,
+    private readonly slowMotion: SlowMotion,
+  ) {
     host.addController(this);
   }
 
@@ -38,7 +43,7 @@ export class Pulse implements ReactiveController {
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
     const isOff = sight.topics.heartbeats || sight.isPast || sight.algorithm === 'abd';
     if (isOff || isCalm() || document.hidden) return;
-    const heartbeats = recentHeartbeats(sight);
+    const heartbeats = recentHeartbeats(sight, this.slowMotion.isUnderLoad);
     const newest = heartbeats.at(-1);
     // The stage of a paused cluster is drawn again too.
     if (newest === undefined || newest.time === this.#shownUntil) return;
@@ -66,10 +71,12 @@ export class Pulse implements ReactiveController {
   }
 }
 
-function recentHeartbeats({ picture: { live } }: Sight): Heartbeat[] {
+/** Under a load, the appends take the place of the heartbeats. */
+function recentHeartbeats({ picture: { live } }: Sight, isUnderLoad: boolean): Heartbeat[] {
+  const types = isUnderLoad ? ['heartbeat', 'appendRequest'] : ['heartbeat'];
   const reportedAt = Math.max(...live.nodes.map(({ at }) => at));
   return live.events
     .slice(-RECENT.events)
     .filter((event) => event.kind === 'receive')
-    .filter(({ message, time }) => message === 'heartbeat' && time > reportedAt - RECENT.ms);
+    .filter(({ message, time }) => types.includes(message) && time > reportedAt - RECENT.ms);
 }

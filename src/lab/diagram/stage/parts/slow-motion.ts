@@ -13,6 +13,8 @@ const REPORT_MS = 600;
 const MAX_REPORT_AGE_MS = 2500;
 /** More new entries than this at once are a load. */
 const MAX_NEW_ENTRIES = 8;
+/** Such a load has ended once no report has shown it for this long. */
+const LOAD_MS = 1200;
 
 /** Chooses the write of real tabs that the stage follows: each one that comes alone, while nothing else changes. */
 export class SlowMotion {
@@ -22,6 +24,7 @@ export class SlowMotion {
   isLagging = false;
   #previous: Moment | null = null;
   #writtenAt = -Infinity;
+  #loadedAt = -Infinity;
 
   constructor(readonly now: () => number = pageTime) {}
 
@@ -32,6 +35,11 @@ export class SlowMotion {
 
   get isFollowing(): boolean {
     return this.followed !== null;
+  }
+
+  /** The logs grow so fast that their messages would only flicker. */
+  get isUnderLoad(): boolean {
+    return this.isOn && this.now() < this.#loadedAt + LOAD_MS;
   }
 
   stop(): void {
@@ -69,6 +77,7 @@ export class SlowMotion {
     const end = endOfTerm(moment, term);
     const labelOf = labelsOf(live.entries);
     const count = Math.max(0, Math.min(MAX_NEW_ENTRIES + 1, end - known));
+    if (known > 0 && count > MAX_NEW_ENTRIES) this.#loadedAt = now;
     const indexes = Array.from({ length: count }, (_, back) => end - back);
     const writes = indexes.filter((index) => labelOf(index, term).kind !== 'internal');
     const [index] = writes;

@@ -311,6 +311,16 @@ const tintStyles = css`
 `;
 
 const tokenStyles = css`
+  /* What moves within a layer does not lay out the stage again. */
+  .layer {
+    position: absolute;
+    inset: 0;
+    contain: size layout;
+    pointer-events: none;
+  }
+  .raised {
+    z-index: 4;
+  }
   .token {
     will-change: translate;
     pointer-events: none;
@@ -429,7 +439,6 @@ const tokenStyles = css`
     color: var(--good);
   }
   .chosen {
-    z-index: 4;
     outline: 2px solid var(--focus);
   }
   .request {
@@ -483,6 +492,7 @@ const rowStyles = css`
     flex: 1;
     display: flex;
     align-items: center;
+    contain: size layout;
   }
   .heading .track {
     block-size: calc(1.35 * var(--em));

@@ -5,6 +5,7 @@ import { isCalm } from '../../../common/reduced-motion.ts';
 import { FLIGHT_MS, algorithmOf, flightKind, isSameMessage, type Flight } from '../flights.ts';
 import { positionOf } from '../places.ts';
 import type { StageHost } from './host.ts';
+import { createLayer } from './layer.ts';
 import type { Sight } from './sight.ts';
 import type { SlowMotion } from './slow-motion.ts';
 import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token } from './tokens.ts';
@@ -14,7 +15,8 @@ const RENEW_MS = 60;
 
 /** Moves the messages along the links. It requests frames only while a message is in flight, and the stage is in sight. */
 export class Traffic implements ReactiveController {
-  readonly layer = Object.assign(document.createElement('div'), { className: 'layer', ariaHidden: 'true' });
+  /** Small shapes pass beneath the cards, and labels above them. */
+  readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };
   /** What the stage has drawn last. */
   sight: Sight | null = null;
   #frame: number | null = null;
@@ -53,8 +55,7 @@ export class Traffic implements ReactiveController {
     const { host, sight } = this;
     if (isCalm() && host.playback?.isStill === false) return [];
     // The followed write has its own messages.
-    const isRepeated = ({ type }: Flight): boolean =>
-      this.slowMotion.isFollowing && ['append', 'other'].includes(flightKind(type));
+    const isRepeated = (flight: Flight): boolean => this.slowMotion.isFollowing && isOfWrite(flight);
     const flights = this.inFlight((flight) => this.#isWanted(flight) && !isRepeated(flight));
     return host.showsDetails || sight?.choice.chosen?.kind === 'message'
       ? flights
@@ -64,6 +65,8 @@ export class Traffic implements ReactiveController {
   #isWanted(message: Pick<Flight, 'type' | 'facts'>): boolean {
     const { sight } = this;
     if (sight?.host.showsDetails === true || sight?.choice.chosen?.kind === 'message') return true;
+    // The pulse stands for the messages of a load.
+    if (this.slowMotion.isUnderLoad && isOfWrite(message)) return false;
     return isTelling(message) || (sight?.topics.heartbeats === true && message.type === 'heartbeat');
   }
 
@@ -120,25 +123,38 @@ export class Traffic implements ReactiveController {
     // A duplicated message is in flight twice, under one key.
     const distinct = new Map(tokens.map((token) => [token.key, token]));
     this.#drawn = new Set(distinct.keys());
-    render(
-      repeat(
-        distinct.values(),
-        ({ key }) => key,
-        (token) => elementOf(sight, token),
-      ),
-      this.layer,
-    );
+    const { beneath, above } = this.layers;
+    const layerOf = (token: Token): HTMLElement =>
+      token.label === '' && !isChosen(sight, token) ? beneath : above;
+    for (const layer of [beneath, above]) {
+      const own = [...distinct.values()].filter((token) => layerOf(token) === layer);
+      render(
+        repeat(
+          own,
+          ({ key }) => key,
+          (token) => elementOf(sight, token),
+        ),
+        layer,
+      );
+    }
   }
 }
 
+function isOfWrite({ type }: Pick<Flight, 'type'>): boolean {
+  return ['append', 'other'].includes(flightKind(type));
+}
+
+function isChosen({ choice: { chosen } }: Sight, { flight }: Token): boolean {
+  return flight !== null && chosen?.kind === 'message' && isSameMessage(flight, chosen.message);
+}
+
 /** A press on a message opens its panel. The keyboard has the button *Messages*. */
-function elementOf({ choice, host }: Sight, token: Token): unknown {
+function elementOf(sight: Sight, token: Token): unknown {
+  const { choice, host } = sight;
   const { flight, look, label, term } = token;
-  const chosen = choice.chosen?.kind === 'message' ? choice.chosen.message : null;
-  const isChosen = flight !== null && chosen !== null && isSameMessage(flight, chosen);
   const choose = flight === null || host.isFixed ? null : (): void => choice.chooseMessage(flight);
   return html`<span
-    class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
+    class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen(sight, token) ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
     style="${positionOf(token)}; --term: ${term}"
     @pointerdown=${choose ?? nothing}
     >${label === '' ? nothing : html`<bdi>${label}</bdi>`}</span

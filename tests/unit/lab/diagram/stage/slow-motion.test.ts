@@ -204,3 +204,31 @@ describe('the stage shows the present at once', () => {
     expect(isPresent(viewer, withLogs(4, viewer.now))).toBe(true);
   });
 });
+
+describe('a heavy load', () => {
+  const endingAt = (last: number, at: number): Moment =>
+    momentWith({ A: { role: 'leader', log: logOf(last), at } });
+
+  test.each([
+    [8, false],
+    [9, true],
+  ])('is %i new entries in one report: %s', (count, isUnderLoad) => {
+    const viewer = new Viewer();
+    viewer.see(endingAt(3, viewer.now));
+    viewer.see(endingAt(3 + count, viewer.now));
+    expect(viewer.motion.isUnderLoad).toBe(isUnderLoad);
+  });
+
+  test('ends soon after its last report, and when the stage leaves the present', () => {
+    const viewer = new Viewer();
+    viewer.see(endingAt(3, viewer.now));
+    viewer.see(endingAt(100, viewer.now));
+    viewer.now += 1000;
+    expect(viewer.motion.isUnderLoad).toBe(true);
+    viewer.now += 500;
+    expect(viewer.motion.isUnderLoad).toBe(false);
+    viewer.see(endingAt(200, viewer.now));
+    viewer.motion.stop();
+    expect(viewer.motion.isUnderLoad).toBe(false);
+  });
+});
