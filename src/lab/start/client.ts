@@ -72,6 +72,12 @@ export class Client extends LitElement {
         text-overflow: ellipsis;
         font-family: var(--mono);
       }
+      .reason {
+        display: -webkit-box;
+        overflow: hidden;
+        -webkit-box-orient: vertical;
+        -webkit-line-clamp: 2;
+      }
       strong {
         font-weight: 600;
       }
@@ -89,7 +95,10 @@ export class Client extends LitElement {
 
   override render(): unknown {
     const { key = FIRST_KEY, value = FIRST_VALUE } = this.#memory.before;
-    const shown = this.records.slice(0, SHOWN_CALLS);
+    const newest = this.records[0]?.result?.outcome;
+    // The reason takes the room of the older calls.
+    const reason = newest === undefined || newest.outcome === 'ok' ? null : newest.reason;
+    const shown = this.records.slice(0, reason === null ? SHOWN_CALLS : 1);
     return html`<section aria-labelledby="heading">
       <h2 id="heading">${text.client}</h2>
       <form autocomplete="off" autocapitalize="off" spellcheck="false" @submit=${this.#submit}>
@@ -108,6 +117,7 @@ export class Client extends LitElement {
                 ${repeat(shown, ({ id }) => id, callRow)}
               </ol>`
         }
+        ${reason === null ? nothing : html`<p class="reason soft" title=${reason}>${reason}</p>`}
       </div>
     </section>`;
   }
