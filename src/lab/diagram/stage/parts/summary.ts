@@ -1,4 +1,5 @@
 import type { Algorithm, FaultRule } from '../../../api.ts';
+import { isolationRules } from '../../../common/action.ts';
 import { cellAt } from '../../../inspect/logs/grid.ts';
 import type { LiveNode } from '../../../view.ts';
 import { leadersAmong, type Figure } from '../figures.ts';
@@ -77,7 +78,9 @@ function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]
   const present = links.filter(({ state }) => state !== 'absent');
   const isCutOff = ({ name }: Figure): boolean => {
     const own = present.filter(({ ends }) => ends.includes(name));
-    return own.length > 1 && own.every(({ state }) => state === 'cut');
+    // One cut link does not say which of its two members is cut off.
+    const least = isolationRules(rules, name).length > 0 ? 1 : 2;
+    return own.length >= least && own.every(({ state }) => state === 'cut');
   };
   const cutOff = running.filter(isCutOff).map(({ name }) => name);
   return {

@@ -70,6 +70,14 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
     both('A', 'BC'),
   ],
   [
+    'A has crashed. C is cut off. Nobody leads. Nobody can write: that takes two of three.',
+    { A: crashed, B: {}, C: {} },
+    [
+      { id: 'isolate:C:out', kind: 'drop', from: 'C' },
+      { id: 'isolate:C:in', kind: 'drop', to: 'C' },
+    ],
+  ],
+  [
     'A is cut off. B and A claim to lead. Two of three can still write.',
     { A: leader, B: { ...leader, term: 3 }, C: { term: 3 } },
     both('A', 'BC'),
