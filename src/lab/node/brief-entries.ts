@@ -1,18 +1,14 @@
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
-import { uncompressedLength } from '../../core/session/envelope.ts';
 import type { BriefEntry, LogPosition } from './contract.ts';
+import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 
-/** A longer command is not decoded, because the node would pay for it with each write. */
-const MAX_COMMAND_BYTES = 16_384;
 /** The entries of a log that grows faster than people can read. */
 const SHOWN_IF_BUSY = 16;
-
-export function isTooLongToDecode({ payload }: Entry): boolean {
-  return payload.kind === 'command' && uncompressedLength(payload.command) > MAX_COMMAND_BYTES;
-}
+/** The first copy of a command is looked for among so many earlier entries. */
+const LOOKED_BACK = 32;
 
 export function briefEntry(entry: Entry): BriefEntry {
   const { index, term } = entry;
@@ -26,7 +22,14 @@ export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): Entry[] {
 
 /** The newest entries that a page lacks, if it has seen this log end at `seen`. Null: it has not seen the log. */
 export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry[] {
-  return newestEntries(log, countAfter(log, seen)).map(briefEntry);
+  const count = countAfter(log, seen);
+  if (count === 0) return [];
+  const ignored = ignoredAmong(newestEntries(log, count + LOOKED_BACK));
+  return newestEntries(log, count).map((entry) =>
+    ignored.has(entry)
+      ? { index: entry.index, term: entry.term, kind: 'ignored', data: null }
+      : briefEntry(entry),
+  );
 }
 
 function countAfter(log: RaftLog, seen: LogPosition | null): number {

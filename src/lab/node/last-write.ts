@@ -4,8 +4,10 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
 import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import { isTooLongToDecode, newestEntries } from './brief-entries.ts';
+import { isTestKey } from '../consistency/tests/catalog.ts';
+import { newestEntries } from './brief-entries.ts';
 import type { Copy, LastWrite } from './contract.ts';
+import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { newerWrite } from './newer-write.ts';
 import { MAX_KEY_LENGTH, shortenValue } from './shorten.ts';
@@ -30,8 +32,10 @@ export function copyOf(values: KeyValueMachine, write: LastWrite | null): Copy |
 }
 
 function lastLogged({ log }: Raft): LastWrite | null {
-  for (const entry of newestEntries(log).reverse()) {
-    const key = keyWrittenBy(entry);
+  const entries = newestEntries(log);
+  const ignored = ignoredAmong(entries);
+  for (const entry of entries.reverse()) {
+    const key = ignored.has(entry) ? null : keyWrittenBy(entry);
     if (key !== null) return writeOf(entry.index, entry.term, key);
   }
   return null;
@@ -73,8 +77,9 @@ function newestChanges(values: KeyValueMachine): StoredChange[] {
   return [];
 }
 
+/** A consistency test deletes its keys at the end. The cards would then look as if data were lost. */
 function isOfUser({ key }: { readonly key: string }): boolean {
-  return !key.startsWith(RESERVED);
+  return !key.startsWith(RESERVED) && !isTestKey(key);
 }
 
 function writeOf(index: number, term: number, key: string): LastWrite {

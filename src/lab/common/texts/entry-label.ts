@@ -5,6 +5,7 @@ export const internal: Readonly<Partial<Record<string, string>>> = {
   level: 'version',
   session: 'session',
   epoch: 'epoch',
+  ignored: 'ignored',
 };
 
 export const noChange = 'no write';

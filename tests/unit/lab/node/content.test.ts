@@ -53,6 +53,12 @@ describe('the entries in an answer', () => {
 });
 
 describe('the copy in an answer', () => {
+  it('stays with the user’s key while a consistency test writes', async () => {
+    const played = await Played.start();
+    await played.play(write('x', '1'), write('test-a1-single', '2'), SETTLE_MS);
+    expect(ask(played, 'A').copy).toEqual({ key: 'x', value: '1' });
+  });
+
   it('is absent until a user has written', async () => {
     const played = await Played.start();
     await played.play(write(`${RESERVED}door`, '1'), SETTLE_MS);

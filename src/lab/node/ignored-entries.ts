@@ -1,0 +1,66 @@
+import { DecodeError } from '../../core/bytes.ts';
+import type { Entry } from '../../core/raft/log-entry.ts';
+import { decodeEnvelope, uncompressedLength } from '../../core/session/envelope.ts';
+
+/** A longer command is not decoded, because the node would pay for it with each write. */
+const MAX_COMMAND_BYTES = 16_384;
+
+/** The place of a command in its session. */
+interface Place {
+  readonly session: number;
+  readonly sequence: number;
+  /** The command that must have taken effect first. Null: none. */
+  readonly after: number | null;
+  readonly lowestPending: number;
+}
+
+const places = new WeakMap<Entry, Place | null>();
+
+export function isTooLongToDecode({ payload }: Entry): boolean {
+  return payload.kind === 'command' && uncompressedLength(payload.command) > MAX_COMMAND_BYTES;
+}
+
+/**
+ * Those of some consecutive entries that change nothing: further copies of a command that was sent again, and copies that
+ * have overtaken an earlier command (docs/decisions/0007). An entry counts only if these entries prove it.
+ */
+export function ignoredAmong(entries: readonly Entry[]): Set<Entry> {
+  const ignored = new Set<Entry>();
+  /** The numbers of the commands that have taken effect, by session. */
+  const applied = new Map<number, number[]>();
+  for (const entry of entries) {
+    // It may be of any session.
+    if (isTooLongToDecode(entry)) applied.clear();
+    const place = placeOf(entry);
+    if (place === null) continue;
+    const before = applied.get(place.session) ?? [];
+    if (isIgnored(place, before)) ignored.add(entry);
+    else if (before.length > 0 || (place.after ?? 0) < place.lowestPending)
+      applied.set(place.session, [...before, place.sequence]);
+  }
+  return ignored;
+}
+
+function isIgnored({ sequence, after }: Place, applied: readonly number[]): boolean {
+  if (applied.includes(sequence)) return true;
+  const last = Math.max(...applied);
+  return applied.length > 0 && after !== null && (sequence < last || last < after);
+}
+
+function placeOf(entry: Entry): Place | null {
+  if (!places.has(entry)) places.set(entry, decodePlace(entry));
+  return places.get(entry) ?? null;
+}
+
+function decodePlace(entry: Entry): Place | null {
+  if (entry.payload.kind !== 'command' || isTooLongToDecode(entry)) return null;
+  try {
+    const envelope = decodeEnvelope(entry.payload.command);
+    if (envelope.kind !== 'ordered' && envelope.kind !== 'session') return null;
+    const { session, sequence, lowestPending } = envelope;
+    return { session, sequence, lowestPending, after: envelope.kind === 'ordered' ? envelope.after : null };
+  } catch (error) {
+    if (error instanceof DecodeError) return null;
+    throw error;
+  }
+}
