@@ -66,6 +66,21 @@ describe('the copy in an answer', () => {
     expect(ask(played, 'A')).toMatchObject({ copy: undefined, content: { lastWrite: null } });
   });
 
+  it.each([
+    ['an ephemeral key', { op: 'OWN', key: 'mine', val: '1', owner: 1 }, 'mine'],
+    ['no condition', { op: 'ASSERT', key: 'other', val: null }, 'x'],
+  ] as const)('is of %s in the log', async (_, instruction, key) => {
+    const played = await Played.start();
+    await played.play(
+      write('x', '1'),
+      SETTLE_MS,
+      isolate('A'),
+      ['write', 'A', [instruction], 60_000],
+      SETTLE_MS,
+    );
+    expect(ask(played, 'A').copy?.key).toBe(key);
+  });
+
   it('is what the node has applied, not what its log has', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), SETTLE_MS, isolate('A'), write('x', '2'), SETTLE_MS);

@@ -145,7 +145,8 @@ function isOfWrite({ type }: Pick<Flight, 'type'>): boolean {
 }
 
 function isChosen({ choice: { chosen } }: Sight, { flight }: Token): boolean {
-  return flight !== null && chosen?.kind === 'message' && isSameMessage(flight, chosen.message);
+  const message = chosen?.kind === 'message' ? chosen.message : null;
+  return flight !== null && message !== null && isSameMessage(flight, message);
 }
 
 /** A press on a message opens its panel. The keyboard has the button *Messages*. */

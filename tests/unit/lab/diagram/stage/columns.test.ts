@@ -39,6 +39,7 @@ describe('the columns of the logs', () => {
     ['own entries push no write out of a small room', `.w${'.'.repeat(40)}`, [], 11, '(1) 2 (3–42)'],
     ['the oldest writes are folded if the room is full', '.wwwww', [], 12, '[1–4] 5 6'],
     ['unknown entries are not called the cluster’s own', '??.w', [], 50, '[1–3] 4'],
+    ['nor is a fold whose first entry is unknown', '?.w', [], 50, '[1–2] 3'],
     ['a wanted entry is never folded', '......w', [3], 50, '(1–2) 3 (4–6) 7'],
     ['wanted entries are drawn even without room', 'wwwww', [0, 2, 9, 1], 1, '1 2 [3–5]'],
   ])('%s', (_, kinds, wanted, room, expected) => {
@@ -52,6 +53,17 @@ describe('the columns of the logs', () => {
     expect(spelled(columns)).toBe('[1–999997] 999998 999999 1000000');
     expect(columns.map(({ left }) => left)).toEqual(columns.map((_, at) => widthOf(columns.slice(0, at))));
     expect(widthOf(columns)).toBeLessThanOrEqual(30);
+  });
+
+  test('show the cluster’s own entries where two logs conflict', () => {
+    const logs = [1, 2].map((term) => logOf(1, { terms: [[1, term]] }));
+    const labelOf = labelsOf([noOp(1, 1), noOp(1, 2)]);
+    expect(spelled(columnsOf(logs, labelOf, { wanted: [], isShown }, 50))).toBe('1');
+  });
+
+  test('do not call a fold the cluster’s own if one log has a write there', () => {
+    const logs = [noOp(1), written(1, 'x', '1')].map((entry) => logOf(1, { entries: [entry] }));
+    expect(spelled(columnsOf(logs, labelsOf([]), { wanted: [], isShown }, 0))).toBe('[1]');
   });
 
   test('show their own writes for two logs with the same index and term', () => {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FaultRule } from '../../../../../src/lab/api.ts';
-import { alongLink, freeSpot } from '../../../../../src/lab/diagram/stage/parts/free-spot.ts';
-import { edgeOf, placesOf, type Size } from '../../../../../src/lab/diagram/stage/places.ts';
+import { alongLink, aroundCard, freeSpot } from '../../../../../src/lab/diagram/stage/parts/free-spot.ts';
+import { between, edgeOf, placesOf, type Size } from '../../../../../src/lab/diagram/stage/places.ts';
 import { both, drawn, momentWith, ROOM } from './support.ts';
 
 const PHONE = { width: 28, height: 17 };
@@ -139,4 +139,28 @@ describe('the tag of a link', () => {
     expect(spot([{ x: 20, width: 40 }])).toEqual([20, 5.6]);
     expect(spot([{ x: 20, width: 40 }], 3)).toEqual([20, 7.4]);
   });
+});
+
+test('a point between two others divides their line', () => {
+  expect(between({ x: 2, y: 10 }, { x: 6, y: 2 }, 0.25)).toEqual({ x: 3, y: 8 });
+});
+
+test.each([
+  [
+    { x: 5, y: 5 },
+    { x: 5, y: 7.3 },
+    { x: 9.3, y: 5 },
+  ],
+  [
+    { x: 35, y: 15 },
+    { x: 35, y: 12.7 },
+    { x: 30.7, y: 15 },
+  ],
+])('the button of a card at %o prefers the sides that face the middle', (centre, first, second) => {
+  const points = aroundCard(
+    { ...centre, width: 6, height: 3 },
+    { width: 2, height: 1 },
+    { width: 40, height: 20 },
+  );
+  expect(points.slice(0, 2)).toEqual([first, second]);
 });

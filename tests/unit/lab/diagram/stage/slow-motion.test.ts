@@ -232,3 +232,29 @@ describe('a heavy load', () => {
     expect(viewer.motion.isUnderLoad).toBe(false);
   });
 });
+
+describe('the slow motion', () => {
+  test('hides only the answer of the call that it follows', () => {
+    const viewer = new Viewer();
+    const read = { ...callAt('A'), kind: 'read' as const, askedAt: START - 5 };
+    const { calls } = viewer.see(clusterAt(ALL, viewer.now), [read, callAt('A')]);
+    expect(calls.map(({ answer }) => answer?.outcome)).toEqual(['ok', undefined]);
+  });
+
+  test('raises the leader’s match indexes only when the responses are shown', () => {
+    const viewer = new Viewer();
+    const { moment } = viewer.see(clusterAt(ALL, viewer.now));
+    expect(moment.nodes[0]?.detail.progress.map(({ matchIndex }) => matchIndex)).toEqual([3, 3]);
+  });
+
+  test('does not follow a write if the logs before it had no entry of the leader’s term', () => {
+    const motion = new SlowMotion(() => START);
+    const live = { entries: [written(1, 'x', 'new')], events: [] };
+    for (const last of [0, 1])
+      motion.show(
+        { moment: momentWith({ A: { role: 'leader', log: logOf(last), at: START } }), calls: [] },
+        live,
+      );
+    expect(motion.isFollowing).toBe(false);
+  });
+});
