@@ -76,8 +76,12 @@ module.exports = {
     ),
     only(
       'bindings',
-      ['^src/(cluster|actions)/index\\.ts$', '^src/cluster/guest\\.ts$', '^signaling/index\\.ts$'],
-      'Adapters use only what apps can use.',
+      [
+        '^src/(cluster|actions)/index\\.ts$',
+        '^src/cluster/(guest|link-target)\\.ts$',
+        '^signaling/index\\.ts$',
+      ],
+      'Adapters use only what apps can use, and the parser of links.',
     ),
     {
       name: 'one-seam',
@@ -87,7 +91,7 @@ module.exports = {
         path: '^(src|bench|mutate|scripts)/',
         pathNot: ['^src/cluster/', '^src/sim/(tabs|days|guests)/(action-)?mutants\\.ts$'],
       },
-      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend)\\.ts$' },
+      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend|link-target)\\.ts$' },
     },
     {
       name: 'lab-imports',

@@ -2,6 +2,7 @@ import { createElement, useMemo, type ReactNode } from 'react';
 import type { Actions } from '../../actions/index.ts';
 import type { ClusterOptions, CreateOptions, Json, NoSchemas, Schemas } from '../../cluster/index.ts';
 import { ActionsContext, ClusterContext, type Client, type ClientKind } from './context.ts';
+import { useLastLink } from './last-link.ts';
 import { useOpening } from './opening.ts';
 import type { Library, Open } from './shared-openings.ts';
 
@@ -54,7 +55,7 @@ export function useProvider(props: ClusterProviderProps, open: Open): ReactNode 
     errorFallback,
     children,
   } = props;
-  const { cluster = props.cluster, error } = useOpening(open, options, create, onCreate);
+  const { cluster = props.cluster, error } = useOpening(open, useLastLink(options, create), create, onCreate);
   // `withActions` may be called any number of times, so a render that is discarded does no harm.
   const actions = useMemo(
     () => cluster && setUp?.(cluster as Client<Json, NoSchemas, 'member'>),

@@ -6,6 +6,7 @@ import type {
   openCluster,
   Schemas,
 } from '../../cluster/index.ts';
+import { targetOf } from '../../cluster/link-target.ts';
 import { isGuest, type Client } from './context.ts';
 
 export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
@@ -35,10 +36,7 @@ const OPENINGS = Symbol.for('tabraft/openings');
 /** Equal for options that name one cluster. A hash router changes the rest of the fragment. */
 export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = false): string {
   if (isNew) return JSON.stringify([app, signaling]);
-  const text = invitation?.trim() ?? '';
-  const secret = [...text.matchAll(/[#?&]c=([^#&]*)/g)].map(([, found]) => found).join();
-  const guest = [...text.matchAll(/[#?&](g=[\w-]{40,})/g)].at(-1)?.[1];
-  return JSON.stringify([app, signaling, secret || (guest ?? (text.startsWith('#') ? '' : text))]);
+  return JSON.stringify([app, signaling, targetOf(invitation ?? '')]);
 }
 
 /** The identity of these options with the invitation of the cluster that they have opened. A guest has only its link. */

@@ -18,7 +18,7 @@ export function linkOf({ address, token }: GuestLink): string {
 
 /** Whether a link or a fragment is meant for `openGuest`, even if it is damaged. */
 export function isGuestLink(text: string): boolean {
-  return typeof text === 'string' && valueIn(text) !== undefined && !isMemberLink(text);
+  return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
 }
 
 /** Throws `bad-invitation` with the reason. */
@@ -27,7 +27,7 @@ export function parseGuestLink(text: string): GuestLink {
     throw badInvitation(
       'This is a member’s link, with #c=. It opens with openCluster. Links for guests come from invite().',
     );
-  const value = valueIn(text);
+  const value = guestValueIn(text);
   const [, address, token] = WHOLE.exec(value ?? '') ?? [];
   if (address !== undefined && token !== undefined) return { address, token };
   const fault = value === undefined ? 'This is no guest’s link' : 'The link is damaged';
@@ -39,7 +39,7 @@ function isMemberLink(text: string): boolean {
 }
 
 /** Links grow at their end, so the last value counts. */
-function valueIn(text: string): string | undefined {
+export function guestValueIn(text: string): string | undefined {
   return valuesIn(fragmentIn(text), 'g').findLast((value) => RESEMBLES.test(value));
 }
 

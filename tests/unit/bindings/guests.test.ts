@@ -53,8 +53,36 @@ test('a provider opens what its link names, and loads the library only for a mem
   const second = await open(await host.invite({ label: 'Second' }));
   expect([guest.status.phase, second.status]).toMatchObject(['closed', { invitation: { label: 'Second' } }]);
   expect(members).not.toHaveBeenCalled();
-  expect(await open('')).toMatchObject({ invitation: expect.stringMatching(/^#c=/) as string });
   expect(await open(host.invitation)).toMatchObject({ invitation: host.invitation });
+});
+
+test.each(['guest', 'member'])('an anchor or a route leaves a %s in its room', async (kind) => {
+  const { hooks, host, link, settle, show } = await setUp();
+  const { Probe, results } = probe(() => hooks.useClient());
+  const own = kind === 'guest' ? link : host.invitation;
+  for (const invitation of [own, '#faq', '', '#/shop?page=2&c=shoes', `#/${own.slice(1)}`]) {
+    show(h(hooks.ClusterProvider, { options: { invitation } }, h(Probe)));
+    await settle();
+  }
+  expect(results).toMatchObject([{ status: { phase: 'ready' } }]);
+});
+
+test.each([
+  ['after a router’s slash', (link: string) => `#/${link.slice(1)}`],
+  ['after a hashbang', (link: string) => `#!/${link.slice(1)}`],
+  ['in percent-encoding', (link: string) => `#${encodeURIComponent(link.slice(1))}`],
+])('a provider without a link opens a room of its own, and then follows a link %s', async (_, changed) => {
+  const { hooks, host, settle, show } = await setUp();
+  const { Probe, last } = probe(() => hooks.useClient());
+  const open = async (invitation: string) => {
+    show(h(hooks.ClusterProvider, { options: { invitation } }, h(Probe)));
+    await settle();
+    return last();
+  };
+  const own = await open('');
+  expect(own).toMatchObject({ invitation: expect.stringMatching(/^#c=/) as string });
+  expect(own).not.toMatchObject({ invitation: host.invitation });
+  expect(await open(changed(host.invitation))).toMatchObject({ invitation: host.invitation });
 });
 
 test('the hooks work in a guest, and show its revocation as their errors', async () => {

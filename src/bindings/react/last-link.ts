@@ -1,0 +1,21 @@
+import { useState } from 'react';
+import { targetOf } from '../../cluster/link-target.ts';
+import type { AnyOptions } from './shared-openings.ts';
+
+interface LastLink {
+  readonly app: string;
+  readonly invitation: string;
+}
+
+/** The options, with the provider's last link in place of a fragment that has none. So an anchor or a route changes nothing. */
+export function useLastLink(options: AnyOptions | undefined, isNew: boolean): AnyOptions | undefined {
+  const [last, setLast] = useState<LastLink | null>(null);
+  if (options === undefined || isNew || typeof options.invitation !== 'string') {
+    if (last !== null) setLast(null);
+    return options;
+  }
+  const { app, invitation } = options;
+  if (targetOf(invitation) === null) return last?.app === app ? { ...options, ...last } : options;
+  if (last?.app !== app || last.invitation !== invitation) setLast({ app, invitation });
+  return options;
+}
