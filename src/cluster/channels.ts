@@ -24,8 +24,8 @@ type Listener = (message: ChannelMessage<never>) => void;
 
 /** The channels of one opening. They share its rate limit. */
 export class Channels {
-  /** The listeners of each open handle, with the name of its channel. */
-  readonly #open = new Map<Set<Listener>, string>();
+  /** The listeners of each channel that has any. An object without listeners is not kept. */
+  readonly #listeners = new Map<string, Set<Listener>>();
   readonly #budget: Budget;
   #count = 0;
   /** Gets each message that this tab sends or receives. */
@@ -43,34 +43,46 @@ export class Channels {
       const [name, from, json, tab] = message;
       const value = JSON.parse(json) as never;
       this.onMessage(message);
-      for (const [listeners, each] of [...this.#open])
-        if (each === name) notifyAll(clock, listeners, () => ({ from, tab, value }));
+      const listeners = this.#listeners.get(name);
+      if (listeners !== undefined) notifyAll(clock, listeners, () => ({ from, tab, value }));
     });
   }
 
   open<T>(name: string): Channel<T> {
     if (checkKey(name, MAX_NAME_BYTES) !== null)
       throw invalid(`channel: expected a name of 1 to ${MAX_NAME_BYTES} bytes`);
-    const listeners = new Set<Listener>();
-    this.#open.set(listeners, name);
+    const subscriptions = new Set<() => void>();
+    let isClosed = false;
     return {
       send: (value) => {
-        if (!this.#open.has(listeners)) throw invalid('This channel was closed.');
+        if (isClosed) throw invalid('This channel was closed.');
         this.check(name);
         return this.#send(name, value);
       },
       subscribe: (listener) => {
         if (typeof listener !== 'function') throw invalid('subscribe: expected a function');
         this.check(name);
+        if (isClosed) return () => undefined;
         const own: Listener = (message) => listener(message);
-        listeners.add(own);
-        return () => void listeners.delete(own);
+        const unsubscribe = (): void => {
+          subscriptions.delete(unsubscribe);
+          this.#remove(name, own);
+        };
+        this.#listeners.set(name, (this.#listeners.get(name) ?? new Set<Listener>()).add(own));
+        subscriptions.add(unsubscribe);
+        return unsubscribe;
       },
       close: () => {
-        listeners.clear();
-        this.#open.delete(listeners);
+        isClosed = true;
+        for (const unsubscribe of subscriptions) unsubscribe();
       },
     };
+  }
+
+  #remove(name: string, listener: Listener): void {
+    const listeners = this.#listeners.get(name);
+    listeners?.delete(listener);
+    if (listeners?.size === 0) this.#listeners.delete(name);
   }
 
   #send(name: string, value: unknown): boolean {

@@ -41,8 +41,14 @@ export class Topics {
     else this.send(page, topic, body);
   }
 
+  /** A lossy message also waits for the pages to which this one is connecting. */
   broadcast(topic: string, body: unknown, lossy = false): void {
-    for (const { page } of this.peers) this.send(page, topic, body, lossy);
+    const connecting = lossy
+      ? this.meshOf()
+          ?.peers()
+          .filter(({ state }) => state !== 'connected')
+      : undefined;
+    for (const { page } of [...this.peers, ...(connecting ?? [])]) this.send(page, topic, body, lossy);
   }
 
   /** The test kits replace this method to apply their faults. */

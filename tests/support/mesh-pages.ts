@@ -35,6 +35,7 @@ export class MeshPage {
   readonly probed: string[] = [];
   readonly greetings: string[] = [];
   readonly messages: { from: string; message: object; link: string | null }[] = [];
+  readonly topics: unknown[] = [];
   readonly refused: string[] = [];
   readonly signaling: SignalingState[] = [];
   /** The peers at the last `onChange`. */
@@ -73,6 +74,7 @@ export class MeshPage {
       onGreeted: (page, member) => this.greetings.push(`${nameOf(page)} runs ${nameOf(member)}`),
       onMessage: (page, message, link) =>
         !('isLater' in message) && this.messages.push({ from: nameOf(page), message, link }) > 0,
+      onTopic: (_, { body }) => this.topics.push(body),
       onRejected: (what, reason) => this.refused.push(`${what}: ${reason}`),
     });
   }

@@ -1,4 +1,5 @@
 import { ControlSender } from './control-sender.ts';
+import { EarlyMessages } from './early-messages.ts';
 import { LossyQueue } from './lossy-queue.ts';
 import {
   FIRST_CAPABILITIES,
@@ -22,6 +23,7 @@ const MAX_HELD = 1000;
 export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
+  readonly early = new EarlyMessages();
   readonly #sender: ControlSender;
   /** The path whose messages are delivered. Null: the path of the next message. */
   #heard: Path | null = null;
@@ -103,6 +105,7 @@ export class ControlChannel {
         this.memberId = message.memberId;
         context.host.setCapabilities(path.link, message.node ?? FIRST_CAPABILITIES);
         this.#sender.onGreeted(path, message.reads ?? []);
+        for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);
       }
       context.onControl(page, message);
     }

@@ -3,7 +3,7 @@ import { inNextTask } from './next-task.ts';
 
 const MIN_WINDOW_CHARS = 4096;
 /** This holds the largest burst that a tab's channels may send. */
-const MAX_WAITING_CHARS = 64 * 1024;
+export const MAX_WAITING_CHARS = 64 * 1024;
 
 /**
  * Sends lossy messages over one path, no faster than the path carries them. They wait here and not in the network, where

@@ -199,6 +199,10 @@ export class Mesh {
    */
   send(page: string, message: object): boolean {
     const remote = this.#remotes.get(page);
+    if (remote?.memberId === null && isTopicMessage(message) && message.lossy && this.#needs(page)) {
+      remote.sendWhenGreeted(message);
+      return true;
+    }
     if (remote?.isConnected !== true) return this.#router.forward(page, message);
     return (!isTopicMessage(message) || remote.reads('topic')) && remote.send(message);
   }

@@ -4,7 +4,7 @@ import { Connection } from './connection.ts';
 import { ControlChannel } from './control-channel.ts';
 import { iceProblemOf, type IceProblem, type IceReport } from './ice-report.ts';
 import { LocalPath } from './local-path.ts';
-import type { Readable, SignalMessage } from './messages.ts';
+import type { Readable, SignalMessage, TopicMessage } from './messages.ts';
 import type { LinkChannel, Path, PathKind } from './path.ts';
 import type { LinkState, RemoteContext } from './remote-context.ts';
 
@@ -157,6 +157,11 @@ export class Remote {
   /** The message is plain data with a `type`. False: it was not sent. */
   send(message: object): boolean {
     return this.#path !== null && this.#control.send(this.#path, message);
+  }
+
+  /** Sends a lossy message once the page has greeted. */
+  sendWhenGreeted(message: TopicMessage): void {
+    this.#control.early.add(JSON.stringify(message));
   }
 
   /** Whether the page understands a message type that old releases do not know. */

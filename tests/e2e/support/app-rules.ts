@@ -66,14 +66,6 @@ async function openChannel(tabs: readonly AppTab[]) {
 
 /** Each tab sends one value on a new channel, and gets that of each other tab once. */
 export async function expectChannelAmong(tabs: readonly AppTab[]): Promise<void> {
-  // A value for a page that has not greeted yet is dropped, and no status shows the greeting.
-  const probe = await openChannel(tabs);
-  const reached = async (): Promise<string[][]> => {
-    await probe.send();
-    return (await probe.heard()).map((ids) => [...new Set(ids)]);
-  };
-  await expect.poll(reached, { intervals: [100] }).toEqual(probe.others);
-
   const channel = await openChannel(tabs);
   await channel.send();
   await expect.poll(channel.heard).toEqual(channel.others);

@@ -1,5 +1,10 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
+import { Channels } from '../../../src/cluster/channels.ts';
 import type { ChannelMessage } from '../../../src/cluster/index.ts';
+import { Topics } from '../../../src/cluster/topics.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../support/sim-tabs.ts';
 
 function listen({ cluster }: OpenTab, name = 'cursor') {
@@ -73,3 +78,20 @@ it(
     expect(got).toHaveLength(131);
   }),
 );
+
+it('a channel keeps neither an object without listeners, nor a listener that has unsubscribed', () => {
+  const topics = new Topics(
+    () => null,
+    () => undefined,
+  );
+  const channels = new Channels(new ManualClock(), topics, 'self');
+  const gc = (setFlagsFromString('--expose-gc'), runInNewContext('gc') as () => void);
+  const heapBytes = () => (gc(), process.memoryUsage().heapUsed);
+  const before = heapBytes();
+  for (let count = 0; count < 100_000; count += 1) {
+    channels.open('cursor').send(count);
+    channels.open(`room ${count}`).subscribe(() => undefined)();
+  }
+  expect(heapBytes() - before).toBeLessThan(2e6);
+  expect(channels.open('cursor').send(0)).toBe(false);
+});

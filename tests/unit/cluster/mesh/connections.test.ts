@@ -4,6 +4,7 @@ import {
   OWN_CAPABILITIES,
   type LocalMessage,
 } from '../../../../src/cluster/mesh/messages.ts';
+import { Topics } from '../../../../src/cluster/topics.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
 // The decisions of the mesh, on a fake WebRTC and fake timers. tests/contracts/mesh.browser.test.ts uses the real one.
@@ -61,6 +62,43 @@ describe('two pages that the server lists', () => {
     await web.pass(10);
     expect(b.messages).toEqual(messages.map((message) => ({ from: 'a', message, link: b.linkTo(a) })));
     expect(a.mesh.reads(pageOf('b'), 'departures')).toBe(true);
+  });
+
+  describe('keep lossy messages from before the greeting', () => {
+    async function connecting(): Promise<[MeshPage, MeshPage, (body: unknown) => void]> {
+      web.hasPath = () => false;
+      const [a, b] = await connected();
+      const topics = new Topics(
+        () => a.mesh,
+        () => undefined,
+      );
+      expect(a.peers).toEqual({ b: 'connecting' });
+      return [a, b, (body) => topics.broadcast('channel', body, true)];
+    }
+
+    async function connect(a: MeshPage): Promise<void> {
+      web.hasPath = () => true;
+      web.connections[0]?.connect();
+      await web.pass(200);
+      expect(a.peers).toEqual({ b: 'direct' });
+    }
+
+    it('and deliver them once, before later ones', async () => {
+      const [a, b, send] = await connecting();
+      [1, 2].forEach(send);
+      await connect(a);
+      send(3);
+      await web.pass(100);
+      await vi.waitFor(() => expect(b.topics).toEqual([1, 2, 3]));
+    });
+
+    it('up to 64 KB, of which the newest', async () => {
+      const [a, b, send] = await connecting();
+      const bodies = Array.from('abcde', (letter) => letter.repeat(20_000));
+      bodies.forEach(send);
+      await connect(a);
+      await vi.waitFor(() => expect(b.topics).toEqual(bodies.slice(2)));
+    });
   });
 
   it('reject a large message while the buffer is full', async () => {
