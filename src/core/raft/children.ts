@@ -1,5 +1,6 @@
 import type { MemberId } from '../ids.ts';
-import { findMember } from './configuration.ts';
+import { findMember, isVoter } from './configuration.ts';
+import type { Member } from './log-entry.ts';
 import { HELD_BACK_MS, mostHeldBack } from './idle-learners.ts';
 import { totalBytes } from './log.ts';
 import { MAX_ANCESTORS } from './log-entry.ts';
@@ -93,17 +94,26 @@ function adopt(raft: Raft, id: MemberId): Child | null {
 }
 
 /**
- * Whether to ask the leader to make this observer a member. Each parent proposes one observer at a time, and rarely. In
- * a full cluster, a place becomes free only when a learner goes away.
+ * Whether to ask the leader to make this observer a member. Each parent proposes one observer at a time. It does so rarely,
+ * unless it expects a free place.
  */
 export function mayPropose(raft: Raft, id: MemberId): boolean {
-  const child = raft.observers.children.get(id);
+  const { children } = raft.observers;
+  const child = children.get(id);
   if (child === undefined) return true;
-  const pauseTicks = isFull(raft) ? FULL_PAUSE * raft.options.joinTicks : 0;
-  if ([...raft.observers.children.keys()][0] !== id || raft.ticks - child.proposedAtTick < pauseTicks)
-    return false;
+  const next = [...children.values()].find((each) => each === child || !isSilent(raft, each));
+  const pauseTicks = expectsPlace(raft) ? 0 : FULL_PAUSE * raft.options.joinTicks;
+  if (next !== child || raft.ticks - child.proposedAtTick < pauseTicks) return false;
   child.proposedAtTick = raft.ticks;
   return true;
+}
+
+/** In a full cluster, a place becomes free only when a learner goes away. Only a voter has links to all learners. */
+function expectsPlace(raft: Raft): boolean {
+  const { configuration } = configurationInForce(raft);
+  const isAbsent = ({ id, kind }: Member): boolean =>
+    kind === 'learner' && !raft.membership.linked.includes(id);
+  return !isFull(raft) || (isVoter(configuration, raft.id) && configuration.members.some(isAbsent));
 }
 
 /** Whether the observer has been silent for so long that it has another parent by now. */
