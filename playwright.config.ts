@@ -15,6 +15,7 @@ const WAITING = [
   'network',
   'network-permission',
   'new-version',
+  'slow',
 ].map((name) => `**/${name}.e2e.ts`);
 
 export default defineConfig({

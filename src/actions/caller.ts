@@ -12,6 +12,7 @@ import {
   type Receipt,
   type Request,
 } from './protocol.ts';
+import { RecentRevision } from './recent-revision.ts';
 
 const TIMEOUT_MS = 30_000;
 /** Later calls are not sent while the arguments of the sent ones are this long. */
@@ -20,6 +21,8 @@ const WINDOW_CHARS = 128 * 1024;
 const MAX_EXECUTORS = 4;
 
 const OUTDATED = 'This page runs an older version of the app. Reload it.';
+const IN_DOUBT =
+  'This tab was away for so long that the cluster has forgotten whether the action was executed.';
 const OLDER_MEMBERS = 'The members run an older version of the app. One of them has to reload it.';
 
 export interface Call {
@@ -27,7 +30,7 @@ export interface Call {
   number: number;
   readonly run: Invocation;
   readonly at: number;
-  /** The mirror's revision when the call was first sent. Absent: it was not sent. */
+  /** A recent revision when the call was first sent. Absent: it was not sent. */
   since?: number;
   /** How many executors have got it. */
   executors: number;
@@ -42,6 +45,7 @@ export interface Call {
 export class Caller {
   /** In the order of their numbers, without gaps. */
   readonly pending = new Map<number, Call>();
+  readonly recentRevision: RecentRevision;
   readonly #opening: string;
   #last = 0;
   /** The page that has got the calls up to `#sent`. */
@@ -56,6 +60,7 @@ export class Caller {
     private readonly onChange: (isAdded: boolean) => Promise<void>,
   ) {
     this.#opening = context.seam.guest?.opening ?? context.seam.createId();
+    this.recentRevision = new RecentRevision(context, () => this.pending.size > 0 && this.#send(false));
   }
 
   run(name: string, args: readonly unknown[]): Promise<unknown> {
@@ -68,7 +73,8 @@ export class Caller {
       if (refusal !== null) throw refusal;
       if (versionLead(context) < 0) throw failed('outdated', OUTDATED);
       if (this.pending.size >= most) throw failed('overloaded', `This tab has ${most} pending actions.`);
-      const cancel = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
+      const endWait = seam.data.waits.begin('executor');
+      const cancelTimeout = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
         const { hasQuorum, message } = cluster.status;
         this.fail(
           hasQuorum ? 'timed-out' : 'no-leader',
@@ -83,9 +89,13 @@ export class Caller {
         executors: 0,
         resolve,
         reject,
-        cancel,
+        cancel: () => {
+          cancelTimeout();
+          endWait();
+        },
       };
       this.pending.set(call.number, call);
+      this.recentRevision.renew();
       void this.onChange(true);
       if (this.#isSendPlanned) return;
       this.#isSendPlanned = true;
@@ -146,7 +156,8 @@ export class Caller {
     );
     this.#hasProgressed ||= hasEnded;
     if (versionLead(context) < 0) this.fail('outdated', OUTDATED);
-    const { page, wasBlocked } = executorOf(context) ?? {};
+    const { page, wasBlocked, collected = 0 } = executorOf(context) ?? {};
+    if (item === undefined) this.#failInDoubt(collected);
     const isNew = page !== this.#executor;
     if (isNew) {
       const most = wasBlocked === true ? 1 : MAX_EXECUTORS;
@@ -163,6 +174,12 @@ export class Caller {
     if (this.pending.size > 0 && (isNew || hasEnded)) this.#send(false);
   }
 
+  /** A deleted receipt may have shown that these calls were executed. So no executor runs them, or responds. */
+  #failInDoubt(collected: number): void {
+    const inDoubt = [...this.pending.values()].filter(({ since = Infinity }) => since < collected);
+    this.fail('session-expired', IN_DOUBT, inDoubt.at(-1)?.number ?? 0);
+  }
+
   /** Asks the executor for a response. If no call has ended since the last time, a request may be lost. */
   ask(): void {
     if (!this.#hasProgressed) this.#sent = 0;
@@ -177,7 +194,8 @@ export class Caller {
   }
 
   #send(wantsResponse: boolean): void {
-    const { cluster, mirror, options, seam } = this.context;
+    const { cluster, options, seam } = this.context;
+    const revision = this.recentRevision.value;
     const calls: [number, Invocation][] = [];
     let chars = 0;
     if (this.#executor === undefined || seam.topics.page === null) return;
@@ -185,7 +203,9 @@ export class Caller {
       if (chars >= WINDOW_CHARS) break;
       chars += call.run[1].length;
       if (number <= this.#sent) continue;
-      call.since ??= mirror.revision;
+      const since = call.since ?? revision;
+      if (since === null) break;
+      call.since = since;
       call.executors ||= 1;
       calls.push([number, call.run]);
       this.#sent = number;

@@ -5,7 +5,6 @@ import { isLasting } from './errors.ts';
 import { EXECUTOR_KEY, RECEIPTS, VERSION_KEY, type ExecutorRecord, type Receipt } from './protocol.ts';
 
 const RETRY_MS = 1000;
-const COMMIT_MS = 5000;
 /** A leader that another tab has replaced as the executor waits this long, because that tab may not reach it. */
 const REPLACED_MS = 10_000;
 /** A receipt is stale after this time. A takeover deletes up to `MAX_STALE` of them. */
@@ -85,7 +84,7 @@ export class Election {
     ];
     this.#nextAt = Infinity;
     try {
-      const { applied } = await seam.data.commit(instructions, COMMIT_MS, 'first');
+      const { applied } = await seam.data.commit(instructions, seam.data.ownTimeoutMs, 'first');
       if (applied) this.#tookOverAt = seam.clock.now();
       this.#nextAt = 0;
     } catch (error) {

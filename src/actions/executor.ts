@@ -20,7 +20,6 @@ import {
 } from './protocol.ts';
 
 const MAX_COMMITS = 32;
-const COMMIT_MS = 5000;
 /** The pause after a commit has failed for another reason than a conflict. */
 const RETRY_MS = 250;
 /** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
@@ -165,8 +164,9 @@ export class Executor {
       if (isLasting(error))
         for (const [queue, last] of served) this.respond(queue, { last, error: storedError(error) });
     };
-    const commit = this.context.seam.data
-      .commit(instructions, COMMIT_MS, this.#claim === null ? 'last' : 'first')
+    const { data } = this.context.seam;
+    const commit = data
+      .commit(instructions, data.ownTimeoutMs, this.#claim === null ? 'last' : 'first')
       .then(onResult, onError)
       .then(() => {
         for (const [key, write] of writes) if (this.#inFlight.get(key) === write) this.#inFlight.delete(key);

@@ -24,10 +24,12 @@ export class GuestRuntime implements CallerContext {
     const caller = (this.caller = new Caller(this, (isAdded) => views.refresh(isAdded)));
     const onWelcome = (): void => {
       views.watch();
+      caller.recentRevision.renew();
       caller.resend();
     };
     const tick = (): void => {
       cancelTick = seam.clock.after(TICK_MS, tick);
+      caller.recentRevision.renew();
       if (caller.pending.size > 0) caller.ask();
     };
     let cancelTick = seam.clock.after(TICK_MS, tick);

@@ -45,7 +45,10 @@ export class Runtime implements Context {
     public options: Context['options'],
   ) {
     const seam = (this.seam = cluster[SEAM]);
-    const onStatus = (): void => this.#election.review();
+    const onStatus = (): void => {
+      this.caller.recentRevision.renew();
+      this.#election.review();
+    };
     this.caller = new Caller(this, (isAdded) => this.views.refresh(isAdded));
     this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     seam.listeners.add(onStatus);
@@ -90,6 +93,7 @@ export class Runtime implements Context {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.#election.silentSeconds =
       isWaiting && this.cluster.status.hasQuorum ? this.#election.silentSeconds + 1 : 0;
+    this.caller.recentRevision.renew();
     if (isWaiting) this.caller.ask();
     if (isExecutor(this)) this.#election.collect(this.#executorPage ?? '');
     this.#election.review();

@@ -17,6 +17,7 @@ import { ClusterCalls } from './cluster-calls.ts';
 import { diagnose, type Diagnosis } from './diagnosis.ts';
 import { ElectionTimer } from './election-timer.ts';
 import { logNotice } from './logger.ts';
+import { WAIT_MESSAGES } from './long-waits.ts';
 import { FailedConnections } from './failed-connections.ts';
 import type { GuestNetwork } from './guests/network/network.ts';
 import { nextChange } from './next-change.ts';
@@ -42,6 +43,7 @@ const SETTLING_MS = 3000;
 /** A page is unloaded or frozen within this time after the browser's event. */
 const DEPARTURE_MS = 3000;
 
+const HELD = 'A write waits for the transaction of another tab.';
 const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
 
@@ -95,6 +97,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       this.#onChange();
     });
     this.#redirects = new Redirects(tab);
+    // A call ends in the middle of other work, and the app's listeners may make new calls.
+    tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
+    if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
     this.#electionTimer = new ElectionTimer(setup.platform.clock, () => this.#onChange());
     this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
       if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
@@ -153,9 +158,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       const { phase, message } = this.#status;
       if (this.#tab.supervisor.isClosed) throw closed();
       if (phase === 'stopped') throw notRunning(message ?? '');
-      const { clock, hasTime } = this.identity;
-      if (phase === 'ready' && clock.isSet) return;
-      await nextChange(this, signal, clock.isSet ? undefined : hasTime);
+      if (phase === 'ready') return;
+      await nextChange(this, signal);
     }
   }
 
@@ -221,7 +225,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** The stand-ins end last, because the hand-over may need their votes. */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#successorRedirects.update(null);
-    await this.#tab.close(end);
+    await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
     this.#electionTimer.update(null);
     this.#settling?.();
@@ -272,7 +276,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
     this.#successorRedirects.update(speaks && this.#fetching === null ? keys : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
-    const next = isClosed ? this.#status : this.#buildStatus(this.#isSettled());
+    const next = isClosed
+      ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
+      : this.#buildStatus(this.#isSettled());
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
     this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
     if (run && status) this.#redirects.update(run, this.#findsNoCopy(run)).catch(this.#report);
@@ -323,7 +329,15 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isForked: run?.lineage.isForked ?? false,
       isLinked: peers.some(({ state }) => state === 'connected'),
       permission: missingPermission(peers),
+      lacksTime: !this.identity.clock.isSet,
+      waitMessage: this.#waitMessage(),
     });
+  }
+
+  #waitMessage(): string | null {
+    const { waits, calls } = this.#tab.data;
+    if (waits.awaited === null) return null;
+    return waits.awaited === 'cluster' && calls.isHolding ? HELD : WAIT_MESSAGES[waits.awaited];
   }
 
   #setStatus(status: ClusterStatus): void {

@@ -12,6 +12,7 @@ export type ErrorCode =
   | 'unreadable'
   | 'overloaded'
   | 'too-large'
+  | 'too-slow'
   | 'older-tabs'
   | 'outdated'
   | 'not-a-member'

@@ -5,6 +5,7 @@ import type { ClusterKeys } from './mesh/secret.ts';
 import { lastSuccessor, type Catalog, type PageEvent, type Platform, type UsedKeys } from './platform.ts';
 import type { HandleOptions, NodeHandle } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
+import { electionTimeoutOf } from './supervisor/votes.ts';
 import type { Failure } from '../runtime/results.ts';
 import { ClusterError, type ErrorCode } from './cluster-error.ts';
 import type { Codec } from './data/codec.ts';
@@ -96,6 +97,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
     this.data = new SharedData({
       ...setup,
       topics: this.topics,
+      electionTimeoutMs: () => electionTimeoutOf(this.supervisor.run?.status ?? null),
       errorOf: (failure) => this.#errorOf(failure),
     });
     const onChange = (): void => this.#onChange();

@@ -1,5 +1,5 @@
 import type { ClusterTab } from './cluster-tab.ts';
-import { SharedClock } from './shared-clock.ts';
+import { SharedClock, type StepBack } from './shared-clock.ts';
 
 type Tab = Pick<ClusterTab, 'topics' | 'listeners' | 'bootstrap'> & {
   readonly setup: Pick<ClusterTab['setup'], 'platform'>;
@@ -16,6 +16,7 @@ export class Identity {
   /** Resolves once the clock is set. */
   readonly hasTime: Promise<void>;
   #aheadMs: string | null;
+  #stepBack: StepBack | null;
   #clusterId = '';
   /** The pages for which the clock has last asked. */
   #asked = '';
@@ -27,17 +28,19 @@ export class Identity {
     this.hasTime = new Promise((resolve) => (onTime = resolve));
     this.id = platform.browserStorage.getItem(this.#keyOf('self')) ?? platform.createSecret();
     this.#aheadMs = platform.browserStorage.getItem(this.#keyOf('clock'));
+    this.#stepBack = parseStepBack(platform.browserStorage.getItem(this.#keyOf('step-back')));
     this.clock = new SharedClock({
       clock: platform.clock,
       topics: tab.topics,
       reference: () => this.#leaderPage(),
-      store: (aheadMs) => {
+      store: (aheadMs, stepBack) => {
+        this.#stepBack = stepBack;
         this.#aheadMs = String(Math.round(aheadMs));
         this.#store();
         onTime();
       },
     });
-    if (tab.bootstrap || this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0);
+    if (tab.bootstrap || this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
     this.#store();
     tab.listeners.add(() => this.#onChange());
   }
@@ -94,9 +97,20 @@ export class Identity {
     if (browserStorage.getItem(this.#keyOf('self')) === null)
       browserStorage.setItem(this.#keyOf('self'), this.id);
     if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clock'), this.#aheadMs);
+    if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('step-back'));
+    else browserStorage.setItem(this.#keyOf('step-back'), textOf(this.#stepBack));
   }
 
   #keyOf(name: string): string {
     return `tabraft/${this.tab.supervisor.keys.clusterId}/${name}`;
   }
+}
+
+function textOf({ byMs, toDate, seenDate }: StepBack): string {
+  return [byMs, toDate, seenDate].join(' ');
+}
+
+function parseStepBack(stored: string | null): StepBack | null {
+  const [byMs = NaN, toDate = NaN, seenDate = NaN] = stored?.split(' ').map(Number) ?? [];
+  return [byMs, toDate, seenDate].every(Number.isFinite) ? { byMs, toDate, seenDate } : null;
 }

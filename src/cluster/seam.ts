@@ -31,7 +31,7 @@ export function createSeam<V>(tab: ClusterTab<AppHandle, NodeConfig, V>, sharedC
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },
     /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
-    patienceMs: () => 3000 + electionTimeoutOf(tab.supervisor.run?.status ?? null),
+    patienceMs: () => Math.max(3000, 1.5 * electionTimeoutOf(tab.supervisor.run?.status ?? null)) + 1000,
     readSet: (read: ReadCopy, inFlight?: Map<string, Write>) => new ReadSet(read, inFlight),
   };
 }

@@ -6,6 +6,20 @@ const JUMP_MS = 250;
 /** A tab asks again after the first time while it is unsure, and otherwise after the second. */
 const UNSURE_MS = 1000;
 const SURE_MS = 20_000;
+/** A step back that nobody has undone for this long was itself the correction. */
+const SET_BACK_MS = 24 * 3_600_000;
+/** A person corrects a date only roughly. A step forward undoes a step back if it has this share of its size. */
+const UNDOING_SHARE = 0.9;
+/** A smaller step back is not stored, because the time since `seenDate` could pass for its correction. */
+const MIN_STORED_MS = 3 * SURE_MS;
+
+/** The device's date was set back. */
+export interface StepBack {
+  readonly byMs: number;
+  /** The date just after the step, and the last one that a page has seen since. */
+  readonly toDate: number;
+  readonly seenDate: number;
+}
 
 /** The asking tab's monotonic time and date. A response adds the time of the other tab. */
 type Message = readonly [askedAt: number, askedOn: number, time?: number];
@@ -15,8 +29,8 @@ interface SharedClockDeps {
   readonly topics: PeerTopics;
   /** The page whose time counts. Null: this one, or none is known. */
   reference(): string | null;
-  /** Stores how far the shared time is ahead of the device's date. */
-  store(aheadMs: number): void;
+  /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
+  store(aheadMs: number, stepBack: StepBack | null): void;
 }
 
 /**
@@ -30,6 +44,7 @@ export class SharedClock {
   #dateMs: number;
   /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
   #jump: { readonly byMs: number; readonly until: number } | null = null;
+  #stepBack: StepBack | null = null;
   /** A response that takes longer than this has waited somewhere, so it gives only bounds. */
   #usualMs = Infinity;
   #shown = 0;
@@ -45,9 +60,14 @@ export class SharedClock {
     return this.#offsetMs !== null;
   }
 
-  /** Starts from the device's date. */
-  set(aheadMs: number): void {
-    this.#setOffset(this.deps.clock.deviceNow() + aheadMs - this.#monotonic());
+  /** Starts from the device's date, with what an earlier page has stored. */
+  set(aheadMs: number, stepBack: StepBack | null = null): void {
+    const date = this.deps.clock.deviceNow();
+    this.#stepBack = stepBack;
+    const undoneMs = this.#undoStepBack(date - (stepBack?.seenDate ?? date));
+    this.#setOffset(date + aheadMs - undoneMs - this.#monotonic());
+    // A lone tab asks nobody, but it must notice a change of its date.
+    this.#askIn(SURE_MS);
   }
 
   /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
@@ -89,6 +109,7 @@ export class SharedClock {
     this.#cancel();
     this.#cancel = this.deps.clock.after(delayMs, () => {
       this.estimate();
+      this.#ageStepBack();
       this.ask();
     });
   };
@@ -97,9 +118,28 @@ export class SharedClock {
     const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
     const totalMs = byMs + (this.#jump?.byMs ?? 0);
     this.#dateMs += byMs;
-    if (totalMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
-    else this.#jump = { byMs: totalMs, until: at + waitMs };
+    const date = at + this.#dateMs;
+    if (totalMs < 0)
+      this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
+    const sleptMs = totalMs - this.#undoStepBack(totalMs);
+    if (sleptMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
+    else this.#jump = { byMs: sleptMs, until: at + waitMs };
     this.ask();
+  }
+
+  #ageStepBack(): void {
+    if (this.#stepBack === null || this.#jump !== null) return;
+    const seenDate = this.deps.clock.deviceNow();
+    this.#stepBack = seenDate - this.#stepBack.toDate > SET_BACK_MS ? null : { ...this.#stepBack, seenDate };
+    this.#setOffset(this.#offsetMs ?? 0);
+  }
+
+  /** The part of a step forward that only undoes an earlier step back, and so is no sleep. */
+  #undoStepBack(forwardMs: number): number {
+    const backMs = this.#stepBack?.byMs ?? 0;
+    if (forwardMs < UNDOING_SHARE * backMs || backMs === 0) return 0;
+    this.#stepBack = null;
+    return Math.min(forwardMs, backMs);
   }
 
   #onMessage([askedAt, askedOn, time]: Message, page: string): void {
@@ -127,7 +167,8 @@ export class SharedClock {
     this.#offsetMs = offsetMs;
     this.#dateMs = this.deps.clock.deviceNow() - at;
     this.#jump = null;
-    this.deps.store(offsetMs - this.#dateMs);
+    const isLarge = (this.#stepBack?.byMs ?? 0) >= MIN_STORED_MS;
+    this.deps.store(offsetMs - this.#dateMs, isLarge ? this.#stepBack : null);
   }
 
   #monotonic(): number {

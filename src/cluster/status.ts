@@ -6,7 +6,7 @@ import { describeOutage, isEssential, outageOf, type Outage, type Surroundings }
 import { describeArrival, phaseOf, type MemberPhase } from './supervisor/phase.ts';
 
 /**
- * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added.
+ * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
  * `ready`: a leader is known, and writes are possible. `no-quorum`: too few tabs are there for that. `removed`: the
  * cluster continues without this tab. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
  * left or deleted.
@@ -58,6 +58,10 @@ export interface StatusSources extends Surroundings {
   readonly isLinked: boolean;
   /** The browser's permission for the local network keeps this tab from reaching another one. */
   readonly permission?: 'prompt' | 'denied' | null;
+  /** The tab does not know the cluster's time yet. */
+  readonly lacksTime?: boolean;
+  /** Why a call has waited for long. */
+  readonly waitMessage?: string | null;
 }
 
 export const CLOSED: ClusterStatus = {
@@ -86,11 +90,12 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
   const hasSuccessor = sources.knowsSuccessor && isStuck;
   const { isForked = false, isSuccessorOlder = false } = sources;
+  const hasQuorum = phase === 'alone' || phase === 'ready';
   const successor = isSuccessorOlder ? OLDER_SUCCESSOR : SUCCESSOR;
   return {
-    phase: phase === 'alone' ? 'ready' : phase,
+    phase: hasQuorum ? (sources.lacksTime === true ? 'joining' : 'ready') : phase,
     message: hasSuccessor ? successor : messageFor(phase, outage, sources),
-    hasQuorum: phase === 'alone' || phase === 'ready',
+    hasQuorum,
     outage,
     isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
     hasSuccessor,
@@ -99,10 +104,17 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
     role: stoppedReason === null ? (status?.role ?? 'joining') : 'stopped',
     name: status?.name ?? null,
     leader: status?.leader ?? null,
-    members: status?.members ?? [],
+    members: status === null ? [] : membersOf(status),
     signaling: signaling.state,
     failedConnections: sources.failedConnections,
   };
+}
+
+/** While a vote moves, the cluster still needs the old voters. Without a quorum, the outage follows the newest log. */
+function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly MemberView[] {
+  const former = voting?.formerVoters ?? [];
+  if (!hasQuorum || former.length === 0) return members;
+  return members.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
 }
 
 const NO_CONNECTION =
@@ -148,6 +160,7 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
       return (
         (status && spaceMessage(status)) ??
         (isForked === true ? FORKED : null) ??
+        sources.waitMessage ??
         (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );
   }

@@ -151,6 +151,8 @@ export interface VotingStatus {
   readonly electorates: readonly (readonly string[])[];
   /** The configuration is committed, and not joint. */
   readonly isSettled: boolean;
+  /** The voters before the change that is in progress. Absent: the configuration is settled. */
+  readonly formerVoters?: readonly string[];
   /** The term of the last log entry. */
   readonly lastTerm: number;
   /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
@@ -159,6 +161,8 @@ export interface VotingStatus {
   readonly ballot: readonly (readonly Voter[])[];
   /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
   readonly electionTimeoutMs: number;
+  /** The round trip of this node's writes, in whole seconds. The election timeout follows it only up to a limit. */
+  readonly roundTripSeconds?: number;
   /**
    * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
    * that information.
@@ -237,6 +241,8 @@ export type OperationCall =
       readonly method: 'items';
       readonly of: readonly string[] | KeyRange;
       readonly consistency: Consistency;
+      /** The read need not see this tab's writes in flight, so it does not wait for them. */
+      readonly isUnordered?: boolean;
     }
   | {
       readonly method: 'transact';

@@ -8,6 +8,7 @@ import { HandOver, type LeaveResult } from '../runtime/departures/hand-over.ts';
 import { Roster } from '../runtime/departures/roster.ts';
 import { VotePlacer } from '../runtime/departures/vote-placer.ts';
 import type { Pinger } from '../runtime/pinger.ts';
+import { writeRoundTripMs } from '../runtime/round-trips.ts';
 import type { Request } from '../runtime/session.ts';
 import type { DepartureHint, StorageKind, VotingStatus } from './contract.ts';
 import type { WorkerPlatform } from './platform.ts';
@@ -101,14 +102,18 @@ export class Departures {
   status(): VotingStatus {
     const { raft, driver } = this.deps.core;
     const { index, configuration } = configurationInForce(raft);
+    const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
+    const committed = configurationUpTo(raft, raft.commitIndex).configuration;
     return {
       policy: this.#policy,
       electorates: electorates(configuration),
-      isSettled: index <= raft.commitIndex && configuration.outgoing === null,
+      isSettled,
+      ...(!isSettled && { formerVoters: electorates(committed).at(-1) ?? [] }),
       lastTerm: raft.log.lastTerm,
       idleIndex: driver.idleIndex,
       ballot: ballotOf(raft),
       electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
+      roundTripSeconds: Math.floor(writeRoundTripMs(raft, this.deps.pinger) / 1000),
       origin: originOf(raft),
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),

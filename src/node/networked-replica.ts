@@ -3,7 +3,7 @@ import { DOOR_KEY } from '../core/kv/reserved.ts';
 import type { MemberId } from '../core/ids.ts';
 import { FULL_DISK_VERSION } from '../core/cluster-version.ts';
 import type { Message } from '../core/message.ts';
-import { allMembers, findMember, voters } from '../core/raft/configuration.ts';
+import { allMembers, findMember } from '../core/raft/configuration.ts';
 import type { RaftOptions } from '../core/raft/interface.ts';
 import { joinRejection } from '../core/raft/membership.ts';
 import { versionInForce, versionOf } from '../core/raft/cluster-versions.ts';
@@ -12,8 +12,10 @@ import { hearsQuorum } from '../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import { createRandom } from '../core/random.ts';
 import type { DriverEvent } from '../runtime/driver.ts';
+import { Comeback } from '../runtime/comeback.ts';
 import { FullDisks } from '../runtime/full-disks.ts';
 import { Pinger } from '../runtime/pinger.ts';
+import { slowestRoundTripMs, writeRoundTripMs } from '../runtime/round-trips.ts';
 import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
 import type { NodeApi, NodeStatus, Role } from './contract.ts';
@@ -83,13 +85,13 @@ export class NetworkedReplica<S = never> {
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
   readonly #fullDisks: FullDisks;
+  readonly #comeback: Comeback;
   /** Null: this node treats its members as servers. */
   readonly #departures: Departures | null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
   #wasAway = false;
-  /** How often this node has handed a command to a leader again. */
   /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
   #joinedAt: number | null = null;
   #quota: QuotaState | null = null;
@@ -140,6 +142,7 @@ export class NetworkedReplica<S = never> {
       send,
       clock,
       maxPausedMessages: MAX_PAUSED_MESSAGES,
+      roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
       random: createRandom(platform.randomSeed()),
       ...(extension?.registers && { registers: extension.registers }),
@@ -147,6 +150,7 @@ export class NetworkedReplica<S = never> {
       observe: (raft) =>
         this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
+    this.#comeback = new Comeback(this.core.raft, this.core.driver);
     this.#fullDisks = new FullDisks({
       clock,
       readsReports: (member) => versionOf(this.core.raft, member) >= FULL_DISK_VERSION,
@@ -159,6 +163,7 @@ export class NetworkedReplica<S = never> {
       (ping) => send(this.#fullDisks.marked(ping)),
     );
     const { core, pinger } = this;
+    this.pinger.onEstimate = () => this.#followRoundTrips();
     this.#departures =
       config.voting === undefined
         ? null
@@ -290,7 +295,6 @@ export class NetworkedReplica<S = never> {
     this.extension?.onReceived(message, stamp);
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
-      if (message.type === 'pong') this.#followRoundTrips();
       // The full disk of an observer, or of a tab that waits to be added, blocks no writes.
       if (this.nameOf(message.from) !== null) this.#fullDisks.receive(message);
       return;
@@ -299,16 +303,12 @@ export class NetworkedReplica<S = never> {
     this.#noteAbsence(message);
     if (message.type === 'appendRequest' && message.route) this.#joinedAt ??= message.commitIndex;
     this.core.receive(message);
+    this.#comeback.onMessage(message);
   }
 
-  /** The slowest voter counts: after the loss of another one, the quorum needs it. */
   #followRoundTrips(): void {
     const { raft, driver } = this.core;
-    const peers = [
-      ...voters(configurationInForce(raft).configuration),
-      ...(raft.leader === null ? [] : [raft.leader]),
-    ];
-    const ms = Math.round(Math.max(0, ...peers.map((id) => this.pinger.typicalMs(id))));
+    const ms = Math.round(slowestRoundTripMs(raft, this.pinger));
     if (timeoutsFor(raft.options, ms)[0] !== raft.election.timeoutRange[0]) driver.setRoundTrip(ms);
   }
 
@@ -347,6 +347,7 @@ export class NetworkedReplica<S = never> {
 
   #onEvent(event: DriverEvent): void {
     if (event.kind === 'refused') this.#rejected('messages', `${event.what}: ${event.reason}`);
+    if (event.kind === 'quorum-lost') this.#comeback.onQuorumLost(event.term);
     if (event.kind === 'overflow') this.count('overflows');
   }
 

@@ -44,14 +44,16 @@ export class NodeOperations implements OperationHandlers {
     calls.write(new PageWrite(this.deps, respond, id, call, clock.now() + timeoutMs));
   }
 
-  items(done: Done<ItemsResult>, { of, consistency }: CallOf<'items'>, timeoutMs: number): void {
+  items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeoutMs: number): void {
     if (this.#isLocal(consistency)) {
       done(this.#items(of));
       return;
     }
     const responseOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
     const about = 'limit' in of ? of.from : (of[0] ?? null);
-    this.deps.calls.read(timeoutMs, this.#traced('read', about, responseOf, done));
+    const onRead = this.#traced('read', about, responseOf, done);
+    if (isUnordered) this.deps.calls.readUnordered(timeoutMs, onRead);
+    else this.deps.calls.read(timeoutMs, onRead);
   }
 
   /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */

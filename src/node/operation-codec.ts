@@ -29,6 +29,7 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
     case 'items':
       writer.bool(call.consistency === 'local');
       writeKeys(writer, call.of);
+      writer.bool(call.isUnordered === true);
       return;
     case 'transact':
       writeSession(writer, call.session);
@@ -54,7 +55,12 @@ export function readCall(reader: Reader): OperationCall {
     case 'capture':
       return { method, consistency: reader.bool() ? 'local' : 'linearizable' };
     case 'items':
-      return { method, consistency: reader.bool() ? 'local' : 'linearizable', of: readKeys(reader) };
+      return {
+        method,
+        consistency: reader.bool() ? 'local' : 'linearizable',
+        of: readKeys(reader),
+        ...(reader.bool() && { isUnordered: true }),
+      };
     case 'transact':
       return {
         method,

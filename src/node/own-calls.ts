@@ -17,6 +17,7 @@ interface OwnCallsDeps {
   readonly request: Request;
   readonly session: NodeSession;
   readonly rules: LockRules;
+  readonly roundTripMs: () => number;
 }
 
 /** The parts of a replica that serve its own tab. */
@@ -34,7 +35,8 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
   const lease: Lease = new Lease(clock, request, {
     // A node that is behind does not know yet what its last writes own.
     isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
-    onEnd: () => locks.onLeaseEnd(),
+    onEnd: (id) => locks.onLeaseEnd(id),
+    roundTripMs: deps.roundTripMs,
   });
   const isLeaseExpired = (): boolean =>
     lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;

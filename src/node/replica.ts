@@ -42,6 +42,8 @@ export interface NodeParts {
   readonly maxPausedMessages: number;
   /** Sends a message to another member. The message may be lost, delayed or duplicated. */
   readonly send: (message: Message) => void;
+  /** The round trip that this node's own writes take, up to twice. Absent: the network is fast. */
+  readonly roundTripMs?: () => number;
   /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
   readonly registers?: RegisterPart;
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
@@ -172,7 +174,7 @@ export function createReplica(parts: NodeParts): Replica {
   });
   const expiry = new Expiry(clock, raft, machine, request);
   const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
-  const { onTurn, ...own } = createOwnCalls(ownDeps);
+  const { onTurn, ...own } = createOwnCalls({ ...ownDeps, roundTripMs: parts.roundTripMs ?? (() => 0) });
   return {
     ...own,
     raft,

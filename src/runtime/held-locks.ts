@@ -3,14 +3,12 @@ import type { LockRequest, LockParameters } from '../core/kv/locks.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { decodeResult } from '../core/kv/transaction.ts';
 import type { Clock } from './clock.ts';
-import { type Lease, LEASE_TTL_MS } from './lease.ts';
+import type { Lease } from './lease.ts';
 import { OUT_OF_TOUCH, type Failure } from './results.ts';
 import { isWorthTrying, type CommandResult, type NodeSession } from './session.ts';
 import type { OrderedCalls, WriteCall } from './ordered-calls.ts';
 import type { QueuedCall } from './call-queue.ts';
 
-/** The timeout of one attempt to release a lock. */
-const RELEASE_MS = 5000;
 const RETRY_MS = 1000;
 
 const lost = (reason: string): Failure => ({ outcome: 'failed', code: 'session-expired', reason });
@@ -28,8 +26,10 @@ export const LOCK_RULES = {
 };
 export type LockRules = typeof LOCK_RULES;
 
-/** The outcome of a lock request. Every message but `granted` is the last one. */
+/** The outcome of a lock request. Every message but `queued` and `granted` is the last one. */
 export type LockMessage =
+  /** The request waits for another holder. */
+  | { readonly type: 'queued' }
   | { readonly type: 'granted'; readonly token: number }
   /** Another request holds the lock, and this one has `ifAvailable`. */
   | { readonly type: 'unavailable' }
@@ -56,6 +56,8 @@ interface Request {
   id: number | null;
   /** `accepted`: the state machine has taken the request, so its absence from the queue shows that it has ended. */
   stage: 'sent' | 'accepted' | 'granted';
+  /** The client knows that the request waits for another holder. */
+  isQueued: boolean;
 }
 
 export interface HeldLocksDeps {
@@ -63,7 +65,7 @@ export interface HeldLocksDeps {
   readonly values: Pick<KeyValueMachine, 'locks' | 'revision'>;
   readonly session: Pick<NodeSession, 'command' | 'lastSequence'>;
   readonly calls: OrderedCalls;
-  readonly lease: Pick<Lease, 'id'>;
+  readonly lease: Pick<Lease, 'id' | 'ttlMs'>;
   readonly rules: LockRules;
   /** The log has ended the session of the lease. */
   isLeaseExpired(): boolean;
@@ -77,6 +79,11 @@ export class HeldLocks {
   readonly #inFlight = new Map<number, Request>();
   /** The ids of the requests that are being released. */
   readonly #leaving = new Set<number>();
+  /**
+   * The last lease that this node has given up. The cluster may keep it for a while, and with it requests that nobody awaits.
+   * Those that were granted stay until it expires, because their holders may not have stopped yet.
+   */
+  #former: { readonly owner: number; readonly granted: ReadonlySet<number | null> } | null = null;
 
   constructor(private readonly deps: HeldLocksDeps) {}
 
@@ -87,13 +94,13 @@ export class HeldLocks {
 
   /** `timeoutMs` applies only with `ifAvailable`, and after the release. Any other request waits for a leader. */
   request(name: string, wish: RequestOptions, timeoutMs: number, notify: Request['notify']): Release {
-    const { calls, clock } = this.deps;
-    const request: Request = { name, wish, notify, id: null, stage: 'sent' };
+    const { calls, clock, lease } = this.deps;
+    const request: Request = { name, wish, notify, id: null, stage: 'sent', isQueued: false };
     const write: WriteCall = {
       bytes: encodeTransaction([{ op: 'LOCK', key: name, owner: 0, ...wish }]),
       needsOwner: true,
       deadline: wish.ifAvailable ? clock.now() + timeoutMs : Infinity,
-      send: () => this.#send(request, write.bytes, Math.min(write.deadline - clock.now(), LEASE_TTL_MS)),
+      send: () => this.#send(request, write.bytes, Math.min(write.deadline - clock.now(), lease.ttlMs)),
       fail: (failure) => notify({ type: 'failed', failure }),
     };
     const sending = calls.write(write);
@@ -131,7 +138,9 @@ export class HeldLocks {
   }
 
   /** The session that owned all requests has ended. */
-  onLeaseEnd(): void {
+  onLeaseEnd(owner: number): void {
+    const granted = [...this.#requests].filter(({ stage }) => stage === 'granted');
+    this.#former = { owner, granted: new Set(granted.map(({ id }) => id)) };
     for (const request of this.#requests) this.#lose(request, OUT_OF_TOUCH);
   }
 
@@ -178,6 +187,8 @@ export class HeldLocks {
     const token = tokens.get(id);
     if (token === null) {
       request.stage = 'accepted';
+      if (!request.isQueued) request.notify({ type: 'queued' });
+      request.isQueued = true;
     } else if (token !== undefined) {
       request.stage = 'granted';
       if (stage !== 'granted') request.notify({ type: 'granted', token });
@@ -199,9 +210,9 @@ export class HeldLocks {
 
   /** Retries until the request has left the queue. */
   #unlock(name: string, id: number, done?: () => void): void {
-    const { clock, session } = this.deps;
+    const { clock, session, lease } = this.deps;
     this.#leaving.add(id);
-    session.command(encodeTransaction([{ op: 'UNLOCK', key: name, id }]), RELEASE_MS, () => {
+    session.command(encodeTransaction([{ op: 'UNLOCK', key: name, id }]), lease.ttlMs / 2, () => {
       done?.();
       // By then, this node has applied the entry, too.
       clock.after(RETRY_MS, () => {
@@ -218,8 +229,10 @@ export class HeldLocks {
     for (const request of this.#requests) if (request.name === name) known.add(request.id);
     // The response to a request in flight will show which one is its own.
     if (known.has(null)) return;
-    for (const { id, owner } of this.#queueOf(name))
-      if (owner === lease.id && rules.isStray(id, known) && !this.#leaving.has(id)) this.#unlock(name, id);
+    for (const { id, owner } of this.#queueOf(name)) {
+      const isOwn = owner === lease.id || (owner === this.#former?.owner && !this.#former.granted.has(id));
+      if (isOwn && rules.isStray(id, known) && !this.#leaving.has(id)) this.#unlock(name, id);
+    }
   }
 
   #tokensOf(name: string): Map<number, number | null> {

@@ -6,15 +6,19 @@ import type { Clock, DeviceClock } from './clock.ts';
 import type { Failure, SessionResult } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 
-/** How long a silent tab keeps its keys and locks. */
+/** How long a silent tab keeps its keys and locks, unless its link is slow. */
 export const LEASE_TTL_MS = 10_000;
 /** How often a tab renews its session. */
 export const RENEW_MS = LEASE_TTL_MS / 4;
 const RETRY_MS = 500;
-/** How long one attempt to open a session may take. Most of the session's time must remain afterwards. */
-const OPEN_MS = LEASE_TTL_MS / 4;
-/** The node gives up its lease this much earlier than the cluster does, because no two clocks run equally fast. */
-const MARGIN_MS = LEASE_TTL_MS / 20;
+/** A lease lasts at least so many round trips. It must outlast two writes of two round trips each, and the pause between them. */
+const TTL_ROUND_TRIPS = 10;
+/** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
+const MAX_ROUND_TRIP_MS = 8000;
+/** The share of its time that the opening of a session may take. The rest must suffice for a renewal. */
+const OPEN_SHARE = 1 / 2;
+/** The node gives up its lease after this share of its time, because no two clocks run equally fast. */
+const CERTAIN_SHARE = 19 / 20;
 
 const NOTHING = encodeTransaction([]);
 
@@ -27,6 +31,7 @@ export interface LeaseTerm {
 
 interface Held {
   readonly session: ClientSession;
+  readonly ttlMs: number;
   /** When the node asked for the newest renewal that succeeded. The cluster counts from a later moment. */
   renewedAt: number;
   cancel: () => void;
@@ -57,6 +62,7 @@ export class Lease {
       isUsed(id: number): boolean;
       /** The session has ended, or may end any moment. */
       onEnd(id: number): void;
+      roundTripMs(): number;
     },
   ) {}
 
@@ -65,10 +71,15 @@ export class Lease {
     return this.#held?.session.id ?? null;
   }
 
+  /** How long the lease lasts without a renewal, or else how long a new one would. A write of this tab ends well within it. */
+  get ttlMs(): number {
+    return this.#held?.ttlMs ?? Math.max(LEASE_TTL_MS, Math.ceil(TTL_ROUND_TRIPS * this.deps.roundTripMs()));
+  }
+
   /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` to use it. */
   open(timeoutMs: number, done: Done): void {
     const { id } = this;
-    this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + timeoutMs + LEASE_TTL_MS);
+    this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + timeoutMs + this.ttlMs);
     if (id !== null) {
       done({ outcome: 'ok', session: id });
       return;
@@ -95,12 +106,18 @@ export class Lease {
   /** Opening two sessions does no harm: the unused one expires. */
   #open(): void {
     if (this.#isOpening) return;
+    const roundTripMs = this.deps.roundTripMs();
+    if (roundTripMs > MAX_ROUND_TRIP_MS) {
+      this.#respond(tooSlow(roundTripMs));
+      return;
+    }
     this.#isOpening = true;
+    const { ttlMs } = this;
     const askedAt = this.clock.now();
     const askedOn = this.#date();
-    this.request(openingRequest(LEASE_TTL_MS), OPEN_MS, (result) => {
+    this.request(openingRequest(ttlMs), OPEN_SHARE * ttlMs, (result) => {
       this.#isOpening = false;
-      const failure = this.#opened(result, askedAt);
+      const failure = this.#opened(result, askedAt, ttlMs);
       this.#announce(askedOn);
       const { id } = this;
       if (id !== null) this.#respond({ outcome: 'ok', session: id });
@@ -110,7 +127,7 @@ export class Lease {
     });
   }
 
-  #opened(result: OperationResult, askedAt: number): Failure | null {
+  #opened(result: OperationResult, askedAt: number, ttlMs: number): Failure | null {
     // Nothing is owned yet, so nothing has happened.
     if (result.outcome !== 'ok') return { ...result, outcome: 'failed' };
     const reply = this.#replies.decode(result.value);
@@ -119,7 +136,7 @@ export class Lease {
       return { outcome: 'failed', code: 'overloaded', reason: `The cluster refused: ${reason}.` };
     }
     const session = new ClientSession(reply.session);
-    const held: Held = { session, renewedAt: askedAt, cancel: () => undefined };
+    const held: Held = { session, ttlMs, renewedAt: askedAt, cancel: () => undefined };
     this.#held = held;
     this.#renewIn(held, RENEW_MS);
     return null;
@@ -141,11 +158,14 @@ export class Lease {
   #announce(askedOn: number): void {
     const held = this.#held;
     if (held === null) return;
-    this.onTerm({ leftMs: this.#leftMs(held), endsAt: askedOn + LEASE_TTL_MS - MARGIN_MS }, held.session.id);
+    this.onTerm(
+      { leftMs: this.#leftMs(held), endsAt: askedOn + CERTAIN_SHARE * held.ttlMs },
+      held.session.id,
+    );
   }
 
-  #leftMs({ renewedAt }: Held): number {
-    return renewedAt + LEASE_TTL_MS - MARGIN_MS - this.clock.now();
+  #leftMs({ renewedAt, ttlMs }: Held): number {
+    return renewedAt + CERTAIN_SHARE * ttlMs - this.clock.now();
   }
 
   #renewIn(held: Held, delayMs: number): void {
@@ -185,4 +205,10 @@ export class Lease {
     this.close();
     this.deps.onEnd(held.session.id);
   }
+}
+
+function tooSlow(roundTripMs: number): Failure {
+  const seconds = (roundTripMs / 1000).toFixed(1);
+  const reason = `This tab’s round trip to the cluster takes ${seconds} s. Locks, presences and ephemeral keys need one below ${MAX_ROUND_TRIP_MS / 1000} s.`;
+  return { outcome: 'failed', code: 'too-slow', reason };
 }

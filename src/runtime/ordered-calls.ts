@@ -2,7 +2,7 @@ import { decodeTransaction, encodeTransaction } from '../core/kv/instruction.ts'
 import { type Raft, configurationInForce } from '../core/raft/state.ts';
 import { CallQueue, type QueuedCall } from './call-queue.ts';
 import type { Clock } from './clock.ts';
-import { LEASE_TTL_MS, type Lease } from './lease.ts';
+import type { Lease } from './lease.ts';
 import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from './results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
@@ -59,6 +59,11 @@ export class OrderedCalls {
     this.queue.add({ timeoutMs, start, fail: done });
   }
 
+  /** A linearizable read that waits for no other call of this tab. */
+  readUnordered(timeoutMs: number, done: OnRead): void {
+    this.deps.request({ kind: 'read' }, timeoutMs, (result) => done(result.outcome === 'ok' ? null : result));
+  }
+
   write(write: WriteCall): QueuedCall {
     const call: QueuedCall = {
       timeoutMs: write.deadline - this.deps.clock.now(),
@@ -99,11 +104,11 @@ export class OrderedCalls {
    * the last older tab has reloaded.
    */
   #knowsClusterVersion(): boolean {
-    const { clock, request, raft } = this.deps;
+    const { clock, request, raft, lease } = this.deps;
     if (this.#clusterVersion === 'known' && isUpgradeDue(raft)) this.#clusterVersion = 'unknown';
     if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';
     this.#clusterVersion = 'requested';
-    request({ kind: 'read' }, LEASE_TTL_MS, ({ outcome }) => {
+    request({ kind: 'read' }, lease.ttlMs, ({ outcome }) => {
       clock.after(UPGRADE_MS, () => {
         this.#clusterVersion = outcome === 'ok' ? 'known' : 'unknown';
         this.queue.resume();
@@ -117,7 +122,7 @@ export class OrderedCalls {
     const { clock, lease } = this.deps;
     if (lease.id === null && this.#opener === call) return null;
     this.#opener = call;
-    lease.open(leftMs === Infinity ? LEASE_TTL_MS : leftMs, (result) => {
+    lease.open(leftMs === Infinity ? lease.ttlMs : leftMs, (result) => {
       if (result.outcome === 'ok') {
         this.#opener = null;
       } else if (isWorthTrying(result) || result.code === 'not-a-member') {

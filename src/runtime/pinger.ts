@@ -1,5 +1,6 @@
 import type { MemberId } from '../core/ids.ts';
 import type { PingMessage } from '../core/message.ts';
+import { MAX_ROUND_TRIP_MS } from '../core/raft/pace.ts';
 import type { Clock } from './clock.ts';
 
 export interface PingerOptions {
@@ -10,7 +11,7 @@ export interface PingerOptions {
 }
 
 /** How many pings without a response are remembered for each member. Those that a caller waits for are kept as well. */
-const MAX_PINGS_IN_FLIGHT = 8;
+const MAX_PINGS_IN_FLIGHT = 64;
 
 /** A member needs no ping if it sent another message within this fraction of a period. */
 const RECENT = 0.75;
@@ -23,6 +24,10 @@ const MEASURED_PERIODS = 10;
 const SAMPLES = 3;
 /** A round trip that exceeds the typical one by more than this is measured again in the next period. */
 const SURPRISE_MS = 100;
+/** A member sends something within this many periods. A longer silence that ends may be a sudden rise of the round trip. */
+const QUIET_PERIODS = 1.8;
+/** After such a rise, the first pong comes within this many times the silence. */
+const RISE_SILENCES = 3;
 /** On a slow link, a member may be silent for this many round trips. */
 const SILENT_ROUND_TRIPS = 12;
 
@@ -37,6 +42,8 @@ interface Peer {
   pingedAt: number;
   /** The last round trips, oldest first. */
   samples: number[];
+  /** A silence has ended. Until `samples` has only later round trips, the round trip may be as long as `ms`. */
+  rise: { ms: number; until: number; pongs: number } | null;
   heardAt: number;
   /**
    * When the last message came that was neither a ping nor a pong. If those counted, two members would skip too many
@@ -50,6 +57,8 @@ interface Peer {
  * only if the protocol can reach it.
  */
 export class Pinger {
+  /** Called when a round trip may have changed. */
+  onEstimate: () => void = () => undefined;
   readonly #peers = new Map<MemberId, Peer>();
   readonly #waiting = new Map<number, (roundTripMs: number) => void>();
   #cancel: () => void;
@@ -73,6 +82,7 @@ export class Pinger {
         sentAt: new Map(),
         pingedAt: now,
         samples: [],
+        rise: null,
         heardAt: now,
         talkedAt: now,
       });
@@ -87,25 +97,42 @@ export class Pinger {
   heard(id: MemberId): void {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
-    peer.heardAt = this.clock.now();
+    this.#hear(id, peer);
     peer.talkedAt = peer.heardAt;
   }
 
   receive(message: PingMessage): void {
     const peer = this.#peers.get(message.from);
-    if (peer !== undefined) peer.heardAt = this.clock.now();
+    // Hearing may send a ping, which displaces the oldest one.
+    const sentAt = peer?.sentAt.get(message.nonce);
+    if (peer !== undefined) this.#hear(message.from, peer);
     if (message.type === 'ping') {
       if (peer !== undefined && this.#peers.size > FEW_PEERS) peer.talkedAt = peer.heardAt;
       this.send({ type: 'pong', from: this.options.id, to: message.from, nonce: message.nonce });
       return;
     }
-    const sentAt = peer?.sentAt.get(message.nonce);
     if (peer === undefined || sentAt === undefined) return;
     peer.sentAt.delete(message.nonce);
     const roundTripMs = this.clock.now() - sentAt;
     peer.samples = [...peer.samples.slice(1 - SAMPLES), roundTripMs];
+    if (peer.rise !== null) {
+      const pongs = peer.rise.pongs + 1;
+      peer.rise =
+        pongs === SAMPLES ? null : { ms: Math.min(peer.rise.ms, roundTripMs), until: Infinity, pongs };
+    }
     this.#waiting.get(message.nonce)?.(roundTripMs);
     this.#waiting.delete(message.nonce);
+    this.onEstimate();
+  }
+
+  #hear(id: MemberId, peer: Peer): void {
+    const silentMs = this.clock.now() - peer.heardAt;
+    peer.heardAt = this.clock.now();
+    if (silentMs <= QUIET_PERIODS * this.options.periodMs) return;
+    peer.rise = { ms: silentMs, until: peer.heardAt + RISE_SILENCES * silentMs, pongs: 0 };
+    // If the member has only stalled, this shows it at once.
+    this.#ping(id);
+    this.onEstimate();
   }
 
   /** Sends one ping and measures its round trip. Null: no response came in time, or there is no link. */
@@ -130,7 +157,10 @@ export class Pinger {
 
   isReachable(id: MemberId): boolean {
     const heardAt = this.#peers.get(id)?.heardAt;
-    const limitMs = Math.max(this.options.silenceMs, SILENT_ROUND_TRIPS * this.typicalMs(id));
+    const limitMs = Math.max(
+      this.options.silenceMs,
+      SILENT_ROUND_TRIPS * Math.min(this.typicalMs(id), MAX_ROUND_TRIP_MS),
+    );
     return heardAt !== undefined && this.clock.now() - heardAt <= limitMs;
   }
 
@@ -148,6 +178,12 @@ export class Pinger {
   typicalMs(id: MemberId): number {
     const samples = this.#peers.get(id)?.samples ?? [];
     return samples.length === 0 ? 0 : Math.min(...samples);
+  }
+
+  /** The typical round trip, or a longer one that a silence suggests and no ping has refuted yet. */
+  cautiousMs(id: MemberId): number {
+    const rise = this.#peers.get(id)?.rise ?? null;
+    return Math.max(this.typicalMs(id), rise !== null && this.clock.now() < rise.until ? rise.ms : 0);
   }
 
   close(): void {

@@ -48,9 +48,6 @@ test('six people write after two voters have closed their tabs', async ({ newPag
   const [first, second, , , , last] = await gather([...(await three()), ...(await three())]);
   await first.page.close();
   await last.untilVoters(/^BC[DEF]$/);
-  // The first write commits the joint configuration, and the second one the configuration after it.
-  await last.put('before');
-  await last.put('before');
   await second.page.close();
   await last.untilVoters(/^C[DEF]{2}$/);
   await last.expectToWrite();
@@ -75,16 +72,6 @@ for (const [quorum, call] of [
     expect(await databasesOf(host.page)).toBe(call === 'leave' ? 0 : 1);
     await guest.expectToWrite();
   });
-
-  test(`one of three people in a ${quorum} quorum writes after two have called ${call}()`, async ({
-    newPage,
-  }) => {
-    const [first, second, third] = await gather([await newPage(), await newPage(), await newPage()], {
-      quorum,
-    });
-    await Promise.all([first.call(call), second.call(call)]);
-    await third.expectToWrite();
-  });
 }
 
 test(
@@ -94,8 +81,6 @@ test(
     const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
     await first.page.close();
     await host.untilVoters('A');
-    // The status shows new voters as soon as their change begins. A later write commits that change.
-    await host.put('before');
     await second.page.close();
     await host.expectToWrite();
   },

@@ -46,8 +46,6 @@ for (const storage of ['indexeddb', 'opfs'] as const) {
       const { name } = await reloaded.status();
       await reloaded.page.reload();
       await reloaded.open({ storage });
-      // The phase does not cover the cluster's time.
-      await reloaded.page.evaluate(() => appCluster.ready());
       await reloaded.until({ phase: 'ready', name });
       for (const [at, tab] of tabs.entries()) {
         written.push(`round ${round}, tab ${at}`);

@@ -5,6 +5,7 @@ import type { CallOf, OperationName, PageRequest, ResultOf } from '../../node/co
 import { CallQueue } from '../../runtime/call-queue.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Failure, WriteResult } from '../../runtime/results.ts';
+import type { LongWaits } from '../long-waits.ts';
 import type { OperationCalls } from '../supervisor/operation-calls.ts';
 import type { Topics } from '../topics.ts';
 import { Claims } from './claims.ts';
@@ -21,8 +22,11 @@ const HELD: Failure = {
   reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
 };
 
-/** `first`: the call need not wait for earlier calls that a claim holds back. */
-export type Place = 'last' | 'first';
+/**
+ * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
+ * call at all, such as a guest's.
+ */
+export type Place = 'last' | 'first' | 'apart';
 
 /**
  * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
@@ -38,6 +42,7 @@ export class DataCalls {
   constructor(
     private readonly clock: Clock,
     { limits }: NodeConfig,
+    private readonly waits: LongWaits,
     topics?: Topics,
   ) {
     this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
@@ -47,6 +52,11 @@ export class DataCalls {
 
   get node(): OperationCalls | null {
     return this.#node;
+  }
+
+  /** Calls wait behind a write that a claim holds back. */
+  get isHolding(): boolean {
+    return this.#node !== null && !this.#queue.isEmpty;
   }
 
   setNode(node: OperationCalls | null, stop: Failure | null): void {
@@ -85,8 +95,8 @@ export class DataCalls {
     timeoutMs: number,
     place: Place = 'last',
   ): Promise<ResultOf<M> | Failure> {
-    if (this.#node !== null && (place === 'first' || this.#queue.isEmpty))
-      return this.#node.call(call, timeoutMs);
+    if (this.#node !== null && (place !== 'last' || this.#queue.isEmpty))
+      return this.#node.call(call, timeoutMs, this.waits.begin('cluster'));
     return this.#enqueue(call, timeoutMs, () => true);
   }
 
@@ -95,16 +105,19 @@ export class DataCalls {
     timeoutMs: number,
     mayStart: () => boolean,
   ): Promise<ResultOf<M> | Failure> {
+    const endWait = this.waits.begin('cluster');
     return new Promise((resolve) => {
       const start = (leftMs: number): boolean => {
         if (this.#node === null || !mayStart()) return false;
-        resolve(this.#node.call(call, leftMs));
+        resolve(this.#node.call(call, leftMs, endWait));
         return true;
       };
-      const fail = (failure: Failure): void =>
+      const fail = (failure: Failure): void => {
+        endWait();
         resolve(failure === STARTING && this.#node !== null ? HELD : failure);
+      };
       if (this.stop === null) this.#queue.add({ timeoutMs, start, fail });
-      else resolve(this.stop);
+      else fail(this.stop);
     });
   }
 

@@ -1,6 +1,7 @@
 import type { NodeEvent } from '../../node/contract.ts';
 import type { DeviceClock } from '../../runtime/clock.ts';
 import type { Failure } from '../../runtime/results.ts';
+import type { LongWaits } from '../long-waits.ts';
 import { SILENT, WORKER_GRACE_MS } from '../supervisor/operation-calls.ts';
 import type { LockInfo, LockManager } from '../types.ts';
 import type { DataCalls } from './data-calls.ts';
@@ -11,7 +12,9 @@ import { LockRequest } from './lock-request.ts';
 export interface LockDeps {
   readonly clock: DeviceClock;
   readonly calls: DataCalls;
-  readonly timeoutMs: number;
+  readonly waits: LongWaits;
+  /** Limits `query`, a request with `ifAvailable`, and the wait for a release. */
+  readonly timeoutMs: () => number;
   errorOf(failure: Failure): Error;
 }
 
@@ -22,6 +25,8 @@ interface Attempt {
   readonly withdraw: () => boolean;
   /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
   token: number | null;
+  /** Null: the request holds the lock, or waits for another holder. Neither is a wait that the status must explain. */
+  endWait: (() => void) | null;
 }
 
 /** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
@@ -48,13 +53,13 @@ export class ClusterLocks implements LockManager {
       lease: this.#lease,
       release: (over) => this.#release(over),
     });
-    if (given.wish.ifAvailable) request.failAfter(timeoutMs + WORKER_GRACE_MS, () => this.#errorOf(SILENT));
+    if (given.wish.ifAvailable) request.failAfter(timeoutMs() + WORKER_GRACE_MS, () => this.#errorOf(SILENT));
     this.#send(request);
     return (await request.result) as Awaited<T>;
   }
 
   async query(): ReturnType<LockManager['query']> {
-    const result = await this.deps.calls.call({ method: 'locks' }, this.deps.timeoutMs);
+    const result = await this.deps.calls.call({ method: 'locks' }, this.deps.timeoutMs());
     if (result.outcome !== 'ok') throw this.#errorOf(result);
     const found: Record<'held' | 'pending', LockInfo[]> = { held: [], pending: [] };
     for (const [name, queue] of result.queues)
@@ -82,8 +87,10 @@ export class ClusterLocks implements LockManager {
     const { request } = attempt;
     if (event.type === 'granted') {
       attempt.token = event.token;
+      attempt.endWait ??= this.deps.waits.begin('cluster');
       this.#start(attempt);
-    } else if (event.type === 'unavailable') request.deny();
+    } else if (event.type === 'queued') endWaitOf(attempt);
+    else if (event.type === 'unavailable') request.deny();
     else if (request.stage === 'holding') request.lose(event.failure.reason);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
@@ -104,8 +111,11 @@ export class ClusterLocks implements LockManager {
     for (const request of [...this.#attempts.keys()]) request.fail(error);
   }
 
-  #start({ request, token }: Attempt): void {
-    if (request.stage === 'waiting' && token !== null && this.#lease.isValid) request.grant(token);
+  #start(attempt: Attempt): void {
+    const { request, token } = attempt;
+    if (request.stage !== 'waiting' || token === null || !this.#lease.isValid) return;
+    endWaitOf(attempt);
+    request.grant(token);
   }
 
   /** This page's later requests for the lock move to the end of the queue, too. So they keep their order. */
@@ -118,12 +128,12 @@ export class ClusterLocks implements LockManager {
   }
 
   #send(request: LockRequest): void {
-    const { calls, timeoutMs } = this.deps;
+    const { calls, waits, timeoutMs } = this.deps;
     const { name, wish } = request.given;
     this.#withdraw(request);
     const id = (this.#lastId += 1);
-    const withdraw = calls.post({ type: 'lock', id, name: storedName(name), wish, timeoutMs });
-    const attempt = { id, request, withdraw, token: null };
+    const withdraw = calls.post({ type: 'lock', id, name: storedName(name), wish, timeoutMs: timeoutMs() });
+    const attempt = { id, request, withdraw, token: null, endWait: waits.begin('cluster') };
     this.#attempts.set(request, attempt);
     this.#byId.set(id, attempt);
   }
@@ -135,6 +145,7 @@ export class ClusterLocks implements LockManager {
     if (attempt === undefined) return null;
     this.#attempts.delete(request);
     this.#byId.delete(attempt.id);
+    endWaitOf(attempt);
     if (node === null) {
       attempt.withdraw();
       return null;
@@ -147,13 +158,15 @@ export class ClusterLocks implements LockManager {
   async #release(request: LockRequest): Promise<void> {
     const id = this.#withdraw(request);
     if (id === null) return;
+    const endWait = this.deps.waits.begin('cluster');
     await new Promise<void>((resolve) => {
       const done = (): void => {
         cancel();
+        endWait();
         this.#releasing.delete(id);
         resolve();
       };
-      const cancel = this.deps.clock.after(this.deps.timeoutMs, done);
+      const cancel = this.deps.clock.after(this.deps.timeoutMs(), done);
       this.#releasing.set(id, done);
     });
   }
@@ -162,4 +175,9 @@ export class ClusterLocks implements LockManager {
   #errorOf(failure: Failure): Error {
     return this.deps.errorOf({ ...failure, outcome: 'failed' });
   }
+}
+
+function endWaitOf(attempt: Attempt): void {
+  attempt.endWait?.();
+  attempt.endWait = null;
 }

@@ -1,4 +1,5 @@
 import { sleep } from '../../runtime/clock.ts';
+import { ClusterError } from '../cluster-error.ts';
 import type { Change, Snapshot } from '../types.ts';
 import { instructionsOf } from './instructions.ts';
 import type { SharedData } from './shared-data.ts';
@@ -21,7 +22,7 @@ export class OwnEntry<V> {
   /** The keys of this tab's earlier members, which the next write deletes. */
   readonly #formerKeys = new Set<string>();
   /** The calls of `set` that wait, oldest first. */
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting: { resolve(): void; reject(error: ClusterError): void }[] = [];
   #isDirty = false;
   #isWriting = false;
 
@@ -38,7 +39,10 @@ export class OwnEntry<V> {
     return this.#isWriting;
   }
 
-  /** Resolves once this value or a later one is stored, or once the cluster has closed or stopped. */
+  /**
+   * Resolves once this value or a later one is stored, or once the cluster has closed or stopped. Rejects if the link is too slow.
+   * The value is then stored once the link allows it.
+   */
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
     const { codec, config, schemas } = data.deps;
@@ -46,8 +50,8 @@ export class OwnEntry<V> {
     // This is a copy, which the caller cannot change. A value that the view would leave out throws here.
     this.#value = change?.op === 'OWN' ? data.decode(this.key, change.val) : null;
     this.#isDirty = true;
-    await new Promise<void>((resolve) => {
-      this.#waiting.push(resolve);
+    await new Promise<void>((resolve, reject) => {
+      this.#waiting.push({ resolve, reject });
       void this.#write();
     });
   }
@@ -74,20 +78,21 @@ export class OwnEntry<V> {
       const served = this.#waiting.length;
       const stale = [...this.#formerKeys];
       try {
-        await data.transact({
-          then: [...stale.map((key) => ({ delete: key })), this.#changeOf(this.#value)],
-        });
+        const changes = [...stale.map((key) => ({ delete: key })), this.#changeOf(this.#value)];
+        await data.transact({ then: changes }, { timeoutMs: data.ownTimeoutMs });
         for (const key of stale) this.#formerKeys.delete(key);
-        for (const resolve of this.#waiting.splice(0, served)) resolve();
+        for (const call of this.#waiting.splice(0, served)) call.resolve();
         this.#isDirty ||= this.#isMissing;
-      } catch {
+      } catch (error) {
+        if (error instanceof ClusterError && error.code === 'too-slow')
+          for (const call of this.#waiting.splice(0, served)) call.reject(error);
         // `set` has checked the value, so the cause is transient.
         this.#isDirty = true;
         await sleep(data.deps.platform.clock, RETRY_MS);
       }
     }
     this.#isWriting = false;
-    for (const resolve of this.#waiting.splice(0)) resolve();
+    for (const call of this.#waiting.splice(0)) call.resolve();
     this.deps.onIdle();
   }
 

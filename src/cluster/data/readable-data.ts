@@ -7,6 +7,7 @@ import type { WatchScope } from '../../node/contract.ts';
 import type { ItemView } from '../../node/item-view.ts';
 import { checkKey } from '../../runtime/text-checks.ts';
 import { ClusterError, invalid } from '../cluster-error.ts';
+import { LongWaits } from '../long-waits.ts';
 import type { Platform } from '../platform.ts';
 import type { Entry, KeyChange, Range, ReadOptions, WatchBatch, Watched, WatchOptions } from '../types.ts';
 import { check, checkOptions } from './call-options.ts';
@@ -32,9 +33,12 @@ export abstract class ReadableData<V> {
   readonly views = new Set<
     (keys: readonly string[], revision: number, withinMs: number) => Promise<void> | null
   >();
+  readonly waits: LongWaits;
   readonly #watches = new Set<Watch<unknown>>();
 
-  constructor(readonly deps: ReadDeps<V>) {}
+  constructor(readonly deps: ReadDeps<V>) {
+    this.waits = new LongWaits(deps.platform.clock);
+  }
 
   /** Why all calls fail from now on. Null: they are served, or wait. */
   abstract get failure(): ClusterError | null;

@@ -3,7 +3,7 @@ import type { Instruction } from '../../core/kv/instruction.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { ItemView } from '../../node/item-view.ts';
 import type { Failure, WriteResult } from '../../runtime/results.ts';
-import type { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../cluster-error.ts';
 import type { Log } from '../logger.ts';
 import type { Platform } from '../platform.ts';
 import { WORKER_GRACE_MS, type OperationCalls } from '../supervisor/operation-calls.ts';
@@ -32,7 +32,12 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly topics?: Topics;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;
+  /** The shortest election timeout, which follows the round trips. */
+  readonly electionTimeoutMs?: () => number;
 }
+
+/** A call that the library makes by itself may take so many election timeouts. */
+const OWN_TIMEOUTS = 3;
 
 /** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
 export class SharedData<V> extends ReadableData<V> implements Shared<V> {
@@ -45,11 +50,12 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       config,
       errorOf,
     } = deps;
-    this.calls = new DataCalls(clock, config, deps.topics);
+    this.calls = new DataCalls(clock, config, this.waits, deps.topics);
     this.locks = new ClusterLocks({
       clock,
       calls: this.calls,
-      timeoutMs: config.timing.requestTimeoutMs,
+      waits: this.waits,
+      timeoutMs: () => this.ownTimeoutMs,
       errorOf,
     });
   }
@@ -58,12 +64,35 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return this.calls.stop && this.deps.errorOf(this.calls.stop);
   }
 
+  /** The timeout of a call that the library makes by itself. It grows on a slow network. */
+  get ownTimeoutMs(): number {
+    const { config, electionTimeoutMs } = this.deps;
+    return Math.max(config.timing.requestTimeoutMs, OWN_TIMEOUTS * (electionTimeoutMs?.() ?? 0));
+  }
+
+  /** Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out. */
+  async withOwnTimeout<T>(call: (timeoutMs: number) => Promise<T>): Promise<T> {
+    const timeoutMs = this.ownTimeoutMs;
+    try {
+      return await call(timeoutMs);
+    } catch (error) {
+      const isLate = error instanceof ClusterError && ['timed-out', 'no-leader'].includes(error.code);
+      if (isLate && this.ownTimeoutMs > timeoutMs) return this.withOwnTimeout(call);
+      throw error;
+    }
+  }
+
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
     place: Place = options?.consistency === 'local' ? 'first' : 'last',
   ): Promise<readonly ItemView[]> {
-    const call = { method: 'items', of, consistency: consistencyOf(options) } as const;
+    const call = {
+      method: 'items',
+      of,
+      consistency: consistencyOf(options),
+      ...(place === 'apart' && { isUnordered: true }),
+    } as const;
     const result = await this.calls.call(call, timeoutOf(options, this.deps.config), place);
     // A read changes nothing, so there is nothing that may have happened.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });

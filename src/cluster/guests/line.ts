@@ -13,6 +13,8 @@ const TEXT_COST = 64;
 export const TICK_MS = 1000;
 const PING_TICKS = 2;
 const SILENT_TICKS = 6;
+/** The first text takes the round trips of the handshake, and nobody knows yet how long they are. */
+const FIRST_TICKS = 20;
 
 export interface LineOwner {
   /** It may throw, which ends the line. */
@@ -48,6 +50,9 @@ export class Line {
   #message = '';
   #isReading = false;
   #silentTicks = 0;
+  /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
+  #idleTicks = 0;
+  #limitTicks = FIRST_TICKS;
   readonly #pings: Budget;
   #cancelTimer: (() => void) | null = null;
 
@@ -84,8 +89,10 @@ export class Line {
   /** It counts ticks instead of time, so a page that was frozen does not blame its peer. */
   tick(): void {
     this.#silentTicks += 1;
-    if (this.#silentTicks > SILENT_TICKS) this.#end();
-    else if (this.#silentTicks > PING_TICKS && !this.isClosed) this.wire.send(Kind.ping);
+    this.#idleTicks += 1;
+    const isQuiet = Math.max(this.#silentTicks, this.#idleTicks) > PING_TICKS;
+    if (this.#silentTicks > this.#limitTicks) this.#end();
+    else if (isQuiet && !this.isClosed) this.#transmit(Kind.ping);
     this.resume();
   }
 
@@ -97,12 +104,17 @@ export class Line {
   /** `last` is short. It is left out if other messages wait, because one of them may be sent in part. */
   close(last?: unknown): void {
     if (this.isClosed) return;
-    if (last !== undefined && this.#outbox.length === 0) this.wire.send(Kind.last + JSON.stringify(last));
+    if (last !== undefined && this.#outbox.length === 0) this.#transmit(Kind.last + JSON.stringify(last));
     this.isClosed = true;
     this.#outbox.length = this.#inbox.length = 0;
     this.#cancelTimer?.();
     this.wire.close();
     this.#write();
+  }
+
+  #transmit(text: string): void {
+    this.#idleTicks = 0;
+    this.wire.send(text);
   }
 
   #end(): void {
@@ -114,6 +126,7 @@ export class Line {
   #onText(text: string): void {
     if (this.isClosed) return;
     this.#silentTicks = 0;
+    this.#limitTicks = SILENT_TICKS;
     if (this.#take(text)) this.resume();
     else this.#end();
   }
@@ -124,7 +137,7 @@ export class Line {
       this.#window.onAck(this.clock.now());
       return (this.#unacknowledged -= 1) >= 0;
     }
-    if (text === Kind.ping) this.wire.send(Kind.pong);
+    if (text === Kind.ping) this.#transmit(Kind.pong);
     if (text === Kind.ping || text === Kind.pong) return this.#pings.take();
     this.#inbox.push(text);
     this.#inboxCost += text.length + TEXT_COST;
@@ -152,7 +165,7 @@ export class Line {
     this.#inboxCost -= text.length + TEXT_COST;
     this.limits?.input.charge(text.length + TEXT_COST);
     if (text === Kind.mark) {
-      this.wire.send(Kind.ack);
+      this.#transmit(Kind.ack);
       return;
     }
     const json = this.#message + text.slice(1);
@@ -167,11 +180,11 @@ export class Line {
       const text = this.#outbox.shift() ?? '';
       this.queuedChars -= text.length - 1;
       this.limits?.output.charge(text.length + TEXT_COST);
-      this.wire.send(text);
+      this.#transmit(text);
       if (!this.#window.add(text.length + TEXT_COST)) continue;
       this.#window.mark(this.clock.now());
       this.#unacknowledged += 1;
-      this.wire.send(Kind.mark);
+      this.#transmit(Kind.mark);
     }
     if (this.#outbox.length === 0) for (const resolve of this.#onDrained.splice(0)) resolve();
   }

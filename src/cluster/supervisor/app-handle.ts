@@ -12,6 +12,8 @@ import { electionTimeoutOf, logEndOf, type LogEnd, type LogView } from './votes.
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
 const HAND_OVER_TIMEOUTS = 2;
+/** It stays this many round trips if that is longer. */
+const HAND_OVER_ROUND_TRIPS = 12;
 /** `leave` also waits this long for a quorum. */
 const QUORUM_MS = 3000;
 /** The page gives up on a silent worker this much later. */
@@ -144,8 +146,10 @@ export class AppHandle extends NodeHandle {
     await this.giveUpLease();
     if (!isRunning || this.#announcements === null) return null;
     this.#announcements.setIntent(intent);
+    const roundTripMs = 1000 * (this.status?.voting?.roundTripSeconds ?? 0);
     const timeoutMs =
-      HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status) + (intent === 'leave' ? QUORUM_MS : 0);
+      Math.max(HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status), HAND_OVER_ROUND_TRIPS * roundTripMs) +
+      (intent === 'leave' ? QUORUM_MS : 0);
     const result = await this.within(
       timeoutMs + GRACE_MS,
       this.node.handOver(intent, timeoutMs).catch(nullIfGone),

@@ -25,6 +25,7 @@ export const ENDED: Failure = {
 
 interface Pending {
   readonly deadline: number;
+  readonly onEnd: (() => void) | undefined;
   readonly resolve: (value: never) => void;
   readonly reject: (error: Error) => void;
 }
@@ -76,15 +77,24 @@ export class OperationCalls {
 
   /**
    * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call that
-   * cannot be encoded.
+   * cannot be encoded. `onEnd` is called when the call ends, which saves a further promise.
    */
-  call<M extends OperationName>(call: CallOf<M>, timeoutMs: number): Promise<ResultOf<M>> {
+  call<M extends OperationName>(
+    call: CallOf<M>,
+    timeoutMs: number,
+    onEnd?: () => void,
+  ): Promise<ResultOf<M>> {
     return new Promise((resolve, reject) => {
       const id = this.#next;
       this.#next += 1;
-      this.#write((writer) => writeCall(writer, id, call, timeoutMs));
+      try {
+        this.#write((writer) => writeCall(writer, id, call, timeoutMs));
+      } catch (error) {
+        onEnd?.();
+        throw error;
+      }
       const deadline = this.clock.now() + timeoutMs + WORKER_GRACE_MS;
-      this.#pending.set(id, { deadline, resolve, reject });
+      this.#pending.set(id, { deadline, onEnd, resolve, reject });
       this.#planSweep();
     });
   }
@@ -129,6 +139,7 @@ export class OperationCalls {
       const response = readResponse(reader);
       const pending = this.#pending.get(id);
       this.#pending.delete(id);
+      pending?.onEnd?.();
       if (response instanceof Error) pending?.reject(response);
       else pending?.resolve(response as never);
     }
@@ -143,8 +154,9 @@ export class OperationCalls {
   }
 
   #giveUp(now: number, failure: Failure): void {
-    for (const [id, { resolve }] of this.#pending.where(({ deadline }) => deadline <= now)) {
+    for (const [id, { onEnd, resolve }] of this.#pending.where(({ deadline }) => deadline <= now)) {
       this.#pending.delete(id);
+      onEnd?.();
       resolve(failure as never);
     }
   }

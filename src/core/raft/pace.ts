@@ -21,7 +21,8 @@ const LEARNER_TIMEOUT_FACTOR = 2;
 const TIMEOUT_ROUND_TRIPS = 8;
 /** Timeouts differ by enough time for a pre-vote and a vote, so that votes rarely split. */
 const SPREAD_ROUND_TRIPS = 4;
-const MAX_ROUND_TRIP_MS = 1500;
+/** A longer round trip counts as this long. Messages still follow each other closely, so silence need not be longer. */
+export const MAX_ROUND_TRIP_MS = 1500;
 
 /** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/0055). */
 export function timeoutsFor(

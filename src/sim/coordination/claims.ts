@@ -50,6 +50,7 @@ export class Claims {
       const release = request(name, wish, timeoutMs, (message) => {
         this.parts.count(`lock ${message.type}`);
         if (message.type === 'unavailable') recorder.record('ok', asked, { value: null, applied: false });
+        if (message.type === 'queued') return;
         if (message.type !== 'granted') this.#end(claim, 'lose');
         else if (!isReleased) {
           claim = { name, mode: wish.mode, token: message.token, process, recorder };

@@ -1,4 +1,4 @@
-import type { SharedData } from '../../cluster/extend.ts';
+import { EXECUTOR_KEY, type SharedData } from '../../cluster/extend.ts';
 import type { Lock, LockOptions } from '../../cluster/index.ts';
 import type { WriteResult } from '../../runtime/results.ts';
 import type { Answer, Call } from '../contract.ts';
@@ -44,12 +44,17 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
 export function recordReads(data: Pick<SharedData<unknown>, 'items'>, begin: BeginCall): void {
   const items = data.items.bind(data);
   data.items = (of, options, place) => {
-    if (options?.consistency === 'local') return items(of, options, place);
+    if (options?.consistency === 'local' || isUpkeep(of)) return items(of, options, place);
     const call = begin({ f: 'read', of });
     return followed(items(of, options, place), (read) =>
       call.answer(read === null ? { outcome: 'failed' } : { outcome: 'read', items: read }),
     );
   };
+}
+
+/** The add-on for actions reads the executor's record now and then, even in an idle tab. */
+export function isUpkeep(of: Parameters<SharedData<unknown>['items']>[0] | string): boolean {
+  return [of].flat().every((key) => key === EXECUTOR_KEY);
 }
 
 /** Returns the same promise, so that recording changes no order. `onEnd` gets null if it rejects. */

@@ -8,6 +8,7 @@ import type { Thread } from '../../sim/tabs/platform/thread.ts';
 import type { NodeControl, Uplink } from '../contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';
+import { isUpkeep } from '../page/record-calls.ts';
 import type { TestedGuest } from '../page/tested-guest.ts';
 import type { AppTime } from './app-time.ts';
 import type { RunningTime } from './running-time.ts';
@@ -121,7 +122,7 @@ export class InstrumentedTab extends SimTab {
     calls.call = (operation, timeoutMs, place) => {
       if (!page.isAlive)
         return Promise.resolve({ outcome: 'failed', code: 'closed', reason: this.#ended().message });
-      running.onActivity(timeoutMs);
+      running.onActivity('of' in operation && isUpkeep(operation.of) ? 0 : timeoutMs);
       return call(operation, timeoutMs, place);
     };
     this.#guardActions(page, cluster);
@@ -139,7 +140,7 @@ export class InstrumentedTab extends SimTab {
     const call = data.call.bind(data);
     data.call = (request, timeoutMs) => {
       if (!page.isAlive) return Promise.reject(this.#ended());
-      this.deps.running.onActivity(timeoutMs ?? 0);
+      this.deps.running.onActivity('of' in request && isUpkeep(request.of) ? 0 : (timeoutMs ?? 0));
       return call(request, timeoutMs);
     };
     this.#guardActions(page, guest);

@@ -15,7 +15,7 @@ it('a browser that does not know the time asks a page as soon as that has greete
   const listeners = new Set<() => void>();
   const platform = {
     clock: { now: () => 0, deviceNow: () => 0, after: () => () => undefined },
-    browserStorage: { getItem: () => null, setItem: () => undefined },
+    browserStorage: { getItem: () => null, setItem: () => undefined, removeItem: () => undefined },
     createSecret: () => 'id',
   };
   new Identity({

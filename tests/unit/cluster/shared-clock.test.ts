@@ -110,6 +110,63 @@ describe('now()', () => {
     }),
   );
 
+  describe('in a lone tab whose date is set back by 26 days', () => {
+    const BACK = 26 * 24 * HOUR;
+
+    async function setBack(tabs: SimTabs) {
+      const opened = await tabs.open();
+      await opened.cluster.ready();
+      const before = opened.cluster.now() - tabs.time.now;
+      opened.tab.browser.epochMs -= BACK;
+      await tabs.sleep(45_000);
+      const errorOf = ({ cluster }: OpenTab) => Math.abs(cluster.now() - tabs.time.now - before);
+      return { ...opened, errorOf };
+    }
+
+    it.each([0, -60_000])('ignores the correction, which is off by %i ms', (offMs) =>
+      inTabs(async (tabs) => {
+        const opened = await setBack(tabs);
+        opened.tab.browser.epochMs += BACK + offMs;
+        expect(opened.errorOf(opened)).toBeLessThan(5);
+      })(),
+    );
+
+    it.each(['before', 'after'])('ignores a correction %s the page has loaded again', (when) =>
+      inTabs(async (tabs) => {
+        const { tab, errorOf } = await setBack(tabs);
+        tab.reload();
+        if (when === 'before') tab.browser.epochMs += BACK;
+        const opened = await tabs.open(tab);
+        if (when === 'after') tab.browser.epochMs += BACK;
+        expect(errorOf(opened)).toBeLessThan(5);
+      })(),
+    );
+
+    it.each([0, BACK])('counts a sleep during which the date gains %i ms', (gainedMs) =>
+      inTabs(async (tabs) => {
+        const opened = await setBack(tabs);
+        opened.tab.browser.sleep();
+        await tabs.sleep(90_000);
+        opened.tab.browser.epochMs += gainedMs;
+        opened.tab.browser.wake();
+        expect(opened.errorOf(opened)).toBeLessThan(5);
+      })(),
+    );
+  });
+
+  it(
+    'does not go back at a reload, long after the date was set back for good',
+    inTabs(async (tabs) => {
+      const { tab, cluster } = await tabs.open();
+      await cluster.ready();
+      tab.browser.epochMs -= 120_000;
+      await tabs.sleep(300_000);
+      const before = cluster.now();
+      tab.reload();
+      expect((await tabs.open(tab)).cluster.now()).toBeGreaterThanOrEqual(before);
+    }),
+  );
+
   it(
     'runs at half speed in a tab that has shown too late a time',
     inTabs(async (tabs) => {
@@ -138,8 +195,8 @@ describe('now()', () => {
       const tab = tabs.openTab();
       tab.browser.epochMs = a.tab.browser.epochMs + HOUR;
       const { cluster } = await tabs.open(tab);
-      await tabs.until(() => cluster.status.phase === 'ready');
-      expect(cluster.now()).toBe(0);
+      await tabs.until(() => cluster.status.hasQuorum);
+      expect([cluster.status.phase, cluster.now()]).toEqual(['joining', 0]);
       await cluster.ready();
       expect(Math.abs(cluster.now() - a.cluster.now() - aheadMs)).toBeLessThan(20);
     })(),

@@ -29,6 +29,7 @@ class Rig {
   readonly sent: Sent[] = [];
   readonly writes: WriteCall[] = [];
   readonly queue = new CallQueue(this.clock, 100, NOT_HANDED_OVER);
+  readonly lease = { id: OWN, ttlMs: 10_000 };
   hasLeader = true;
   isOverloaded = false;
   isLeaseExpired = false;
@@ -48,7 +49,7 @@ class Rig {
     values: this.values,
     session: this.#session,
     calls: { queue: this.queue, write: (write: WriteCall) => this.#write(write) } as unknown as OrderedCalls,
-    lease: { id: OWN },
+    lease: this.lease,
     rules: LOCK_RULES,
     isLeaseExpired: () => this.isLeaseExpired,
   });
@@ -161,7 +162,7 @@ describe('a lock request at its node', () => {
     const { log } = rig.request();
     rig.apply(0);
     rig.sent[0]?.onResult(failure('timed-out'));
-    expect([log, rig.unlocked]).toEqual([[], []]);
+    expect([log, rig.unlocked]).toEqual([['queued'], []]);
   });
 
   it('with ifAvailable is unavailable only once the response shows that it was not rejected', () => {
@@ -223,10 +224,21 @@ describe('a lock request at its node', () => {
     const all = [rig.request(), rig.request(), rig.request()];
     rig.apply(0);
     rig.apply(1);
-    rig.locks.onLeaseEnd();
+    rig.locks.onLeaseEnd(OWN);
     rig.sent[2]?.onResult(failure('timed-out'));
     const types = all.map(({ log }) => log.map((line) => line.split(' ')[0]).join());
-    expect(types).toEqual(['granted,lost', 'interrupted', 'interrupted']);
+    expect(types).toEqual(['granted,lost', 'queued,interrupted', 'interrupted']);
+  });
+
+  it('of a lease that has ended is released, unless it was granted', () => {
+    const rig = new Rig();
+    rig.request();
+    rig.request();
+    rig.apply(0);
+    rig.locks.onLeaseEnd(OWN);
+    rig.lease.id = OWN + 100;
+    rig.apply(1);
+    expect(rig.unlocked).toEqual([12]);
   });
 });
 

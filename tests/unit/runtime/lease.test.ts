@@ -48,7 +48,7 @@ class Rig {
       this.answers.push(respond);
       this.clock.after(timeoutMs, () => respond(timedOut));
     },
-    { isUsed: () => this.isUsed, onEnd: (id) => this.ended.push(id) },
+    { isUsed: () => this.isUsed, onEnd: (id) => this.ended.push(id), roundTripMs: () => 0 },
   );
 
   open(timeoutMs = 1000): SessionResult[] {
@@ -124,7 +124,7 @@ describe('a lease', () => {
     }
     rig.clock.advance(2500);
     expect(rig.requests.map(({ at, timeoutMs }) => [at, timeoutMs])).toEqual([
-      [0, 2500],
+      [0, 5000],
       [2600, 6900],
       [3200, 6300],
       [5900, 6800],

@@ -162,15 +162,15 @@ describe('round trips', () => {
     expect(scene.pinger.roundTripMs(id('B'))).toBe(20);
   });
 
-  it('are not measured for old pings: only eight unanswered ones are remembered', () => {
-    const scene = new Scene();
-    scene.pinger.setLinks([id('B')]);
-    scene.clock.advance(8 * PERIOD_MS);
-    const [first, second] = scene.sent();
-    scene.answer(first);
-    expect(scene.pinger.roundTripMs(id('B'))).toBeNull();
-    scene.answer(second);
-    expect(scene.pinger.roundTripMs(id('B'))).toBe(7 * PERIOD_MS);
+  it('are not measured for old pings: only 64 unanswered ones are remembered', () => {
+    const measuredBy = (at: number): number | null => {
+      const scene = new Scene();
+      scene.pinger.setLinks([id('B')]);
+      scene.clock.advance(64 * PERIOD_MS);
+      scene.answer(scene.sent()[at]);
+      return scene.pinger.roundTripMs(id('B'));
+    };
+    expect([measuredBy(0), measuredBy(1)]).toEqual([null, 63 * PERIOD_MS]);
   });
 });
 
@@ -180,7 +180,7 @@ describe('the typical round trip', () => {
     const { pinger, clock } = scene;
     pinger.setLinks([id('B')]);
     const respondAfter = (ms: number): number => {
-      const [ping] = scene.sent();
+      const ping = scene.sent().at(-1);
       clock.advance(ms);
       scene.answer(ping);
       clock.advance(PERIOD_MS - ms);
@@ -258,5 +258,60 @@ describe('one ping on demand', () => {
     scene.clock.advance(20 * PERIOD_MS);
     scene.answer(onDemand);
     expect(await asked).toBe(20 * PERIOD_MS);
+  });
+});
+
+describe('a silence that ends', () => {
+  /** B has responded at once three times, and is then heard again after `silentMs`. */
+  function silentFor(silentMs: number): Scene {
+    const scene = new Scene();
+    scene.pinger.setLinks([id('B')]);
+    for (let count = 0; count < 3; count += 1) {
+      scene.answer(scene.sent().at(-1));
+      scene.pinger.pingAll();
+    }
+    scene.clock.advance(silentMs);
+    scene.sent();
+    scene.pinger.heard(id('B'));
+    return scene;
+  }
+  const estimatesOf = ({ pinger }: Scene) => [pinger.typicalMs(id('B')), pinger.cautiousMs(id('B'))];
+
+  it('means nothing if it is as short as the pause between two pings', () => {
+    const scene = silentFor(1800);
+    expect([estimatesOf(scene), scene.sentTo()]).toEqual([[0, 0], '']);
+  });
+
+  it('counts as the round trip until a quick pong refutes it', () => {
+    const scene = silentFor(2000);
+    expect(estimatesOf(scene)).toEqual([0, 2000]);
+    scene.clock.advance(30);
+    scene.answer(scene.sent().at(-1));
+    expect(estimatesOf(scene)).toEqual([0, 30]);
+  });
+
+  it('counts until the typical round trip has followed slow pongs', () => {
+    const scene = silentFor(2000);
+    scene.pinger.pingAll();
+    scene.pinger.pingAll();
+    const pings = scene.sent();
+    for (let left = 4; left > 0; left -= 1) {
+      scene.clock.advance(1000);
+      scene.pinger.heard(id('B'));
+    }
+    const estimates = pings.map((ping) => (scene.answer(ping), estimatesOf(scene)));
+    expect(estimates).toEqual([
+      [0, 2000],
+      [0, 2000],
+      [4000, 4000],
+    ]);
+  });
+
+  it('is forgotten if no pong comes, so that a crash after it delays no election', () => {
+    const scene = silentFor(2000);
+    scene.clock.advance(5999);
+    expect(estimatesOf(scene)).toEqual([0, 2000]);
+    scene.clock.advance(1);
+    expect(estimatesOf(scene)).toEqual([0, 0]);
   });
 });

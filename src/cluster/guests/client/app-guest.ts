@@ -71,6 +71,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       onRevoked: () => this.#end(new ClusterError('forbidden', 'failed', REVOKED)),
       onChange: () => this.#onChange(),
     });
+    data.waits.onChange = () => clock.soon(() => this.#onChange());
     const topics = this.#createTopics();
     this.#clock = new SharedClock({
       clock,
@@ -211,7 +212,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const { line, search } = this.#dialer;
     const { phase, message } =
       failure === null
-        ? phaseOf(this.#dialer, this[SEAM].clock.now())
+        ? phaseOf(this.#dialer, this[SEAM].clock.now(), this.#data.waits.awaited)
         : failure.code === 'closed'
           ? ({ phase: 'closed', message: null } as const)
           : ({ phase: 'revoked', message: REVOKED } as const);

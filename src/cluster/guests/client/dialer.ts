@@ -1,4 +1,4 @@
-import type { Clock } from '../../../runtime/clock.ts';
+import type { DeviceClock } from '../../../runtime/clock.ts';
 import { Line, TICK_MS } from '../line.ts';
 import type { Host, HostSearch } from '../network/network.ts';
 import type { GuestRequest, MemberMessage, Refusal } from '../protocol.ts';
@@ -6,6 +6,10 @@ import type { GuestRequest, MemberMessage, Refusal } from '../protocol.ts';
 /** A further member is dialled if the last one has not responded within this time. */
 const STAGGER_MS = 1500;
 const MAX_ATTEMPTS = 3;
+/** An older attempt holds no other one back. It stays open, because its member may only be slow. */
+const HOPE_MS = 7000;
+/** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
+const SLEPT_MS = 7000;
 /** The pause before a member is dialled again doubles from the first to the second. While another one serves, it is longer. */
 const RETRY_MS = [1000, 8000] as const;
 const SERVED_FACTOR = 8;
@@ -27,7 +31,7 @@ interface Candidate {
 }
 
 interface DialerDeps {
-  readonly clock: Clock;
+  readonly clock: DeviceClock;
   readonly hello: GuestRequest;
   /** From 0 to 1. */
   random(): number;
@@ -48,10 +52,13 @@ export class Dialer {
   #serving: Candidate | null = null;
   #cancelTick: () => void;
   #isClosed = false;
+  /** The date minus the monotonic time, at the last tick. */
+  #dateLeadMs: number;
 
   constructor(private readonly deps: DialerDeps) {
     const { clock } = deps;
     this.aloneSince = clock.now();
+    this.#dateLeadMs = clock.deviceNow() - clock.now();
     this.search = deps.search(() => clock.soon(() => this.#review()));
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
     clock.soon(() => this.#review());
@@ -69,7 +76,14 @@ export class Dialer {
 
   /** A member is being dialled that has not failed before. */
   get isHopeful(): boolean {
-    return [...this.#candidates.values()].some(({ line, failures }) => line !== null && failures === 0);
+    return this.#attempts.some(({ failures }) => failures === 0);
+  }
+
+  get #attempts(): Candidate[] {
+    const now = this.deps.clock.now();
+    return [...this.#candidates.values()].filter(
+      (each) => each.line !== null && each !== this.#serving && now - each.changedAt < HOPE_MS,
+    );
   }
 
   /** The page is unloaded or frozen, so the members need not wait for its silence. */
@@ -86,7 +100,12 @@ export class Dialer {
   }
 
   #tick(): void {
-    this.#cancelTick = this.deps.clock.after(TICK_MS, () => this.#tick());
+    const { clock } = this.deps;
+    const formerLeadMs = this.#dateLeadMs;
+    this.#dateLeadMs = clock.deviceNow() - clock.now();
+    this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
+    // The members have given this guest up meanwhile.
+    if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
     for (const { line } of this.#candidates.values()) line?.tick();
     this.#review();
   }
@@ -110,7 +129,7 @@ export class Dialer {
       this.#candidates.set(host.id, { host, rank, line: null, changedAt: now, failures: 0, refusal: null });
     }
     const all = [...this.#candidates.values()];
-    const attempts = all.filter((each) => each.line !== null && each !== this.#serving);
+    const attempts = this.#attempts;
     if (attempts.length < MAX_ATTEMPTS && attempts.every(({ changedAt }) => now - changedAt >= STAGGER_MS)) {
       const due = all.filter((each) => each.line === null && now - each.changedAt >= this.#pauseOf(each));
       const [next] = due.sort((a, b) => a.failures - b.failures || a.rank - b.rank);

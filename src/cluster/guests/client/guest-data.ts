@@ -56,6 +56,7 @@ export class GuestData<V> extends ReadableData<V> {
   call(call: Call, timeoutMs: number | null): Promise<Result> {
     const { config, platform } = this.deps;
     const id = (this.#lastId += 1);
+    const endWait = this.waits.begin('cluster');
     let cancel: (() => void) | undefined;
     return new Promise<Result>((resolve, reject) => {
       if (this.failure !== null) throw this.failure;
@@ -67,6 +68,7 @@ export class GuestData<V> extends ReadableData<V> {
       this.#send(id, pending);
     }).finally(() => {
       cancel?.();
+      endWait();
       this.#calls.delete(id);
     });
   }

@@ -1,3 +1,4 @@
+import { WAIT_MESSAGES, type WaitCause } from '../../long-waits.ts';
 import type { Refusal } from '../protocol.ts';
 import type { GuestStatus } from '../types.ts';
 import type { Dialer } from './dialer.ts';
@@ -15,9 +16,13 @@ const MESSAGES: Readonly<Record<Exclude<Refusal, 'revoked'>, string>> = {
 };
 
 /** The phase of a guest that is neither revoked nor closed. */
-export function phaseOf(dialer: Dialer, now: number): Pick<GuestStatus, 'phase' | 'message'> {
+export function phaseOf(
+  dialer: Dialer,
+  now: number,
+  awaited: WaitCause | null,
+): Pick<GuestStatus, 'phase' | 'message'> {
   const { refusals, search } = dialer;
-  if (dialer.line !== null) return { phase: 'ready', message: null };
+  if (dialer.line !== null) return { phase: 'ready', message: awaited && WAIT_MESSAGES[awaited] };
   const [refusal, message] =
     Object.entries(MESSAGES).find(([each]) => refusals.includes(each as Refusal)) ?? [];
   if (dialer.isHopeful || (message === undefined && now - dialer.aloneSince < SETTLING_MS))

@@ -21,6 +21,7 @@ import { Mirror } from '../../data/mirror.ts';
 import type { SharedClock } from '../../shared-clock.ts';
 import type { AppHandle } from '../../supervisor/app-handle.ts';
 import type { NetworkOptions } from '../../supervisor/node-handle.ts';
+import { electionTimeoutOf } from '../../supervisor/votes.ts';
 import { termsOf } from '../grants.ts';
 import { TICK_MS } from '../line.ts';
 import type { Door, GuestNetwork } from '../network/network.ts';
@@ -35,8 +36,8 @@ export interface GuestSetup {
   readonly onNotice: (notice: NodeNotice) => void;
 }
 
-/** A member that has had no quorum for this many ticks sends its guests away. An election takes less. */
-const NO_QUORUM_TICKS = 4;
+/** A member that has had no quorum for this many election timeouts sends its guests away. An election takes less. */
+const NO_QUORUM_TIMEOUTS = 4;
 
 /** Serves guests while this tab's node runs and the cluster has a door. Until then, it costs nothing. */
 export class Doorkeeper<V> implements Host<V> {
@@ -174,7 +175,8 @@ export class Doorkeeper<V> implements Host<V> {
     const { topics } = this;
     this.#nextTickAt = null;
     this.#ticksWithoutQuorum = this.#hasQuorum ? 0 : this.#ticksWithoutQuorum + 1;
-    if (this.#ticksWithoutQuorum >= NO_QUORUM_TICKS) this.#lobby.dismissAll('no-quorum');
+    const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
+    if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#lobby.dismissAll('no-quorum');
     this.#lobby.tick();
     this.#confirmDoubtful();
     if (this.#doGuestsWait && topics.page !== null) {

@@ -126,7 +126,7 @@ export class Lobby<V> {
       [token, secret, deps.clusterId()].map((text) => deps.digest(text)),
     );
     const grant = { invitation, guest: guestIdOf(guest) };
-    const terms = await readTerms(host, grant);
+    const terms = await host.data.withOwnTimeout((timeoutMs) => readTerms(host, grant, { timeoutMs }));
     if (terms === null) return 'revoked';
     if (line.isClosed || !(await line.wire.admit())) return 'no-path';
     return { grant, terms, history, tab: tabOf(grant, tab) };

@@ -13,7 +13,7 @@ export async function readTerms<V>(
   options?: ReadOptions,
 ): Promise<InvitationTerms | null> {
   const keys = keysOfGrant(grant);
-  const items = await data.items(keys, options, 'first');
+  const items = await data.items(keys, options, 'apart');
   const read = (key: string): (typeof items)[number] | undefined => items.find((item) => item.key === key);
   const [key] = keys;
   const stored = read(key);

@@ -6,7 +6,6 @@ import { keysOfGrant } from '../grants.ts';
 import { MAX_PRESENCE_BYTES, type RequestOf } from '../protocol.ts';
 import type { Served } from './served.ts';
 
-const COMMIT_MS = 5000;
 const RETRY_MS = 1000;
 
 /** The entries of one guest in presences. They are ephemeral keys of its member, so they also go when that crashes. */
@@ -37,7 +36,9 @@ export class ServedPresence<V> {
         { op: 'ASSERT_VERSION', key: removal, version: 0 },
         text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
       ];
-      const commit = served.data.commit(instructions, COMMIT_MS, 'first');
+      const commit = served.data.withOwnTimeout((timeoutMs) =>
+        served.data.commit(instructions, timeoutMs, 'first'),
+      );
       this.#written.set(
         key,
         commit.then(
@@ -70,7 +71,7 @@ export class ServedPresence<V> {
     const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
     while (data.failure === null) {
       try {
-        await data.commit([...conditions, { op: 'SET', key, val: null }], COMMIT_MS, 'first');
+        await data.commit([...conditions, { op: 'SET', key, val: null }], data.ownTimeoutMs, 'first');
         return;
       } catch {
         await sleep(data.deps.platform.clock, RETRY_MS);

@@ -193,9 +193,11 @@ export class Session<V> implements Served<V> {
 
   async #respond(reads: readonly RequestOf<'read'>[], what: readonly string[] | KeyRange): Promise<void> {
     const consistency = reads.every(({ isLocal }) => isLocal) ? 'local' : 'linearizable';
-    const items = (await this.data.items(what, { consistency }, 'first')).filter(({ key }) =>
-      this.permit.allows({ key }),
+    const { data } = this;
+    const found = await data.withOwnTimeout((timeoutMs) =>
+      data.items(what, { consistency, timeoutMs }, 'apart'),
     );
+    const items = found.filter(({ key }) => this.permit.allows({ key }));
     const itemsOf = (of: string | KeyRange): typeof items =>
       typeof of === 'string' ? items.filter(({ key }) => key === of).slice(0, 1) : items;
     await Promise.all(reads.map(({ id, of }) => this.send({ type: 'result', id, items: itemsOf(of) })));

@@ -3,6 +3,7 @@ import { NODE_DEFAULTS } from '../../../../src/config/node-config.ts';
 import { ClusterError } from '../../../../src/cluster/cluster-error.ts';
 import { DataCalls } from '../../../../src/cluster/data/data-calls.ts';
 import { originalName, parseLockArguments, storedName } from '../../../../src/cluster/data/lock-arguments.ts';
+import { LongWaits } from '../../../../src/cluster/long-waits.ts';
 import { ClusterLocks } from '../../../../src/cluster/data/locks.ts';
 import type { LockOptions } from '../../../../src/cluster/index.ts';
 import type { OperationCalls } from '../../../../src/cluster/supervisor/operation-calls.ts';
@@ -16,13 +17,15 @@ const TROUBLE = { outcome: 'unknown', code: 'timed-out', reason: 'the reason' } 
 /** The locks of a page whose node is the test. */
 class Rig {
   readonly clock = Object.assign(new ManualClock(), { deviceNow: () => 0 });
-  readonly calls = new DataCalls(this.clock, NODE_DEFAULTS);
+  readonly waits = new LongWaits(this.clock);
+  readonly calls = new DataCalls(this.clock, NODE_DEFAULTS, this.waits);
   readonly posted: PageRequest[] = [];
   readonly node = { post: (request: PageRequest) => this.posted.push(request), call: vi.fn() };
   readonly locks = new ClusterLocks({
+    waits: this.waits,
     clock: this.clock,
     calls: this.calls,
-    timeoutMs: 5000,
+    timeoutMs: () => 5000,
     errorOf: ({ code, outcome, reason }) => new ClusterError(code as ClusterError['code'], outcome, reason),
   });
 
@@ -164,6 +167,7 @@ describe('a lock request in the page', () => {
       message: expect.stringContaining('node has ended') as string,
     });
     rig.startNode();
+    rig.locks.onEvent({ type: 'queued', id: 3 });
     expect([rig.take(), await aborted.ended, rig.clock.pendingTimers]).toEqual([['lock 3'], 'no longer', 0]);
     rig.grant(3);
     expect(waiting.calls).toHaveLength(1);
@@ -224,7 +228,7 @@ it('a query names holders and waiting requests with their owner, or fails as fai
     held: [{ name: '\ud800', mode: 'shared', clientId: '4' }],
     pending: [{ name: '\ud800', mode: 'exclusive', clientId: '5' }],
   });
-  expect(rig.node.call).toHaveBeenCalledWith({ method: 'locks' }, 5000);
+  expect(rig.node.call).toHaveBeenCalledWith({ method: 'locks' }, 5000, expect.any(Function));
   rig.node.call.mockResolvedValueOnce(TROUBLE);
   await expect(rig.locks.query()).rejects.toMatchObject({ code: 'timed-out', outcome: 'failed' });
 });

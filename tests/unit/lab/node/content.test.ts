@@ -75,7 +75,7 @@ describe('the copy in an answer', () => {
       write('x', '1'),
       SETTLE_MS,
       isolate('A'),
-      ['write', 'A', [instruction], 60_000],
+      ['write', 'A', [instruction], 60_000] as Act,
       SETTLE_MS,
     );
     expect(ask(played, 'A').copy?.key).toBe(key);

@@ -1,0 +1,93 @@
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { withActions, type ActionScope } from '../../../src/actions/index.ts';
+import { createTestNetwork } from '../../../src/testing/index.ts';
+
+const OPTIONS = { app: 'test', signaling: '/signaling' } as const;
+const COUNTER = {
+  version: 1,
+  actions: {
+    async add(tx: ActionScope<string>, key: string) {
+      const count = Number((await tx.get(key))?.value ?? 0) + 1;
+      tx.put(key, String(count));
+      return count;
+    },
+  },
+};
+const HOURS = 3 * 3_600_000;
+
+/** Three members, and the one who will be absent: the third of them, or a guest. All have called an action. */
+async function room(kind: 'member' | 'guest') {
+  const network = createTestNetwork({ seed: 1, latencyMs: [20, 40] });
+  onTestFinished(() => network.close());
+  const members = await network.openTabs(3, OPTIONS);
+  const [ada, bob, third] = members;
+  const { invitation } = ada.cluster;
+  for (const { cluster } of members) withActions(cluster, COUNTER);
+  const tab = kind === 'guest' ? network.openTab() : third;
+  const link = await ada.cluster.invite({ read: [''], actions: ['add'] });
+  const { run } = withActions(
+    kind === 'guest' ? await tab.openGuest({ ...OPTIONS, invitation: link }) : third.cluster,
+    COUNTER,
+  );
+  await run('add', 'n');
+
+  /** The others add one, leave, return hours later and add another. Their takeover deletes the old receipts. */
+  async function passHours(): Promise<void> {
+    await network.sleep(1000);
+    await withActions(ada.cluster, COUNTER).run('add', 'n');
+    await network.sleep(1000);
+    await Promise.all(members.filter((member) => member !== tab).map((member) => member.close()));
+    for (const { browser } of new Set([...members, tab])) browser.setDate(Math.round(browser.date) + HOURS);
+    const [again] = await Promise.all(
+      [ada, bob].map(async ({ browser }) =>
+        withActions(await browser.openTab().openCluster({ ...OPTIONS, invitation }), COUNTER),
+      ),
+    );
+    await again?.run('add', 'n');
+    await network.sleep(8000);
+  }
+  return { network, tab, run, invitation, passHours };
+}
+
+describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours', (kind) => {
+  // A guest first needs seven seconds to give up its former member.
+  const limitMs = kind === 'guest' ? 9000 : 5000;
+
+  test('succeeds with an action in the first moment', async () => {
+    const { network, tab, run, passHours } = await room(kind);
+    await tab.browser.sleep();
+    await passHours();
+    await tab.browser.wake();
+    const from = network.now;
+    expect(await run('add', 'n')).toBe(4);
+    expect(network.now - from).toBeLessThan(limitMs);
+  });
+
+  test('is told at once that the action from before is in doubt, and goes on', async () => {
+    const { network, tab, run, passHours } = await room(kind);
+    const before = run('add', 'n').catch((error: unknown) => error);
+    await network.sleep(15);
+    await tab.browser.sleep();
+    await passHours();
+    await tab.browser.wake();
+    const from = network.now;
+    const after = run('add', 'n');
+    expect(await before).toMatchObject({ code: 'session-expired', outcome: 'unknown' });
+    expect(await after).toBe(5);
+    expect(network.now - from).toBeLessThan(limitMs);
+  });
+});
+
+test('a member that opens a copy from hours ago succeeds with an action before it is connected', async () => {
+  const { network, tab, invitation, passHours } = await room('member');
+  await network.sleep(1500);
+  await tab.close();
+  await passHours();
+  const again = tab.browser.openTab();
+  await network.blockDirect(again);
+  const { run } = withActions(await again.openCluster({ ...OPTIONS, invitation }), COUNTER);
+  await network.sleep(1000);
+  const from = network.now;
+  expect(await run('add', 'n')).toBe(4);
+  expect(network.now - from).toBeLessThan(5000);
+});
