@@ -19,6 +19,7 @@ import { COORDINATION_MUTANTS, type CoordinationMutant } from './coordination/mu
 import type { Algorithm, TabAlgorithm } from './schedule.ts';
 import { DAY_MUTANTS } from './days/mutants.ts';
 import { GUEST_MUTANTS } from './guests/mutants.ts';
+import { WAIT_MUTANTS } from './waits/mutants.ts';
 import { TAB_MUTANTS } from './tabs/mutants.ts';
 
 /**
@@ -634,6 +635,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TAB_MUTANTS,
   ...DAY_MUTANTS,
   ...GUEST_MUTANTS,
+  ...WAIT_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

@@ -91,14 +91,15 @@ export interface Fault {
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
+ * `waits`: whole tabs, whose calls are timed on slow networks and after absences.
  */
-export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests'] as const;
+export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests', 'waits'] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
 
-export type TabAlgorithm = 'tabs' | 'days' | 'guests';
+export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits';
 
 export function isOfTabs(algorithm: Algorithm | null): algorithm is TabAlgorithm {
-  return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests';
+  return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests' || algorithm === 'waits';
 }
 
 /** The random parameters of one run, except its faults. */
@@ -171,7 +172,7 @@ const ELECTION_STORM: readonly FaultKind[] = [
 export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
-  if (algorithm === 'days') return [];
+  if (algorithm === 'days' || algorithm === 'waits') return [];
   if (algorithm === 'guests')
     return [
       ...drawFaults(seed, 'tabs').filter(({ kind }) => kind !== 'deploy'),

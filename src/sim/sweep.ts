@@ -15,6 +15,7 @@ import {
   type TabAlgorithm,
 } from './schedule.ts';
 import type { RunOptions, RunResult } from './result.ts';
+import { MUST_HAPPEN_IN_WAITS } from './waits/run.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
 type GoOn = boolean | Promise<boolean>;
@@ -53,8 +54,8 @@ const MIN_SEEDS_FOR_COVERAGE = 30;
 /** A shorter sweep may miss a rare event by chance, so its shortcomings are only warnings. */
 export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
 const MIN_OPERATIONS_PER_SEED = 50;
-/** In a run of days, each tab writes only once after each event. */
-const MIN_OPERATIONS_IN_DAYS = 20;
+/** In a run of days or waits, each tab makes only a call or two after each event. */
+const MIN_OPERATIONS_AFTER_EVENTS = 20;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [
   'late-delivery',
@@ -110,6 +111,7 @@ function mustHappen(algorithm: Algorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
+  if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
 }
@@ -168,7 +170,8 @@ function shortcomings(
 ): string[] {
   const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
-  if (acknowledged < (algorithm === 'days' ? MIN_OPERATIONS_IN_DAYS : MIN_OPERATIONS_PER_SEED) * seeds)
+  const isSparse = algorithm === 'days' || algorithm === 'waits';
+  if (acknowledged < (isSparse ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);
   return found;

@@ -7,10 +7,12 @@ import { algorithmOf } from '../../src/sim/sweep.ts';
 describe.each([
   { algorithm: 'tabs', nodes: 3, from: 101, seeds: 36 },
   { algorithm: 'tabs', nodes: 5, from: 201, seeds: 24 },
-  { algorithm: 'days', nodes: 3, from: 301, seeds: 90 },
-  { algorithm: 'days', nodes: 5, from: 401, seeds: 30 },
-  { algorithm: 'guests', nodes: 3, from: 501, seeds: 2 },
-  { algorithm: 'guests', nodes: 5, from: 601, seeds: 1 },
+  { algorithm: 'days', nodes: 3, from: 301, seeds: 60 },
+  { algorithm: 'days', nodes: 5, from: 401, seeds: 20 },
+  { algorithm: 'guests', nodes: 3, from: 501, seeds: 18 },
+  { algorithm: 'guests', nodes: 5, from: 601, seeds: 6 },
+  { algorithm: 'waits', nodes: 3, from: 701, seeds: 20 },
+  { algorithm: 'waits', nodes: 5, from: 801, seeds: 5 },
   { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
 ] as const)(

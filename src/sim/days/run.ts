@@ -27,16 +27,7 @@ export async function runDays({ seed, nodes, mutant, narrate }: RunOptions): Pro
   const { time, coverage } = referee;
   const judge = new Judge(room);
   const events = new Events(room, judge);
-  let isOver = false;
-  const play = async (): Promise<void> => {
-    playDays(room, judge, events).then(
-      () => (isOver = true),
-      (error: unknown) => time.fail(error),
-    );
-    const hasEnded = await time.advance(LIMIT_MS, () => isOver || referee.violation !== null);
-    referee.check(hasEnded, 'settles', 'the run does not end');
-  };
-  await referee.watch(play, mutant);
+  await referee.play(() => playDays(room, judge, events), mutant, LIMIT_MS);
   return {
     seed,
     violation: referee.violation,

@@ -54,6 +54,8 @@ export const INVARIANTS = {
   removed: 'a removed guest stays out',
   expired: 'an invitation ends when it expires',
   served: 'an invited guest is served',
+  prompt: 'a call is prompt',
+  explained: 'a wait has a reason',
   settles: 'every call settles',
   errors: 'errors are documented',
   uncaught: 'no error is unhandled',
@@ -102,6 +104,20 @@ export class Referee {
     await play().catch(onUncaught);
     process.off('unhandledRejection', onUncaught);
     undo?.();
+  }
+
+  /** Like `watch`, for a script that waits in virtual time. It moves the time until the script ends. */
+  play(script: () => Promise<void>, mutant: Mutant | null, limitMs: number): Promise<void> {
+    const { time } = this;
+    let isOver = false;
+    return this.watch(async () => {
+      script().then(
+        () => (isOver = true),
+        (error: unknown) => time.fail(error),
+      );
+      const hasEnded = await time.advance(limitMs, () => isOver || this.violation !== null);
+      this.check(hasEnded, 'settles', 'the run does not end');
+    }, mutant);
   }
 
   onFault(forMs: number): void {

@@ -21,6 +21,10 @@ export class SimBrowser implements Device {
   isOffline = false;
   /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
   readonly blocked = new Set<SimBrowser>();
+  /** Each message between this browser and another one takes this much longer. */
+  extraDelayMs = 0;
+  /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */
+  stalledUntil = 0;
   /** The device's date at virtual time zero. Changing it sets the clock. */
   epochMs: number;
   /** Each page's listener for deletions of clusters. */

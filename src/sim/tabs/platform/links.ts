@@ -182,7 +182,10 @@ export class SimLinks {
 
   #createPipe(link: Link): Pipe {
     const isUp = (): boolean => this.#links.has(link) && this.paths.carries(link.path, ...link.ends);
-    const pipe = new Pipe(this.time, this.#delayOn(link.path), isUp);
+    const pipe = new Pipe(this.time, this.#delayOn(link.path), isUp, [
+      link.ends[0].browser,
+      link.ends[1].browser,
+    ]);
     link.pipes.push(pipe);
     return pipe;
   }

@@ -1,4 +1,5 @@
 import type { Carrier } from '../../../transport/link.ts';
+import type { SimBrowser } from './browser.ts';
 import type { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
 
@@ -13,6 +14,7 @@ export class Pipe {
     private readonly time: VirtualTime,
     private readonly delayMs: Span,
     private readonly isUp: () => boolean,
+    private readonly ends: readonly [SimBrowser, SimBrowser],
   ) {}
 
   send(task: () => void): void {
@@ -25,9 +27,19 @@ export class Pipe {
     const { time, receiver } = this;
     if (receiver === null || !this.isUp()) return;
     for (; this.#held > 0; this.#held -= 1) {
-      this.#arrivesAt = Math.max(this.#arrivesAt, time.now + time.draw(this.delayMs));
+      this.#arrivesAt = Math.max(this.#arrivesAt, this.#leavesAt() + time.draw(this.delayMs));
       time.scheduler.at(this.#arrivesAt, () => receiver.run(() => this.#tasks.shift()?.()));
     }
+  }
+
+  /** The slower browser counts. */
+  #leavesAt(): number {
+    const { now } = this.time;
+    const [one, other] = this.ends;
+    if (one === other) return now;
+    return (
+      Math.max(now, one.stalledUntil, other.stalledUntil) + Math.max(one.extraDelayMs, other.extraDelayMs)
+    );
   }
 }
 

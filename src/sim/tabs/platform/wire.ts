@@ -114,7 +114,8 @@ export class WirePair {
     this.#ends = [endOf(guest), endOf(member)];
     this.#upAt = time.now;
     this.#delayMs = [...world.delayOn(this.path)];
-    const createPipe = (): Pipe => new Pipe(time, this.#delayMs, () => this.#carries(this.path));
+    const createPipe = (): Pipe =>
+      new Pipe(time, this.#delayMs, () => this.#carries(this.path), [guest.browser, member.browser]);
     this.guest = new SimWire(this, guest, 'guest', createPipe(), this.path);
     this.member = new SimWire(this, member, 'member', createPipe(), this.path);
     this.member.incoming.send(() => {

@@ -1,0 +1,141 @@
+import { ROUND_TRIPS, SILENCE, type CallKind, type Limit } from './limits.ts';
+import type { Person, Room } from './room.ts';
+import { Stopwatch } from './stopwatch.ts';
+
+export const EPISODE_KINDS = [
+  'step-for-one',
+  'step-for-all',
+  'stall',
+  'reload',
+  'crash',
+  'lid',
+  'absence',
+  'departure',
+] as const;
+type Kind = (typeof EPISODE_KINDS)[number];
+
+/** What a step adds to the usual round trip. The next step may go up or down. */
+const EXTRA_ROUND_TRIPS_MS = [0, 0, 300, 1200, 2400, 4000, 5700];
+const HOUR_MS = 3_600_000;
+/** After this time, the tabs have measured the round trips, and have placed the votes and the guests. */
+const REST: Limit = { floorMs: 10_000, roundTrips: 12 };
+
+/** The faults of a run. Each is followed by calls in all tabs, some of them in the first moment. */
+export class Episodes {
+  readonly counts = new Map<string, number>();
+  readonly #stopwatch: Stopwatch;
+
+  constructor(private readonly room: Room) {
+    this.#stopwatch = new Stopwatch(room);
+  }
+
+  async play(): Promise<void> {
+    const { room } = this;
+    const kind = room.pick([...EPISODE_KINDS, 'step-for-one', 'step-for-all'] as const);
+    const person = room.pick(kind === 'departure' ? room.members : room.people);
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+    room.referee.note('fault', `${kind} of ${person.name}`);
+    await this.#faults[kind](person);
+    await this.rest();
+  }
+
+  /** Lets the cluster recover, and then times calls by the limits that apply without a fault. */
+  async rest(): Promise<void> {
+    await this.room.sleep(this.#stopwatch.msOf(REST));
+    this.#stopwatch.onRecovered();
+    this.room.referee.note('rest');
+    await this.#callEverywhere();
+  }
+
+  readonly #faults: Record<Kind, (person: Person) => Promise<unknown>> = {
+    'step-for-one': (person) => this.#step([person]),
+    'step-for-all': () => this.#step(this.room.people),
+    stall: (person) => {
+      const { room } = this;
+      const forMs = room.draw([500, 10_000]);
+      for (const { tab } of room.pick([[person], room.people]))
+        tab.browser.stalledUntil = room.referee.time.now + forMs;
+      this.#stopwatch.onFault(forMs);
+      return this.#callEverywhere();
+    },
+    reload: (person) => {
+      this.#close(person);
+      return this.#reopen(person);
+    },
+    crash: async (person) => {
+      person.tab.reload();
+      person.opening = null;
+      this.#stopwatch.onFault(this.#stopwatch.msOf(SILENCE));
+      await this.#callEverywhere();
+      await this.#reopen(person);
+    },
+    lid: async (person) => {
+      const { opening, tab } = person;
+      tab.browser.sleep();
+      person.opening = null;
+      this.#stopwatch.onFault(this.#stopwatch.msOf(SILENCE));
+      await this.#passTime();
+      person.opening = opening;
+      tab.browser.wake();
+      this.#stopwatch.onFault();
+      await this.#callEverywhere(person);
+    },
+    absence: async (person) => {
+      this.#close(person);
+      await this.#passTime();
+      await this.#reopen(person);
+    },
+    departure: async (person) => {
+      // Only a spare member may leave, so that the later faults still find a majority.
+      const mayLeave = this.room.members.length % 2 === 0;
+      await this.#stopwatch.time(person, mayLeave ? this.room.pick(['close', 'leave']) : 'close');
+      this.#close(person);
+      await this.#reopen(person);
+    },
+  };
+
+  async #step(people: readonly Person[]): Promise<void> {
+    const extraMs = this.room.pick(EXTRA_ROUND_TRIPS_MS);
+    for (const { tab } of people) tab.browser.extraDelayMs = extraMs / 2;
+    this.room.referee.note('extra round trip', `${extraMs} ms`);
+    this.#stopwatch.onFault();
+    await this.#callEverywhere();
+  }
+
+  /** Seconds pass, and then the dates move on by hours or days. The tabs that are open make calls. */
+  async #passTime(): Promise<void> {
+    const { room } = this;
+    await room.sleep(room.draw([1000, 20_000]));
+    const hours = room.pick([0, 3, 72]);
+    for (const { tab } of room.people) tab.browser.epochMs += hours * HOUR_MS;
+    room.referee.note('hours pass', String(hours));
+    this.#stopwatch.onFault();
+    await this.#callEverywhere();
+  }
+
+  #close(person: Person): void {
+    person.tab.closeWithGoodbye();
+    person.opening = null;
+    this.#stopwatch.onFault();
+  }
+
+  async #reopen(person: Person): Promise<void> {
+    await this.room.open(person);
+    this.#stopwatch.onFault();
+    await this.#callEverywhere(person);
+  }
+
+  /** Each open tab makes two calls, one after the other. The `hasty` one begins at once. */
+  #callEverywhere(hasty?: Person): Promise<unknown> {
+    const { room } = this;
+    const callIn = async (person: Person): Promise<void> => {
+      const kinds = (Object.keys(ROUND_TRIPS[person.role]) as CallKind[]).filter(
+        (kind) => kind !== 'close' && kind !== 'leave',
+      );
+      if (person !== hasty) await room.sleep(room.pick([0, room.draw([0, 3000])]));
+      await this.#stopwatch.time(person, room.pick(kinds));
+      await this.#stopwatch.time(person, room.pick(kinds));
+    };
+    return Promise.all(room.people.map(callIn));
+  }
+}

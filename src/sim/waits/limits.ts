@@ -1,0 +1,34 @@
+/** How long each call may take. "Slow networks" in docs/library-reference.md has these numbers, and a test compares them. */
+
+/** A time of `floorMs` plus so many round trips. */
+export interface Limit {
+  readonly floorMs: number;
+  readonly roundTrips: number;
+}
+
+/** Each call gets this time for disks, workers and timers. */
+export const FLOOR_MS = 2000;
+
+export const ROUND_TRIPS = {
+  member: {
+    read: 5,
+    write: 2,
+    transaction: 7,
+    action: 4,
+    timer: 5,
+    presence: 4,
+    lock: 6,
+    invitation: 7,
+    close: 4,
+    leave: 8,
+  },
+  guest: { read: 6, action: 5, presence: 5 },
+} as const;
+
+/** What a call may take longer just after a fault. Each further election adds it again. */
+export const RECOVERY: Limit = { floorMs: 2000, roundTrips: 6 };
+/** The others miss a tab that has gone without a goodbye within this time. */
+export const SILENCE: Limit = { floorMs: 7000, roundTrips: 12 };
+
+export type Role = keyof typeof ROUND_TRIPS;
+export type CallKind<R extends Role = Role> = R extends Role ? keyof (typeof ROUND_TRIPS)[R] : never;

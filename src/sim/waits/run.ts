@@ -1,0 +1,42 @@
+import type { RunOptions, RunResult } from '../result.ts';
+import { Episodes, EPISODE_KINDS } from './episodes.ts';
+import { ROUND_TRIPS } from './limits.ts';
+import { Room } from './room.ts';
+
+const EPISODES = 3;
+const LIMIT_MS = 3_600_000;
+
+export const MUST_HAPPEN_IN_WAITS = [
+  ...EPISODE_KINDS,
+  ...Object.entries(ROUND_TRIPS).flatMap(([role, kinds]) =>
+    Object.keys(kinds).map((kind) => `${role} ${kind}`),
+  ),
+];
+
+/** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a rest. */
+export async function runWaits({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
+  const room = new Room(seed, nodes, narrate);
+  const { referee } = room;
+  const { time, coverage } = referee;
+  const episodes = new Episodes(room);
+  const playAll = async (): Promise<void> => {
+    await room.form();
+    await episodes.rest();
+    for (let count = 0; count < EPISODES; count += 1) await episodes.play();
+  };
+  await referee.play(playAll, mutant, LIMIT_MS);
+  return {
+    seed,
+    violation: referee.violation,
+    hash: referee.hash.digest(),
+    steps: time.scheduler.steps,
+    virtualMs: time.now,
+    operations: coverage.get('call') ?? 0,
+    acknowledged: coverage.get('answer') ?? 0,
+    elections: room.term - 1,
+    committed: Math.max(...room.replicas.map(({ raft }) => raft.commitIndex)),
+    isLost: false,
+    faults: episodes.counts,
+    coverage,
+  };
+}

@@ -1,0 +1,81 @@
+import { FLOOR_MS, RECOVERY, ROUND_TRIPS, type CallKind, type Limit } from './limits.ts';
+import type { Opening } from './opening.ts';
+import type { Person, Room } from './room.ts';
+
+const POLL_MS = 50;
+
+/** Makes calls, and checks that each is prompt, and that its wait has a reason. */
+export class Stopwatch {
+  /** When the last fault ends. */
+  #calmAt = 0;
+  /** The term before that fault. Null: the cluster has recovered from it. */
+  #termBefore: number | null = null;
+  /** The longest round trip since the last recovery. The tabs may not have measured a shorter one yet. */
+  #roundTripMs: number;
+
+  constructor(private readonly room: Room) {
+    this.#roundTripMs = room.roundTripMs;
+  }
+
+  msOf({ floorMs, roundTrips }: Limit): number {
+    this.#roundTripMs = Math.max(this.#roundTripMs, this.room.roundTripMs);
+    return floorMs + roundTrips * this.#roundTripMs;
+  }
+
+  /** The time of a call counts from the end of the fault. */
+  onFault(forMs = 0): void {
+    this.#calmAt = Math.max(this.#calmAt, this.room.referee.time.now + forMs);
+    this.#termBefore ??= this.room.term;
+  }
+
+  onRecovered(): void {
+    this.#roundTripMs = this.room.roundTripMs;
+    this.#termBefore = null;
+  }
+
+  async time({ opening, role, name }: Person, kind: CallKind): Promise<void> {
+    const { referee } = this.room;
+    const { time } = referee;
+    const call = opening?.calls[kind];
+    if (opening === null || call === undefined) return;
+    const what = `the ${kind} of ${name}`;
+    const usual = { floorMs: FLOOR_MS, roundTrips: (ROUND_TRIPS[role] as Record<CallKind, number>)[kind] };
+    const calledAt = time.now;
+    const state = { hasEnded: false, isConnecting: true, connectedAt: calledAt, explainedAt: calledAt };
+    referee.note(`${role} ${kind}`);
+    referee.note('call', what);
+    call()
+      .catch((error: unknown) => referee.check(false, 'works', `${what}: ${String(error)}`))
+      .finally(() => (state.hasEnded = true));
+    while (!state.hasEnded) {
+      const { phase, message } = opening.cluster.status;
+      // A tab may need a moment to notice that a fault has ended its connections.
+      state.isConnecting =
+        !isConnected(opening) && (state.isConnecting || time.now < this.#calmAt + FLOOR_MS);
+      if (state.isConnecting) state.connectedAt = time.now;
+      // Nobody awaits a timer.
+      if (phase !== 'ready' || message !== null || kind === 'timer') state.explainedAt = time.now;
+      const usualMs = this.msOf(usual);
+      const limitMs = usualMs + this.#recoveryMs();
+      const waitedMs = time.now - Math.max(state.connectedAt, this.#calmAt);
+      referee.check(waitedMs <= limitMs, 'prompt', `${what} takes more than ${limitMs} ms`);
+      referee.check(
+        time.now - state.explainedAt <= usualMs,
+        'explained',
+        `${what} waits for ${usualMs} ms without a message`,
+      );
+      await time.sleep(POLL_MS);
+    }
+    referee.note('answer', `${what} after ${time.now - calledAt} ms`);
+  }
+
+  #recoveryMs(): number {
+    if (this.#termBefore === null) return 0;
+    return Math.max(1, this.room.term - this.#termBefore) * this.msOf(RECOVERY);
+  }
+}
+
+function isConnected({ cluster: { status } }: Opening): boolean {
+  if (!('members' in status)) return status.path !== null;
+  return status.members.filter(({ reachable }) => reachable).length > 1;
+}
