@@ -18,7 +18,7 @@ export class SimulatedBrowser implements TestBrowser {
   }
 
   get date(): number {
-    return this.#device.dateMs;
+    return Math.floor(this.#device.dateMs);
   }
 
   setDate(date: number | Date): void {

@@ -2,6 +2,8 @@ import type { DeviceClock } from '../../../runtime/clock.ts';
 import { Process } from '../../scheduler.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
+const ROUNDING_MS = 1e-3;
+
 /** What the threads of one device share. */
 export interface Device {
   /** Virtual time without the device's sleep. */
@@ -43,7 +45,8 @@ export class Thread extends Process implements DeviceClock {
       this.time.after(dueAt - this.now(), () => {
         this.run(() => {
           if (isCancelled) return;
-          if (this.now() < dueAt) wait();
+          // A rounding error is too small to move the time, so waiting for it would never end.
+          if (dueAt - this.now() > ROUNDING_MS) wait();
           else callback();
         });
       });

@@ -1,4 +1,7 @@
 import { expect, it } from 'vitest';
+import { SimBrowser } from '../../../../src/sim/tabs/platform/browser.ts';
+import { Thread } from '../../../../src/sim/tabs/platform/thread.ts';
+import { VirtualTime } from '../../../../src/sim/tabs/platform/virtual-time.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(
@@ -37,4 +40,16 @@ it(
     await timer;
     expect([page.now(), page.deviceNow() - date]).toEqual([100, 5100]);
   }),
+);
+
+it.each([0.1, 0.2, 0.3, 0.4, 0.6, 0.7])(
+  'a timer fires although its time is rounded, %f ms before a power of two',
+  async (beforeMs) => {
+    const time = new VirtualTime(1);
+    await time.run(time.sleep(65_536 - beforeMs));
+    let hasFired = false;
+    new Thread(time, new SimBrowser(time, [1, 1])).after(1, () => (hasFired = true));
+    await time.advance(10, () => hasFired || time.scheduler.steps > 100);
+    expect(hasFired).toBe(true);
+  },
 );
