@@ -8,7 +8,6 @@ import { expect } from './support/fixtures.ts';
 
 declare global {
   /** The numbers of the values that have arrived. */
-  var isFlooding: boolean;
   var arrived: number[];
 }
 
@@ -89,21 +88,22 @@ for (const path of ['direct', 'server']) {
 
     // The rate limit lets 25 KB a second through.
     await limit(6000);
-    const flood = guest.page.evaluate(async () => {
+    const flood = await guest.page.evaluate(() => {
       const channel = appCluster.channel('flood');
       let count = 0;
-      globalThis.isFlooding = true;
-      const timer = setInterval(() => {
+      return window.setInterval(() => {
         while (channel.send([count, 'x'.repeat(1000)])) count += 1;
       }, 20);
-      while (isFlooding) await appCluster.put('key', 'value', { timeoutMs: 60_000 });
-      clearInterval(timer);
     });
     // Chromium applies the limit a little later. How many values get through before that varies.
     const hasGap = () => host.page.evaluate(() => arrived.some((number, at) => number > at));
     await expect.poll(hasGap, { intervals: [250], timeout: 60_000 }).toBe(true);
-    await guest.page.evaluate(() => (globalThis.isFlooding = false));
-    await flood;
+    const countArrived = () => host.page.evaluate(() => arrived.length);
+    const before = await countArrived();
+    await guest.put('key');
+    // About 60 values wait in the page. The write follows only the few that are in flight.
+    expect((await countArrived()) - before).toBeLessThan(40);
+    await guest.page.evaluate((timer) => clearInterval(timer), flood);
     await limit(1e7);
     const hasRecovered = async (): Promise<boolean> => {
       await guest.page.evaluate(() => appCluster.channel('flood').send([-1, '']));
