@@ -73,8 +73,7 @@ export class Caller {
       if (refusal !== null) throw refusal;
       if (versionLead(context) < 0) throw failed('outdated', OUTDATED);
       if (this.pending.size >= most) throw failed('overloaded', `This tab has ${most} pending actions.`);
-      const endWait = seam.data.waits.begin('executor');
-      const cancelTimeout = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
+      const cancel = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
         const { hasQuorum, message } = cluster.status;
         this.fail(
           hasQuorum ? 'timed-out' : 'no-leader',
@@ -89,10 +88,7 @@ export class Caller {
         executors: 0,
         resolve,
         reject,
-        cancel: () => {
-          cancelTimeout();
-          endWait();
-        },
+        cancel,
       };
       this.pending.set(call.number, call);
       this.recentRevision.renew();
@@ -103,7 +99,7 @@ export class Caller {
         this.#isSendPlanned = false;
         this.#send(false);
       });
-    });
+    }).finally(this.context.seam.data.waits.begin('executor'));
   }
 
   /** A member with a later version becomes the executor. A guest cannot. */

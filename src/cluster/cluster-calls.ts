@@ -121,7 +121,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   async invite(options: T.InviteOptions): Promise<string> {
-    return this.#invitations.invite(options);
+    return this.#invitations.invite(options).finally(this.#deps.data.waits.begin('cluster'));
   }
 
   async invitations(options?: T.ReadOptions): Promise<T.Invitation[]> {
@@ -129,7 +129,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   async revoke(invitation: string, options?: T.RevokeOptions): Promise<boolean> {
-    return this.#invitations.revoke(invitation, options);
+    return this.#invitations.revoke(invitation, options).finally(this.#deps.data.waits.begin('cluster'));
   }
 
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */

@@ -8,8 +8,8 @@ const UNSURE_MS = 1000;
 const SURE_MS = 20_000;
 /** A step back that nobody has undone for this long was itself the correction. */
 const SET_BACK_MS = 24 * 3_600_000;
-/** A person corrects a date only roughly. A step forward undoes a step back if it has this share of its size. */
-const UNDOING_SHARE = 0.9;
+/** A person may correct a date in several steps. A step forward undoes a step back if it has this share of its size. */
+const UNDOING_SHARE = 0.5;
 /** A smaller step back is not stored, because the time since `seenDate` could pass for its correction. */
 const MIN_STORED_MS = 3 * SURE_MS;
 
@@ -58,6 +58,11 @@ export class SharedClock {
 
   get isSet(): boolean {
     return this.#offsetMs !== null;
+  }
+
+  /** Whether this tab may tell others the time. After a sleep, it has to learn it again. */
+  get isSure(): boolean {
+    return this.estimate() !== 0 && this.#jump === null;
   }
 
   /** Starts from the device's date, with what an earlier page has stored. */
@@ -136,16 +141,18 @@ export class SharedClock {
 
   /** The part of a step forward that only undoes an earlier step back, and so is no sleep. */
   #undoStepBack(forwardMs: number): number {
-    const backMs = this.#stepBack?.byMs ?? 0;
-    if (forwardMs < UNDOING_SHARE * backMs || backMs === 0) return 0;
-    this.#stepBack = null;
-    return Math.min(forwardMs, backMs);
+    const back = this.#stepBack;
+    if (back === null || forwardMs < UNDOING_SHARE * back.byMs) return 0;
+    const date = this.deps.clock.deviceNow();
+    const leftMs = back.byMs - forwardMs;
+    this.#stepBack = leftMs > 0 ? { byMs: leftMs, toDate: date, seenDate: date } : null;
+    return Math.min(forwardMs, back.byMs);
   }
 
   #onMessage([askedAt, askedOn, time]: Message, page: string): void {
     const { topics, clock } = this.deps;
     const own = this.estimate();
-    const isSure = own !== 0 && this.#jump === null;
+    const { isSure } = this;
     if (time === undefined) {
       if (isSure) topics.send(page, 'clock', [askedAt, askedOn, own]);
       return;

@@ -53,7 +53,7 @@ export class OwnEntry<V> {
     await new Promise<void>((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
       void this.#write();
-    });
+    }).finally(data.waits.begin('cluster'));
   }
 
   /** Writes the entry again if it is lost, or if the tab now runs a different member. */

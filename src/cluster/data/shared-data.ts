@@ -37,7 +37,7 @@ export interface DataDeps<V> extends ReadDeps<V> {
 }
 
 /** A call that the library makes by itself may take so many election timeouts. */
-const OWN_TIMEOUTS = 3;
+const OWN_TIMEOUTS = 5;
 
 /** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
 export class SharedData<V> extends ReadableData<V> implements Shared<V> {

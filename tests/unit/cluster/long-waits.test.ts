@@ -150,3 +150,26 @@ test('a guest’s read does not wait for a write of its member', async () => {
   await fault.heal();
   await write;
 });
+
+test('a guest has the time soon after it has slept together with all members', async () => {
+  const { network, leader, follower, other } = await three();
+  const tab = network.openTab();
+  const guest = await tab.openGuest({ ...OPTIONS, invitation: await leader.cluster.invite({}) });
+  await guest.ready();
+  const browsers = [leader, follower, other, tab].map(({ browser }) => browser);
+  for (const browser of browsers) await browser.sleep();
+  await network.sleep(120_000);
+  for (const browser of browsers) await browser.wake();
+  await network.sleep(4000);
+  expect(Math.abs(guest.now() - leader.cluster.now())).toBeLessThan(500);
+});
+
+test('a call of several steps has its message, although each step is short', async () => {
+  const { network, leader } = await three();
+  await network.delay(700);
+  await network.sleep(20_000);
+  const invited = leader.cluster.invite({});
+  await network.sleep(2000);
+  expect(leader.cluster.status.message).toBe(SLOW);
+  await invited;
+});

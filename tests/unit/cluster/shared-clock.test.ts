@@ -131,6 +131,18 @@ describe('now()', () => {
       })(),
     );
 
+    it(
+      'ignores a correction of the day, and then one of the hour',
+      inTabs(async (tabs) => {
+        const opened = await setBack(tabs);
+        for (const stepMs of [BACK - 5 * HOUR, 5 * HOUR]) {
+          opened.tab.browser.epochMs += stepMs;
+          await tabs.sleep(30_000);
+          expect(opened.errorOf(opened)).toBeLessThan(5);
+        }
+      }),
+    );
+
     it.each(['before', 'after'])('ignores a correction %s the page has loaded again', (when) =>
       inTabs(async (tabs) => {
         const { tab, errorOf } = await setBack(tabs);

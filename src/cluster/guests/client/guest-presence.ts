@@ -78,10 +78,10 @@ export class GuestPresence<V> {
     if (val !== null) data.decode(this.#key, val);
     this.#text = val;
     this.#isDirty = true;
-    return new Promise((resolve, reject) => {
+    return new Promise<void>((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
       if (!this.#isWriting) void this.#write();
-    });
+    }).finally(data.waits.begin('cluster'));
   }
 
   async #write(): Promise<void> {

@@ -92,6 +92,7 @@ export class Session<V> implements Served<V> {
         this.#broadcast(request.body);
         return;
       case 'clock':
+        if (!this.host.sharedClock.isSure) return;
         this.#post({
           type: 'topic',
           topic: 'clock',
