@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { chromium, type BrowserContext } from '@playwright/test';
 import { certificateFor } from '../../signaling/certificate.ts';
 import { startServer } from '../../signaling/http.ts';
+import { changeConfig } from './support/changed-config.ts';
 import { agreedLeader, expect, openCluster, ROOT, Tab, test, goTo, openMembers } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
 
@@ -89,14 +90,7 @@ test('a guest from another browser may leave for good, and can start anew once i
   otherBrowser,
 }) => {
   const browser = await otherBrowser();
-  await browser.route('**/config.json', async (route) => {
-    const response = await route.fetch();
-    const config = (await response.json()) as { timing: object };
-    await route.fulfill({
-      response,
-      json: { ...config, timing: { ...config.timing, removeLearnerMs: 5000 } },
-    });
-  });
+  await changeConfig(browser, server.url, 'timing', { removeLearnerMs: 5000 });
   const [home] = await openCluster(browser, server.url, 1);
   if (home === undefined) throw new Error('one tab');
   const guests = await otherBrowser();

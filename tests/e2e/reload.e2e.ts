@@ -1,3 +1,4 @@
+import { changeConfig } from './support/changed-config.ts';
 import { agreedLeader, expect, openCluster, Tab, test } from './support/fixtures.ts';
 
 /** The measurement of docs is `TABRAFT_RELOAD_ENTRIES=100000`. */
@@ -84,12 +85,7 @@ async function stored(tab: Tab): Promise<Stored> {
 }
 
 test('a tab that is reloaded behind a long log comes back from its snapshot', async ({ context, server }) => {
-  await context.route('**/config.json', async (route) => {
-    const response = await route.fetch();
-    const config = (await response.json()) as { limits: object };
-    const limits = { ...config.limits, snapshotEntries: SNAPSHOT_ENTRIES };
-    await route.fulfill({ response, json: { ...config, limits } });
-  });
+  await changeConfig(context, server.url, 'limits', { snapshotEntries: SNAPSHOT_ENTRIES });
   const tabs = await openCluster(context, server.url, 3);
   const leader = await agreedLeader(tabs);
   const [writer, reloaded] = tabs.filter((tab) => tab !== leader);
