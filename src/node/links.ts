@@ -24,10 +24,10 @@ export interface LinkTableHandlers<S> {
 }
 
 /**
- * How long to wait for the other page's fault rules. It normally sends them at once. If it is busy, the link is used
- * without them.
+ * How long to wait for the other page's fault rules. It normally sends them at once, but a page that has just loaded may be
+ * busy for a second. After this time, the link is used without them.
  */
-const RULES_TIMEOUT_MS = 1000;
+const RULES_TIMEOUT_MS = 3000;
 /** How long a probed link may stay silent. A response takes a round trip, unless the other worker is busy. */
 const PROBE_TIMEOUT_MS = 1000;
 const PROBE_ROUND_TRIPS = 4;

@@ -267,8 +267,13 @@ test('what makes no sense is rejected, and changes nothing', async () => {
 test('a tab that is reloaded behind a fault says nothing before it obeys', async () => {
   const [a, b, c] = await three(await cluster.tabs());
   await a.page.evaluate(() => window.tabraft.faults.set({ id: 'mute', kind: 'drop', from: 'C' }));
+  // Each receiver tells its own count. Another tab may have an old report of it.
   const arrived = async (): Promise<number> =>
-    (await link(a, 'C', 'A')).delivered + (await link(a, 'C', 'B')).delivered;
+    (await link(a, 'C', 'A')).delivered + (await link(b, 'C', 'B')).delivered;
+  // Messages from before the rule may be in flight until then.
+  await expect
+    .poll(async () => (await a.status()).members.find(({ name }) => name === 'C')?.reachable)
+    .toBe(false);
   const before = await arrived();
   for (let reloads = 0; reloads < 3; reloads += 1) {
     await c.reload();

@@ -121,7 +121,7 @@ describe('a link between two workers', () => {
     b.tell({ type: 'add-local', link: 'ab', self: 'page-b', page: 'page-a' });
     b.tell({ type: 'use', link: 'ab' });
     await until(() => a.table.views(() => 1).some(({ roundTripMs }) => roundTripMs === 1));
-    vi.advanceTimersByTime(999);
+    vi.advanceTimersByTime(2999);
     expect(a.heard).toEqual([]);
     vi.advanceTimersByTime(1);
     expect(a.heard).toEqual(['linked to B']);
