@@ -15,8 +15,8 @@ const RETRY_MS = 500;
 const TTL_ROUND_TRIPS = 10;
 /** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
 const MAX_ROUND_TRIP_MS = 8000;
-/** The share of its time that the opening of a session may take. The rest must suffice for a renewal. */
-const OPEN_SHARE = 1 / 2;
+/** The opening of a session may take so many round trips, or else `RENEW_MS`. The rest of its time must suffice for a renewal. */
+const OPEN_ROUND_TRIPS = 5;
 /** The node gives up its lease after this share of its time, because no two clocks run equally fast. */
 const CERTAIN_SHARE = 19 / 20;
 
@@ -115,7 +115,7 @@ export class Lease {
     const { ttlMs } = this;
     const askedAt = this.clock.now();
     const askedOn = this.#date();
-    this.request(openingRequest(ttlMs), OPEN_SHARE * ttlMs, (result) => {
+    this.request(openingRequest(ttlMs), Math.max(RENEW_MS, OPEN_ROUND_TRIPS * roundTripMs), (result) => {
       this.#isOpening = false;
       const failure = this.#opened(result, askedAt, ttlMs);
       this.#announce(askedOn);

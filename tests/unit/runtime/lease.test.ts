@@ -124,7 +124,7 @@ describe('a lease', () => {
     }
     rig.clock.advance(2500);
     expect(rig.requests.map(({ at, timeoutMs }) => [at, timeoutMs])).toEqual([
-      [0, 5000],
+      [0, 2500],
       [2600, 6900],
       [3200, 6300],
       [5900, 6800],
