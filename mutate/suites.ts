@@ -18,6 +18,8 @@ export interface Test {
 const LEFT_OUT = [
   // These test other code than the library.
   /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
+  // These need jsdom, which the bundle's process lacks.
+  /^tests\/unit\/bindings\//,
   // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
   /^tests\/sim\/(?!seeds\.|tabs\.)/,
 ];
