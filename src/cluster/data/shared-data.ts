@@ -70,14 +70,18 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return Math.max(config.timing.requestTimeoutMs, OWN_TIMEOUTS * (electionTimeoutMs?.() ?? 0));
   }
 
-  /** Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out. */
+  /**
+   * Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out, or if its
+   * lease has ended.
+   */
   async withOwnTimeout<T>(call: (timeoutMs: number) => Promise<T>): Promise<T> {
     const timeoutMs = this.ownTimeoutMs;
     try {
       return await call(timeoutMs);
     } catch (error) {
-      const isLate = error instanceof ClusterError && ['timed-out', 'no-leader'].includes(error.code);
-      if (isLate && this.ownTimeoutMs > timeoutMs) return this.withOwnTimeout(call);
+      const code = error instanceof ClusterError ? error.code : null;
+      const wasTooShort = (code === 'timed-out' || code === 'no-leader') && this.ownTimeoutMs > timeoutMs;
+      if (wasTooShort || code === 'session-expired') return this.withOwnTimeout(call);
       throw error;
     }
   }
