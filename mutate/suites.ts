@@ -19,7 +19,7 @@ const LEFT_OUT = [
   // These test other code than the library.
   /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
   // These need jsdom, which the bundle's process lacks.
-  /^tests\/unit\/bindings\//,
+  /^tests\/unit\/(bindings\/|testing\/virtual-timers-react\.)/,
   // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
   /^tests\/sim\/(?!seeds\.|tabs\.)/,
 ];
