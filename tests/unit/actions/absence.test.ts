@@ -50,8 +50,7 @@ async function room(kind: 'member' | 'guest') {
 }
 
 describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours', (kind) => {
-  // A guest first needs seven seconds to give up its former member.
-  const limitMs = kind === 'guest' ? 9000 : 5000;
+  const limitMs = 5000;
 
   test('succeeds with an action in the first moment', async () => {
     const { network, tab, run, passHours } = await room(kind);
@@ -63,17 +62,18 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
     expect(network.now - from).toBeLessThan(limitMs);
   });
 
-  test('is told at once that the action from before is in doubt, and goes on', async () => {
+  test('is told at once that the actions from before are in doubt, and goes on', async () => {
     const { network, tab, run, passHours } = await room(kind);
-    const before = run('add', 'n').catch((error: unknown) => error);
+    const before = Promise.all([1, 2].map(() => run('add', 'n').catch((error: unknown) => error)));
     await network.sleep(15);
     await tab.browser.sleep();
     await passHours();
     await tab.browser.wake();
     const from = network.now;
     const after = run('add', 'n');
-    expect(await before).toMatchObject({ code: 'session-expired', outcome: 'unknown' });
-    expect(await after).toBe(5);
+    const inDoubt = { code: 'session-expired', outcome: 'unknown' };
+    expect(await before).toMatchObject([inDoubt, inDoubt]);
+    expect(await after).toBe(6);
     expect(network.now - from).toBeLessThan(limitMs);
   });
 });

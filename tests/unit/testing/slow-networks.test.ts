@@ -88,3 +88,24 @@ test('a slow minority leaves the leases of the others at ten seconds', async () 
   await network.sleep(5000);
   expect(await leader.cluster.get('mine')).toBeNull();
 });
+
+test('a leader gets a lock when the only other voter that is left is slow', async () => {
+  const { network, leader, follower, other } = await three(1);
+  await Promise.all([network.delay(2000, { from: other }), network.delay(2000, { to: other })]);
+  await network.sleep(30_000);
+  await follower.crash();
+  await network.sleep(30_000);
+  expect(leader.cluster.status.role).toBe('leader');
+  const signal = new AbortController();
+  void network.sleep(30_000).then(() => signal.abort());
+  expect(await leader.cluster.locks.request('free', { signal: signal.signal }, () => 'held')).toBe('held');
+});
+
+test('a silent member counts as unreachable after 18 s, however slow its link was', async () => {
+  const { network, leader, other } = await three(1);
+  await Promise.all([network.delay(3000, { from: other }), network.delay(3000, { to: other })]);
+  await network.sleep(40_000);
+  await network.isolate(other);
+  await network.sleep(23_000);
+  expect(leader.cluster.status.members.map(({ reachable }) => reachable)).toEqual([true, true, false]);
+});
