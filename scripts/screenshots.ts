@@ -82,7 +82,8 @@ async function takeAll(context: BrowserContext, url: string, directory: string):
   const page = await openTab(context, url);
   const gif = gifOf(await filmTabs(page));
   await save('intro.gif', gif);
-  const take = async (name: string): Promise<void> => save(`${name}.png`, await page.screenshot());
+  const take = async (name: string): Promise<void> =>
+    save(`${name}.png`, await page.screenshot({ animations: 'disabled' }));
   await takeFirstScreen(page, take);
   await takeViews(page, take);
   await page.goto('about:blank');
