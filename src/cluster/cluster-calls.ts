@@ -18,7 +18,6 @@ import type { ClusterStatus } from './status.ts';
 import type { AppHandle } from './supervisor/app-handle.ts';
 import type { NodeHandle } from './supervisor/node-handle.ts';
 import { ENDED, nullIfGone } from './supervisor/operation-calls.ts';
-import { electionTimeoutOf } from './supervisor/votes.ts';
 import type * as T from './types.ts';
 
 type CallsDeps<V> = ClusterTab<AppHandle, NodeConfig, V>;
@@ -45,7 +44,6 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#presences = new Presences({
       data: deps.data,
       memberOf: () => deps.supervisor.run?.memberId ?? null,
-      electionTimeoutMs: () => electionTimeoutOf(deps.supervisor.run?.status ?? null),
       quorumOf: () => quorumOf(this.status),
       isReached: (member) => isReached(deps.supervisor.run, member),
     });

@@ -12,8 +12,6 @@ export interface PresenceDeps<V> {
   /** This tab's member. Null: it has none now. */
   memberOf(): string | null;
   quorumOf(): QuorumState;
-  /** The shortest election timeout, which follows the round trip. */
-  electionTimeoutMs(): number;
   /** Whether this tab reaches an open tab that runs the member. */
   isReached(member: string): boolean;
 }
