@@ -24,24 +24,15 @@ export const MUST_HAPPEN_IN_DAYS = [
 export async function runDays({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
   const room = new Room(seed, nodes, narrate);
   const { referee } = room;
-  const { time, coverage } = referee;
   const judge = new Judge(room);
   const events = new Events(room, judge);
   await referee.play(() => playDays(room, judge, events), mutant, LIMIT_MS);
-  return {
+  return referee.resultOf({
     seed,
-    violation: referee.violation,
-    hash: referee.hash.digest(),
-    steps: time.scheduler.steps,
-    virtualMs: time.now,
-    operations: coverage.get('call') ?? 0,
-    acknowledged: coverage.get('answer') ?? 0,
     elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,
     committed: Math.max(0, ...[...room.acknowledged.values()].map(({ revision }) => revision % 2 ** 24)),
-    isLost: false,
     faults: events.counts,
-    coverage,
-  };
+  });
 }
 
 async function playDays(room: Room, judge: Judge, events: Events): Promise<void> {

@@ -46,21 +46,12 @@ export function resultOf(
   members: readonly Person[],
   faults: RunResult['faults'],
 ): RunResult {
-  const { violation, coverage, time, hash, oracle } = referee;
-  return {
+  return referee.resultOf({
     seed,
-    violation,
-    hash: hash.digest(),
-    steps: time.scheduler.steps,
-    virtualMs: time.now,
-    operations: coverage.get('call') ?? 0,
-    acknowledged: coverage.get('answer') ?? 0,
     elections: Math.max(...members.map(({ tab }) => tab.worker?.replica?.raft.term ?? 1)) - 1,
-    committed: oracle.latest.revision,
-    isLost: false,
+    committed: referee.oracle.latest.revision,
     faults,
-    coverage,
-  };
+  });
 }
 
 export function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {

@@ -17,7 +17,6 @@ export const MUST_HAPPEN_IN_WAITS = [
 export async function runWaits({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
   const room = new Room(seed, nodes, narrate);
   const { referee } = room;
-  const { time, coverage } = referee;
   const episodes = new Episodes(room);
   const playAll = async (): Promise<void> => {
     await room.form();
@@ -25,18 +24,10 @@ export async function runWaits({ seed, nodes, mutant, narrate }: RunOptions): Pr
     for (let count = 0; count < EPISODES; count += 1) await episodes.play();
   };
   await referee.play(playAll, mutant, LIMIT_MS);
-  return {
+  return referee.resultOf({
     seed,
-    violation: referee.violation,
-    hash: referee.hash.digest(),
-    steps: time.scheduler.steps,
-    virtualMs: time.now,
-    operations: coverage.get('call') ?? 0,
-    acknowledged: coverage.get('answer') ?? 0,
     elections: room.term - 1,
     committed: Math.max(...room.replicas.map(({ raft }) => raft.commitIndex)),
-    isLost: false,
     faults: episodes.counts,
-    coverage,
-  };
+  });
 }

@@ -1,6 +1,7 @@
 import { TraceHash } from '../../trace/hash.ts';
 import type { Violation } from '../invariants.ts';
 import type { Mutant } from '../mutants.ts';
+import type { RunResult } from '../result.ts';
 import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
 
@@ -118,6 +119,25 @@ export class Referee {
       const hasEnded = await time.advance(limitMs, () => isOver || this.violation !== null);
       this.check(hasEnded, 'settles', 'the run does not end');
     }, mutant);
+  }
+
+  /** The result of the run. `own` has the counts that each kind of run takes from its own parts. */
+  resultOf(own: Pick<RunResult, 'seed' | 'elections' | 'committed' | 'faults'>): RunResult {
+    const { violation, coverage, time, hash } = this;
+    return {
+      seed: own.seed,
+      violation,
+      hash: hash.digest(),
+      steps: time.scheduler.steps,
+      virtualMs: time.now,
+      operations: coverage.get('call') ?? 0,
+      acknowledged: coverage.get('answer') ?? 0,
+      elections: own.elections,
+      committed: own.committed,
+      isLost: false,
+      faults: own.faults,
+      coverage,
+    };
   }
 
   onFault(forMs: number): void {
