@@ -1,18 +1,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { withActions, type ActionScope } from '../../../src/actions/index.ts';
+import { withActions } from '../../../src/actions/index.ts';
 import { createTestNetwork } from '../../../src/testing/index.ts';
+import { COUNTER } from '../../support/counter-action.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' } as const;
-const COUNTER = {
-  version: 1,
-  actions: {
-    async add(tx: ActionScope<string>, key: string) {
-      const count = Number((await tx.get(key))?.value ?? 0) + 1;
-      tx.put(key, String(count));
-      return count;
-    },
-  },
-};
 const HOURS = 3 * 3_600_000;
 
 /** Three members, and the one who will be absent: the third of them, or a guest. All have called an action. */

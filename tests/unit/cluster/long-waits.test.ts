@@ -1,19 +1,10 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { withActions, type ActionScope } from '../../../src/actions/index.ts';
+import { withActions } from '../../../src/actions/index.ts';
 import { createTestNetwork } from '../../../src/testing/index.ts';
+import { COUNTER } from '../../support/counter-action.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' } as const;
 const PATIENT = { timeoutMs: 60_000 };
-const COUNTER = {
-  version: 1,
-  actions: {
-    async add(tx: ActionScope<string>, key: string) {
-      const count = Number((await tx.get(key))?.value ?? 0) + 1;
-      tx.put(key, String(count));
-      return count;
-    },
-  },
-};
 const SLOW = 'The other tabs are slow to respond. The network may be slow.';
 
 async function three() {
