@@ -95,9 +95,10 @@ for (const path of ['direct', 'server']) {
         while (channel.send([count, 'x'.repeat(1000)])) count += 1;
       }, 20);
     });
-    // Chromium applies the limit a little later. How many values get through before that varies.
-    const hasGap = () => host.page.evaluate(() => arrived.some((number, at) => number > at));
-    await expect.poll(hasGap, { intervals: [250], timeout: 60_000 }).toBe(true);
+    // Chromium applies the limit a little later, and the first burst can lose a few values without it. Only a congested
+    // path loses more values than wait in the page.
+    const countLost = () => host.page.evaluate(() => (arrived.at(-1) ?? -1) + 1 - arrived.length);
+    await expect.poll(countLost, { intervals: [250], timeout: 60_000 }).toBeGreaterThan(60);
     const countArrived = () => host.page.evaluate(() => arrived.length);
     const before = await countArrived();
     await guest.put('key');
