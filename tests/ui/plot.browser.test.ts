@@ -34,3 +34,18 @@ test.each([0.3, 950, 12_000, 3_600_000, 1e12])('the labels of a curve up to %d m
   expect(labels.filter(({ text }) => /[1-9].* ms$/.test(text))).not.toEqual([]);
   expect(labels.filter(({ left, right, room }) => left < 0 || right > room)).toEqual([]);
 });
+
+test('a plot stays in its place while its values rise to a minute', async () => {
+  host.style.inlineSize = '320px';
+  document.body.append(host);
+  const look = { lines: [{ label: 'worst', token: '--bad' }], unit: ' ms', height: 130 };
+  const plot = new Plot(host, look, () => '#000', vi.fn());
+  const places = new Set<string | undefined>();
+  for (const highest of [0.3, 950, 1200, 60_000]) {
+    plot.show([[1000], [highest]], null);
+    await untilPainted();
+    places.add(host.querySelector<HTMLElement>('.u-over')?.style.left);
+  }
+  plot.destroy();
+  expect([...places]).toEqual(['68px']);
+});

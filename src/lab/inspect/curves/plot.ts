@@ -7,8 +7,8 @@ import styles from 'uplot/dist/uPlot.min.css?inline';
 const LEAST_SHOWN_S = 10;
 
 const FONT = '11px system-ui, sans-serif';
-/** The plots begin at the same place while their labels fit into this. */
-const LEAST_AXIS_PX = 52;
+/** This holds "10000 ms", so a slow commit does not move its plot. Only longer labels widen the axis. */
+const LEAST_AXIS_PX = 68;
 /** uPlot leaves 5 pixels between a label and the plot. The rest is a margin. */
 const AXIS_GAP_PX = 8;
 const TIME_LABEL_PX = 60;
