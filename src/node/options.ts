@@ -45,6 +45,7 @@ export function raftOptions(
     ...(voting !== undefined && { driverPlacesVotes: true }),
     commitsOnResponses: true,
     offersCommit: true,
+    repeatsOnNewLink: true,
     level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };

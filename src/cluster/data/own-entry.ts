@@ -79,7 +79,7 @@ export class OwnEntry<V> {
       const stale = [...this.#formerKeys];
       try {
         const changes = [...stale.map((key) => ({ delete: key })), this.#changeOf(this.#value)];
-        await data.transact({ then: changes }, { timeoutMs: data.ownTimeoutMs });
+        await data.withOwnTimeout((timeoutMs) => data.transact({ then: changes }, { timeoutMs }));
         for (const key of stale) this.#formerKeys.delete(key);
         for (const call of this.#waiting.splice(0, served)) call.resolve();
         this.#isDirty ||= this.#isMissing;

@@ -70,8 +70,8 @@ export type Input =
   /** The longest typical round trip to a voter. The election timeouts follow it. */
   | { readonly type: 'roundTrip'; readonly ms: number }
   /**
-   * The servers to which a link is open. They matter only for joining, and for how soon a member hears from its
-   * leader.
+   * The servers to which a link is open. They matter only for joining, for how soon a member hears from its leader,
+   * and for how soon it repeats a request.
    */
   | { readonly type: 'links'; readonly linked: readonly MemberId[] }
   /**
@@ -226,6 +226,8 @@ export interface RaftOptions {
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
+  /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
+  readonly repeatsOnNewLink?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

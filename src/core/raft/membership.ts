@@ -83,8 +83,7 @@ export function maintainConfiguration(raft: Raft, leadership: Leadership): void 
  * Acts on new links at once, without waiting for a tick. The leader sends a heartbeat; a server that wants to join
  * asks the servers that it can now reach.
  */
-export function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
-  const reached = linked.filter((id) => !raft.membership.linked.includes(id));
+export function handleLinks(raft: Raft, linked: readonly MemberId[], reached: readonly MemberId[]): void {
   raft.membership.linked = linked;
   if (raft.leadership !== null) {
     for (const id of reached) callAgain(raft.leadership, id);

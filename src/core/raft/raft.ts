@@ -119,13 +119,24 @@ function handleInput(raft: Raft, input: Input): void {
       handleRoundTrip(raft, input.ms);
       return;
     case 'links':
-      membership.handleLinks(raft, input.linked);
+      handleLinks(raft, input.linked);
       return;
     case 'level':
       handleMemberVersion(raft, input);
       return;
     default:
       unreachable(input);
+  }
+}
+
+function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
+  const reached = linked.filter((id) => !raft.membership.linked.includes(id));
+  membership.handleLinks(raft, linked, reached);
+  if (raft.options.repeatsOnNewLink !== true) return;
+  // What was sent before a link opened is lost.
+  for (const id of reached) {
+    requests.repeatForwardedTo(raft, id);
+    reads.repeatAskedOf(raft, id);
   }
 }
 

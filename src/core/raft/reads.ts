@@ -75,6 +75,11 @@ function isKnownTo({ waitingReads, roundReads, heldReads }: Leadership, { id, re
   return waitingReads.get(id) === batch || roundReads.get(id) === batch || heldReads.get(id)?.batch === batch;
 }
 
+/** Asks again for the batch in flight, if its request went to `server`. */
+export function repeatAskedOf(raft: Raft, server: MemberId): void {
+  if (raft.reads.inFlight?.askedOf === server) requeue(raft);
+}
+
 function requeue(raft: Raft): void {
   const { reads } = raft;
   if (reads.inFlight === null) return;

@@ -177,14 +177,29 @@ export function repeatLostRequests(raft: Raft): void {
     if (operation.kind === 'command') for (const { length } of commandsOf(operation)) bytes += length;
   for (const [request, pending] of overdue) {
     if (pending.stage.kind === 'forwarded') pending.stage.graceTicks ??= transitTicks(raft, bytes);
-    if (!isLost(raft, leader, pending)) continue;
-    pending.isUncertain = true;
-    queueAgain(raft, request, pending, raft.ticks);
+    if (isLost(raft, leader, pending)) repeat(raft, request, pending);
   }
 }
 
+/** Retries the commands that wait for a response of `server`, as far as the state machine recognises them. */
+export function repeatForwardedTo(raft: Raft, server: MemberId): void {
+  const forwarded = raft.requests.where(
+    ({ operation, stage }) => isRepeatable(operation) && stage.kind === 'forwarded' && stage.to === server,
+  );
+  for (const [request, pending] of forwarded) repeat(raft, request, pending);
+}
+
+function repeat(raft: Raft, request: RequestId, pending: PendingRequest): void {
+  pending.isUncertain = true;
+  queueAgain(raft, request, pending, raft.ticks);
+}
+
+function isRepeatable(operation: PendingRequest['operation']): boolean {
+  return operation.kind === 'command' && operation.repeatable;
+}
+
 function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingRequest): boolean {
-  if (operation.kind !== 'command' || !operation.repeatable) return false;
+  if (!isRepeatable(operation)) return false;
   if (stage.kind === 'accepted') return raft.leadership === null;
   if (stage.kind !== 'forwarded') return false;
   const patienceTicks = raft.election.timeoutRange[0] + (stage.graceTicks ?? 0);
@@ -225,7 +240,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
 function isRepeatedLater({ operation }: PendingRequest, result: OperationResult): boolean {
   if (result.outcome !== 'failed') return false;
   if (result.code === 'no-leader') return true;
-  return result.code === 'lost-leadership' && operation.kind === 'command' && operation.repeatable;
+  return result.code === 'lost-leadership' && isRepeatable(operation);
 }
 
 // ── The leader ──────────────────────────────────────────────────────────────────────────────────
@@ -401,8 +416,7 @@ export function abandonWaiters(raft: Raft, upToIndex: number): void {
 
 function abandon(raft: Raft, origin: Origin): void {
   const pending = origin.node === raft.id ? raft.requests.get(origin.request) : undefined;
-  const isRepeatable = pending?.operation.kind === 'command' && pending.operation.repeatable;
-  if (isRepeatable) return; // `repeatLostRequests` retries it
+  if (pending !== undefined && isRepeatable(pending.operation)) return; // `repeatLostRequests` retries it
   const reason = 'This node received a snapshot, which does not show whether the operation happened.';
   respond(raft, origin, { outcome: 'unknown', code: 'lost-leadership', reason });
 }

@@ -134,7 +134,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   presence(name: string): T.Presence<V> {
-    const presence = this.#presences.get(name) ?? new GuestPresence(this.#data, name, this.#tab);
+    const forget = (): void => void this.#presences.delete(name);
+    const presence = this.#presences.get(name) ?? new GuestPresence(this.#data, name, this.#tab, forget);
     this.#presences.set(name, presence);
     return presence.hold();
   }

@@ -27,6 +27,8 @@ export class GuestPresence<V> {
     private readonly data: GuestData<V>,
     private readonly name: string,
     tab: string,
+    /** Called when nobody holds the presence, and nothing is left to write. */
+    private readonly onUnused: () => void,
   ) {
     if (checkKey(name, MAX_NAME_BYTES) !== null) throw invalid('presence: expected a name');
     this.#key = `${name}/${tab}`;
@@ -55,6 +57,7 @@ export class GuestPresence<V> {
       this.#held = null;
       view.close();
       if (this.#text !== null) this.#set(null).catch(() => undefined);
+      else if (!this.#isWriting) this.onUnused();
     };
     const held = { view, presence: { ...view, key: this.#key, set, close }, holders: 0 };
     view.subscribe(() => {
@@ -108,5 +111,6 @@ export class GuestPresence<V> {
       }
     } while (this.#isDirty);
     this.#isWriting = false;
+    if (this.#held === null) this.onUnused();
   }
 }

@@ -35,3 +35,30 @@ it.each([
   ]);
   expect([raft.requests.size, raft.commitIndex]).toEqual([0, commitIndex]);
 });
+
+it.each([
+  ['a command', COMMAND, 'A', ['forwardRequest']],
+  ['a read', { kind: 'read' }, 'A', ['readIndexRequest']],
+  ['no command that could take effect twice', { ...COMMAND, repeatable: false }, 'A', []],
+  ['no command if the link leads to another server', COMMAND, 'C', []],
+  ['no read if the link leads to another server', { kind: 'read' }, 'C', []],
+] as const)('a new link repeats %s', (_, operation, linked, repeated) => {
+  const configuration = firstConfiguration(id('A'), ['A']);
+  const raft = createRaft(options('B', { repeatsOnNewLink: true }), {
+    hardState: null,
+    snapshot: null,
+    entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration } }],
+  });
+  const envelope = { from: id('A'), to: id('B'), term: 1 };
+  step(raft, [
+    { type: 'message', message: { type: 'heartbeat', ...envelope, commitIndex: 0, readRound: 0 } },
+    { type: 'request', request: 1, operation },
+  ]);
+  const sentOnLink = () =>
+    step(raft, [{ type: 'links', linked: [id(linked)] }])
+      .flatMap((effect) => (effect.type === 'send' ? [effect.message] : []))
+      .filter((message) => 'batch' in message || ('request' in message && message.request === 1))
+      .map(({ type }) => type);
+  expect(sentOnLink()).toEqual(repeated);
+  expect(sentOnLink()).toEqual([]);
+});
