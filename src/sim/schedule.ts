@@ -68,7 +68,9 @@ export const PATH_FAULT_KINDS = [
 /** The faults that concern actions and the cluster's time, in runs of whole tabs. */
 export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
 /** The faults that only runs with guests have. */
-export const GUEST_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
+export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
+export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
+export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
 export type FaultKind =
   | (typeof GUEST_FAULT_KINDS)[number]
   | (typeof APP_FAULT_KINDS)[number]
@@ -253,7 +255,7 @@ function drawAppFaults(seed: number): Fault[] {
 
 function drawGuestFaults(seed: number): Fault[] {
   const random = createRandom(seed ^ 0x6e57);
-  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 0, 4) }, () => ({
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 6) }, () => ({
     kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
     atMs: nextInteger(random, 1000, TABS_BUSY_MS),
     forMs: nextInteger(random, 500, 10_000),

@@ -78,7 +78,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'expires-by-writes': 56,
   'leader-frees-locks': 6,
   'unlocks-any-holder': 18,
-  'lock-queues-twice': 6,
+  'lock-queues-twice': 11,
   'given-up-lock-stays': 87,
   'watch-skips-snapshot': 5,
   'watch-forgets-history': 4,

@@ -67,6 +67,14 @@ export class GuestClient {
     return this.venue.book.endingsOf(this.stay).length > 0;
   }
 
+  /** Starts an action and a read, if the page runs. */
+  callNow(): void {
+    const { app } = this;
+    app.page.run(() => {
+      if (app.isOpen && app.referee.isBusy) void Promise.all([this.act(), this.read()]);
+    });
+  }
+
   /** A read must return the keys of a state between its start and its end. */
   async read(): Promise<void> {
     const { app, stay } = this;
@@ -87,6 +95,9 @@ export class GuestClient {
       const { prefix = '', from = '', to } = wanted;
       return key.startsWith(prefix) && key >= from && (to === undefined || key < to);
     };
+    // The member serves the reads of one task together, and a local one must not weaken the others.
+    if (mayRead(rights, COUNT) && app.chance(0.3))
+      void this.#call('read locally', app.cluster.get(COUNT, { consistency: 'local' }), true);
     const first = oracle.versions.length - 1;
     const reading: Promise<Entry<string>[]> =
       typeof wanted === 'string'

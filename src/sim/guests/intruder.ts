@@ -17,11 +17,16 @@ const REQUESTS = 25;
  */
 export class Intruder {
   #number = 0;
+  /** It is the same guest, and often the same tab, with every invitation. */
+  readonly #self: { readonly secret: string; readonly tab: string };
 
   constructor(
     private readonly tab: SimTab,
     private readonly venue: Venue,
-  ) {}
+  ) {
+    const { time } = venue.referee;
+    this.#self = { secret: time.createId(), tab: time.createId() };
+  }
 
   async run(): Promise<void> {
     const { referee, book } = this.venue;
@@ -35,7 +40,7 @@ export class Intruder {
   async #visit(pass: Pass): Promise<void> {
     const { tab } = this;
     const { referee, book, wiretap } = this.venue;
-    const { id, search, hello } = await createRawGuest(tab, OPTIONS.app, pass.link);
+    const { id, search, hello } = await createRawGuest(tab, OPTIONS.app, pass.link, this.#self);
     const stay = { name: `x${(this.#number += 1)}`, pass, id };
     book.stays.set(stay.name, stay);
     wiretap.stays.set(tab.page, stay);
@@ -54,7 +59,7 @@ export class Intruder {
       } else if (host !== undefined) {
         state.isWelcome = false;
         state.line = new Line(search.dial(host), tab.page, { onMessage, onEnd: () => undefined });
-        state.line.send({ ...hello, tab: referee.time.createId() });
+        state.line.send({ ...hello, tab: this.#pick([hello.tab, referee.time.createId()]) });
       }
     }
     search.close();

@@ -17,10 +17,10 @@ export async function createRawGuest(
   { page, guestNetwork }: SimTab,
   app: string,
   link: string,
+  /** A guest may keep both for another invitation. */
+  { secret, tab } = { secret: page.time.createId(), tab: page.time.createId() },
 ): Promise<RawGuest> {
   const { address, token } = parseGuestLink(link);
-  const secret = page.time.createId();
-  const tab = page.time.createId();
   const options = { app, signalingUrl: 'wss://app.test/signaling' } as GuestNetworkOptions;
   return {
     id: `guest-${await guestNetwork.digest(secret)}`,

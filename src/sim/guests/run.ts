@@ -7,6 +7,7 @@ import {
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
   TABS_BUSY_MS,
+  type CUT_FAULT_KINDS,
   type Fault,
 } from '../schedule.ts';
 import { INJECT_ON_APPS } from '../tabs/app-faults.ts';
@@ -21,8 +22,10 @@ import { AFTERMATH_MS, Referee } from '../workload/referee.ts';
 import { RIGHTS } from './areas.ts';
 import { Deeds } from './deeds.ts';
 import { EXPIRED, GuestBook } from './guest-book.ts';
+import type { GuestClient } from './guest-client.ts';
 import { Host } from './host.ts';
 import { Intruder } from './intruder.ts';
+import { meetingsOf } from './meetings.ts';
 import type { Venue } from './venue.ts';
 import { Visitor } from './visitor.ts';
 import { Wiretap } from './wiretap.ts';
@@ -92,6 +95,10 @@ class GuestRun {
     return this.#visitors.filter(({ hasQuit }) => !hasQuit);
   }
 
+  get #clients(): GuestClient[] {
+    return this.#present.flatMap(({ client }) => client ?? []);
+  }
+
   async play(): Promise<void> {
     const { referee, book } = this.venue;
     const { time } = referee;
@@ -140,7 +147,7 @@ class GuestRun {
   /** The faults have healed. So each guest must be served, or know that it is locked out. */
   async #probe(): Promise<void> {
     const { referee, book } = this.venue;
-    const clients = this.#present.flatMap(({ client }) => client ?? []);
+    const clients = this.#clients;
     for (const { heard } of clients) heard.clear();
     for (const host of this.hosts) host.broadcast();
     await this.#advance(2000);
@@ -196,12 +203,14 @@ class GuestRun {
     const { kind, pick, forMs } = fault;
     const stage = this.#stageOf(fault);
     const person = stage.users[Math.floor(pick / 3) % stage.users.length];
-    const inject = (
-      { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS, ...this.#cuts } as Record<
-        string,
-        Inject | undefined
-      >
-    )[kind];
+    const injects: Partial<Record<Fault['kind'], Inject>> = {
+      ...INJECT,
+      ...INJECT_ON_PATHS,
+      ...INJECT_ON_APPS,
+      ...this.#cuts,
+      ...meetingsOf(this.hosts, this.#clients),
+    };
+    const inject = injects[kind];
     if (person === undefined || inject === undefined) return;
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${person.name} for ${forMs} ms`);
@@ -227,7 +236,7 @@ class GuestRun {
     };
   }
 
-  readonly #cuts: Record<(typeof GUEST_FAULT_KINDS)[number], Inject> = {
+  readonly #cuts: Record<(typeof CUT_FAULT_KINDS)[number], Inject> = {
     // The member keeps its guests, and does not hear of revocations.
     'member-cut': (host) => cut(host, this.hosts),
     'guest-cut': (person, { strength }) =>

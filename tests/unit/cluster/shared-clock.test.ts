@@ -261,3 +261,19 @@ it(
     expect(one.cluster.self.id).toBe(other.cluster.self.id);
   }),
 );
+
+it.each([0, 60, 120, 180])(
+  'now() ignores a response that a sleep has overtaken, %i ms after the question',
+  (afterMs) =>
+    inTabs(async (tabs) => {
+      const all = await openApart(tabs);
+      const { tab, cluster } = all[1];
+      (Reflect.get(cluster, SEAM) as Seam<unknown>).sharedClock.ask();
+      await tabs.sleep(afterMs);
+      tab.browser.sleep();
+      await tabs.sleep(3000);
+      tab.browser.wake();
+      await tabs.sleep(400);
+      expect(spreadOf(all)).toBeLessThan(100);
+    }, FAR)(),
+);

@@ -3,8 +3,8 @@ import { Dialer } from '../../../../src/cluster/guests/client/dialer.ts';
 import type { Wire } from '../../../../src/cluster/guests/network/network.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-/** The members are named by their ranks. None admits the guest, and each closes its wire after `holdMs`. */
-function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number) {
+/** The members are named by their ranks. Only the dial number `welcomed` is admitted. Each wire closes after `holdMs`. */
+function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number, welcomed = 0) {
   const clock = tabs.openTab().page;
   const start = clock.now();
   const dials: { rank: number; second: number }[] = [];
@@ -16,6 +16,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number)
       close: () => undefined,
     } as unknown as Wire;
     const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
+    if (count === welcomed) clock.after(1, () => wire.onText('.{"type":"welcome"}'));
     clock.after(holdMs(count), () => wire.onClose());
     return wire;
   };
@@ -62,4 +63,17 @@ it(
     dialer.close();
     expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.7, 0.5]);
   }),
+);
+
+it.each([
+  { servedMs: 11_200, next: 18 },
+  { servedMs: 5200, next: 15 },
+])('a member that has served for $servedMs ms is dialled again at $next s', ({ servedMs, next }) =>
+  inTabs(async (tabs) => {
+    // The third dial is welcomed. Only a long stay cancels the two failures before it.
+    const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 3 ? servedMs : 500), 3);
+    await tabs.sleep(20_000);
+    dialer.close();
+    expect(dials.slice(2, 4).map(({ second }) => second)).toEqual([5, next]);
+  })(),
 );

@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ClusterError, isGuestLink, type InviteOptions } from '../../../../src/cluster/index.ts';
+import { OperationCalls } from '../../../../src/cluster/supervisor/operation-calls.ts';
 import { Topics } from '../../../../src/cluster/topics.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
-import { FORBIDDEN, visit, visitWith } from '../../../support/sim-guests.ts';
+import { FORBIDDEN, rawGuest, visit, visitWith } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const APP = {
@@ -77,6 +78,30 @@ describe('invitations', () => {
       expect(lists.length).toBeLessThanOrEqual(11);
       for (const { cluster } of members)
         expect(await cluster.invitations()).toMatchObject([{ guests: [{ id: guest.self.id, tabs: 1 }] }]);
+    }),
+  );
+
+  it(
+    'cost no message once their guests have gone, and no watch before the first one',
+    inTabs(async (tabs) => {
+      const post = vi.spyOn(OperationCalls.prototype, 'post');
+      const [a, b] = await tabs.openThree();
+      const watches = post.mock.calls.filter(([{ type }]) => type === 'watch');
+      post.mockRestore();
+      expect(watches).toEqual([]);
+      const { guest } = await visit(tabs, await a.cluster.invite({}));
+      await tabs.sleep(20_000);
+      await guest.close();
+      await tabs.sleep(3000);
+      expect(await b.cluster.invitations()).toMatchObject([{ guests: [] }]);
+      const broadcast = vi.spyOn(Topics.prototype, 'broadcast');
+      await tabs.sleep(20_000);
+      // A visitor that is not admitted makes the member review its list.
+      await rawGuest(tabs, await a.cluster.invite({}), null);
+      await tabs.sleep(20_000);
+      const lists = broadcast.mock.calls.filter(([topic]) => topic === 'guests');
+      broadcast.mockRestore();
+      expect(lists).toEqual([]);
     }),
   );
 

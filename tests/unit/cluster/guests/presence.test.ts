@@ -1,5 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import * as v from 'valibot';
+import { SharedData } from '../../../../src/cluster/data/shared-data.ts';
+import { GuestPresence } from '../../../../src/cluster/guests/client/guest-presence.ts';
 import { openWith } from '../../../support/sim-actions.ts';
 import { FORBIDDEN, visit } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
@@ -82,5 +84,41 @@ it(
     const outcomes = await Promise.allSettled([people.set(1), people.set('a')]);
     expect(outcomes).toMatchObject([{ reason: { code: 'invalid' } }, { status: 'fulfilled' }]);
     expect(await cluster.get(people.key)).toMatchObject({ value: 'a' });
+  }),
+);
+
+it(
+  'a guest forgets a presence that it has closed, once its entry is removed',
+  inTabs(async (tabs) => {
+    const { guest, stored } = await room(tabs);
+    const hold = vi.spyOn(GuestPresence.prototype, 'hold');
+    guest.presence('people').close();
+    const second = guest.presence('people');
+    await second.set(1);
+    second.close();
+    guest.presence('people').close();
+    await tabs.until(async () => (await stored()).length === 0);
+    await tabs.sleep(500);
+    guest.presence('people');
+    const objects = hold.mock.contexts;
+    hold.mockRestore();
+    expect(objects.map((each) => objects.indexOf(each))).toEqual([0, 1, 1, 3]);
+  }),
+);
+
+it(
+  'a member repeats the removal of a guest’s entry each second, until it succeeds',
+  inTabs(async (tabs) => {
+    const { guest, stored } = await room(tabs);
+    await guest.presence('people').set(1);
+    await tabs.sleep(500);
+    const commit = vi.spyOn(SharedData.prototype, 'commit').mockRejectedValue(new Error('lost'));
+    await guest.close();
+    await tabs.sleep(2500);
+    const attempts = commit.mock.calls.length;
+    commit.mockRestore();
+    expect([attempts, await stored()]).toEqual([3, [1]]);
+    await tabs.sleep(1000);
+    expect(await stored()).toEqual([]);
   }),
 );
