@@ -61,7 +61,7 @@ module.exports = {
     ),
     only(
       'sim',
-      [CORE, '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/'],
+      [CORE, '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/', PROTOCOL],
       'The simulator knows none of its users.',
     ),
     only(

@@ -64,6 +64,9 @@ export class Runtime implements Context {
         },
       },
     );
+    seam.topics.greetingListeners.add((page) => {
+      if (page === this.#executorPage) this.caller.resend();
+    });
     seam.topics.on(REQUEST, (request: Request, page) => this.#executor.onRequest(request, page));
     seam.topics.on(GUESTS_WAIT, () => (this.#guestsWaitUntil = seam.clock.now() + GUESTS_WAIT_MS));
     seam.topics.on(RESPONSE, ({ last, error }: Response, page) => {

@@ -119,6 +119,7 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
             onChange,
             onNotice,
             onTopic: (page, message) => this.topics.receive(page, message),
+            onGreeted: (page) => this.topics.onGreeted(page),
           });
         },
         onNamed: (secret) => this.#owner?.onNamed?.(secret),

@@ -12,6 +12,7 @@ export { TEST_HOOK, type TestHook } from './test-hook.ts';
 
 // Platforms
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './browser/needs.ts';
+export { browserMeshWeb } from './browser/mesh-web.ts';
 export { watchWorker } from './browser/node-worker.ts';
 export { browserPlatform } from './browser/platform.ts';
 export { RELOAD } from './platform.ts';
@@ -25,6 +26,8 @@ export type {
   Platform,
   WorkerFailure,
 } from './platform.ts';
+export type { MeshWeb } from './mesh/mesh-web.ts';
+export type { WebCrypto } from './web.ts';
 
 // The node in the worker
 export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
@@ -69,14 +72,12 @@ export { Line } from './guests/line.ts';
 export { parseGuestLink } from './guests/link.ts';
 export { GUEST_PROTOCOL, type MemberMessage } from './guests/protocol.ts';
 export { keysOfGrant, termsOf } from './guests/grants.ts';
+export { guestNetworkOf } from './guests/network/guest-network.ts';
 export {
-  ADDRESS_LENGTH,
   type Door,
   type GuestNetwork,
   type GuestNetworkOptions,
-  type Host,
   type HostSearch,
-  MAX_WIRE_CHARS,
   type Wire,
 } from './guests/network/network.ts';
 
@@ -90,8 +91,8 @@ export {
   type Fragment,
 } from './mesh/fragment.ts';
 export { IceServers } from './mesh/ice-servers.ts';
-export { Mesh, type MeshHandlers, type MeshOptions, type PeerView } from './mesh/mesh.ts';
-export { Id, isTopicMessage, OWN_CAPABILITIES, type TopicMessage } from './mesh/messages.ts';
+export { Mesh, type MeshHandlers, type PeerView } from './mesh/mesh.ts';
+export { Id, OWN_CAPABILITIES } from './mesh/messages.ts';
 export { isLocalHost, missingPermission } from './mesh/network-permission.ts';
 export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
 export type { LinkChannel, PathKind } from './mesh/path.ts';

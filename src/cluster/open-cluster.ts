@@ -3,7 +3,8 @@ import { findMissingNeed } from './browser/needs.ts';
 import { ClusterError } from './cluster-error.ts';
 import { AppCluster, type AppSetup } from './app-cluster.ts';
 import { workerStarter } from './browser/find-worker.ts';
-import { browserGuestNetwork } from './guests/network/browser-network.ts';
+import { browserWeb } from './browser/web.ts';
+import { guestNetworkOf } from './guests/network/guest-network.ts';
 import { openNetwork, tell } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from './options.ts';
 import type { Platform } from './platform.ts';
@@ -23,7 +24,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
     network,
-    guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : browserGuestNetwork,
+    guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : guestNetworkOf(browserWeb),
     onNotice: tell,
   };
   return AppCluster.open(hook?.adjust(setup, options) ?? setup);

@@ -1,6 +1,7 @@
 import type { Endpoint } from 'comlink';
 import type { DeviceClock } from '../runtime/clock.ts';
-import type { Mesh } from './mesh/mesh.ts';
+import type { Mesh, MeshHandlers, MeshOptions } from './mesh/mesh.ts';
+import type { LinkHost } from './mesh/remote-context.ts';
 import type { ClusterKeys } from './mesh/secret.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
@@ -9,7 +10,9 @@ export interface Platform {
   createChannel(): MessageChannel;
   /** Throws if the worker cannot be created. */
   startWorker(): NodeWorker;
-  openMesh(...parts: ConstructorParameters<typeof Mesh>): PageMesh;
+  /** Throws if the browser rejects the URL. */
+  openSocket(url: string): WebSocket;
+  openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;

@@ -8,6 +8,8 @@ import type { PageMesh } from './platform.ts';
  * The listeners outlive the restarts of the node.
  */
 export class Topics {
+  /** Called when a page has greeted over a new path. What was sent to it just before may be lost. */
+  readonly greetingListeners = new Set<(page: string) => void>();
   readonly #listeners = new Map<string, (body: never, page: string) => void>();
 
   constructor(
@@ -54,6 +56,10 @@ export class Topics {
   /** The test kits replace this method to apply their faults. */
   transmit(page: string, message: TopicMessage): void {
     this.meshOf()?.send(page, message);
+  }
+
+  onGreeted(page: string): void {
+    for (const listener of this.greetingListeners) listener(page);
   }
 
   receive(page: string, { topic, body }: TopicMessage): void {

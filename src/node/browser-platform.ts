@@ -16,7 +16,7 @@ export const BROWSER_WORKER: WorkerPlatform = {
   openMember,
   deleteMember,
   watchSpace: (deps) => new SharedSpace(deps),
-  openLocalLinks: (name) => new BroadcastNetwork(name),
+  openLocalLinks: (name) => new BroadcastNetwork(new BroadcastChannel(name)),
   inShortTasks,
 };
 

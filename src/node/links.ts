@@ -90,7 +90,7 @@ export class LinkTable<S = never> {
     switch (command.type) {
       case 'add': {
         const { carrier } = command;
-        const isPort = carrier instanceof MessagePort;
+        const isPort = 'postMessage' in carrier;
         this.#open(command.link, isPort ? new PortCarrier(carrier) : new DataChannelCarrier(carrier));
         return;
       }

@@ -17,6 +17,6 @@ export function fromBase64Url(text: string): Uint8Array<ArrayBuffer> | null {
 }
 
 /** A random id of 128 bits, for members, pages, connections and links. */
-export function createId(): string {
-  return toBase64Url(crypto.getRandomValues(new Uint8Array(16)));
+export function createId(source: Pick<Crypto, 'getRandomValues'> = crypto): string {
+  return toBase64Url(source.getRandomValues(new Uint8Array(16)));
 }

@@ -64,6 +64,9 @@ export const PATH_FAULT_KINDS = [
   'direct-lost',
   'circuit-closed',
   'server-down',
+  'direct-late',
+  'server-restart',
+  'sockets-cut',
 ] as const;
 /** The faults that concern actions and the cluster's time, in runs of whole tabs. */
 export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;

@@ -23,8 +23,8 @@ export class BroadcastNetwork {
   readonly #channel: BroadcastChannel;
   readonly #carriers = new Map<string, BroadcastCarrier>();
 
-  constructor(name: string) {
-    this.#channel = new BroadcastChannel(name);
+  constructor(channel: BroadcastChannel) {
+    this.#channel = channel;
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       if (!isBroadcastFrame(data)) return;
       const carrier = this.#carriers.get(data.link);

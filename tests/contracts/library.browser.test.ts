@@ -13,6 +13,7 @@ import type { FaultRule } from '../../src/faults/rule.ts';
 import type { LabMessage } from '../../src/lab/tabs/messages.ts';
 import { createId } from '../../src/runtime/base64url.ts';
 import { trackResources } from './support/resources.ts';
+import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';
 
 // The library in a real browser, from its sources. The members of a cluster are in one page here: they find each other
 // and talk as those of several tabs do.
@@ -390,7 +391,7 @@ describe('clusters of one browser', () => {
     };
     const host = { addChannel: () => null, ...links };
     let responses = 0;
-    const peer = new Mesh({ keys, memberId: createId(), ...options, iceServers: [] }, host, {
+    const peer = new Mesh(browserMeshWeb(), { keys, memberId: createId(), ...options, iceServers: [] }, host, {
       onChange: () => undefined,
       onSignaling: () => undefined,
       onConnected: () => undefined,

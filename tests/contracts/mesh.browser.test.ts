@@ -6,6 +6,7 @@ import { Pairing } from '../../src/cluster/mesh/pairing.ts';
 import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
 import { createId } from '../../src/runtime/base64url.ts';
+import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';
 
 /** Finding a path takes some seconds, and machines are slow and shared. */
 const PATIENCE = { timeout: 45_000 };
@@ -69,7 +70,7 @@ function openPage(): Page {
   };
   const options = { signalingUrl: null, reconnectMs: [250, 5000] } as const;
   const memberId = createId();
-  const mesh = new Mesh({ keys, memberId, iceServers: [], ...options }, host, {
+  const mesh = new Mesh(browserMeshWeb(), { keys, memberId, iceServers: [], ...options }, host, {
     onChange: ignore,
     onSignaling: ignore,
     onConnected: ignore,

@@ -30,7 +30,7 @@ const RULES = {
 };
 
 async function openRoom(tabs: SimTabs, secrets: string[]) {
-  tabs.links.guests.onDoor = ({ secret }) => secrets.push(secret);
+  tabs.taps.onDoor = ({ secret }) => secrets.push(secret);
   const { tab, cluster } = await tabs.open();
   withActions(cluster, RULES);
   await cluster.put('open/a', 'for all');

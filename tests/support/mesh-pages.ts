@@ -1,10 +1,11 @@
 import { onTestFinished } from 'vitest';
 import { Mesh, type MeshOptions } from '../../src/cluster/mesh/mesh.ts';
+import type { MeshWeb } from '../../src/cluster/mesh/mesh-web.ts';
 import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
 import { deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
 import type { SignalingState } from '../../src/cluster/mesh/signaling-client.ts';
 import { PortCarrier } from '../../src/transport/port.ts';
-import { FakeWeb, type FakeConnection } from './fake-web.ts';
+import { SteeredWeb, type SteeredConnection } from './mesh-web.ts';
 
 /** The page with the later letter dials. */
 export const pageOf = (name: string): string => name.padEnd(16, '-');
@@ -42,14 +43,13 @@ export class MeshPage {
   #shown = '[]';
 
   constructor(
-    private readonly web: FakeWeb,
+    private readonly web: SteeredWeb,
     readonly name: string,
+    own: MeshWeb,
     options: MeshOptions,
   ) {
     const host: LinkHost = {
       addChannel: (link) => {
-        const newest = web.connections.at(-1);
-        if (newest !== undefined) newest.owner = name;
         this.links.set(link, null);
         if (this.takesChannels) queueMicrotask(() => this.mesh.onLink({ type: 'taken', link }));
         return 'worker';
@@ -67,7 +67,7 @@ export class MeshPage {
       setCapabilities: (link, reads) => this.links.set(link, reads),
       probeLink: (link) => this.probed.push(link),
     };
-    this.mesh = new Mesh(options, host, {
+    this.mesh = new Mesh(own, options, host, {
       onChange: () => queueMicrotask(() => (this.#shown = JSON.stringify(this.mesh.peers()))),
       onSignaling: (state) => this.signaling.push(state),
       onConnected: (page) => this.greetings.push(`${nameOf(page)} connects`),
@@ -89,8 +89,13 @@ export class MeshPage {
     return statesOf(peers);
   }
 
-  get connections(): FakeConnection[] {
+  get connections(): SteeredConnection[] {
     return this.web.connections.filter(({ owner }) => owner === this.name);
+  }
+
+  /** The page is gone, with all that it has not sent yet. */
+  end(): void {
+    this.web.pages.get(this.name)?.kill();
   }
 
   linkTo(other: MeshPage): string {
@@ -100,17 +105,17 @@ export class MeshPage {
   }
 
   /** This page's end of the open connection. */
-  endTo(other: MeshPage): FakeConnection {
+  endTo(other: MeshPage): SteeredConnection {
     const end = this.connections.findLast((each) => each.other?.owner === other.name && !each.isClosed);
     if (end === undefined) throw new Error(`${this.name} has no connection to ${other.name}`);
     return end;
   }
 }
 
-type Options = Partial<MeshOptions> & { readonly browser?: string };
+type Options = Partial<MeshOptions> & { readonly browser?: string; readonly web?: (web: MeshWeb) => Partial<MeshWeb> };
 
-/** Pages of one cluster in a fake web. */
-export class MeshPages extends FakeWeb {
+/** Pages of one cluster in a simulated web. */
+export class MeshPages extends SteeredWeb {
   private constructor(readonly keys: ClusterKeys) {
     super();
   }
@@ -119,17 +124,27 @@ export class MeshPages extends FakeWeb {
     return new MeshPages(await deriveKeys('A'.repeat(22)));
   }
 
+  /** The socket of a page that is in the room. */
+  socketOf(name: string) {
+    return this.links.server.find(this.keys.clusterId, pageOf(name));
+  }
+
+  /** A channel on which the test listens to the pages of one browser, and speaks to them. */
+  broadcastIn(browser: string): BroadcastChannel {
+    return this.webOf('test', browser).openBroadcast(`tabraft/${this.keys.clusterId}/pages`);
+  }
+
   /** Each page has a browser of its own by default. */
-  open(name: string, { browser = name, ...options }: Options = {}): MeshPage {
-    this.browser = browser;
-    const page = new MeshPage(this, name, {
-      keys: this.keys,
+  open(name: string, { browser = name, web: change, ...options }: Options = {}): MeshPage {
+    const web = this.webOf(name, browser);
+    const page = new MeshPage(this, name, { ...web, ...change?.(web) }, {
       page: pageOf(name),
       memberId: memberOf(name),
       iceServers: [],
       signalingUrl: 'ws://signaling.test',
       reconnectMs: [250, 4000],
       ...options,
+      keys: { ...(options.keys ?? this.keys), crypto: web.crypto },
     });
     onTestFinished(() => page.mesh.close());
     return page;

@@ -57,7 +57,6 @@ function isBrowserPage(): boolean {
   return isSecureContext && FEATURES.every(([, isThere]) => isThere());
 }
 
-/** Without WebRTC, a page reaches other browsers only through the signaling server. */
 export function hasWebRtc(): boolean {
   return typeof RTCPeerConnection !== 'undefined';
 }

@@ -4,15 +4,18 @@ import { createSecret, deriveKeys } from '../mesh/secret.ts';
 import type { NodeWorker, Platform } from '../platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
+import { browserMeshWeb } from './mesh-web.ts';
 import { hintStorage, onPageEvent } from './page.ts';
 import { usedKeys } from './used-keys.ts';
 
 export function browserPlatform(startWorker: () => NodeWorker): Platform {
+  const web = browserMeshWeb();
   return {
     clock: deviceClock,
     createChannel: () => new MessageChannel(),
     startWorker,
-    openMesh: (...parts) => new Mesh(...parts),
+    openSocket: (url) => web.openSocket(url),
+    openMesh: (...parts) => new Mesh(web, ...parts),
     createSecret,
     deriveKeys,
     openCatalog: (app) => new ClusterCatalog(app),

@@ -1,3 +1,4 @@
+import type { Clock } from '../../runtime/clock.ts';
 import type { Introduced } from './introductions.ts';
 import { MAX_PAGES, type ControlMessage } from './messages.ts';
 import type { Remote } from './remote.ts';
@@ -9,6 +10,7 @@ const GATHERING_MS = 1000;
 export type PagesMessage = Extract<ControlMessage, { type: 'pages' }>;
 
 export interface AnnouncerDeps {
+  readonly clock: Clock;
   /** The pages with an open connection. */
   connected(): readonly Pick<Remote, 'page' | 'memberId' | 'reads' | 'send'>[];
   /** Whether this tab's node hears the member. */
@@ -19,7 +21,7 @@ export interface AnnouncerDeps {
 export class Announcer {
   /** The last announcement to each page. */
   readonly #told = new Map<string, string>();
-  #timer: ReturnType<typeof setTimeout> | null = null;
+  #cancelTimer: (() => void) | null = null;
 
   constructor(private readonly deps: AnnouncerDeps) {}
 
@@ -33,10 +35,10 @@ export class Announcer {
       return;
     }
     if (newPage !== undefined) this.#tell(newPage);
-    this.#timer ??= setTimeout(() => {
-      this.#timer = null;
+    this.#cancelTimer ??= this.deps.clock.after(GATHERING_MS, () => {
+      this.#cancelTimer = null;
       for (const { page } of this.deps.connected()) this.#tell(page);
-    }, GATHERING_MS);
+    });
   }
 
   /** Call this when the connection to the page has closed or was replaced. */
@@ -45,7 +47,7 @@ export class Announcer {
   }
 
   close(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelTimer?.();
   }
 
   #tell(page: string): void {

@@ -4,6 +4,7 @@ import { createId } from '../../runtime/base64url.ts';
 import { MAX_BUFFERED_BYTES } from '../../transport/data-channel.ts';
 import { MAX_FRAME_BYTES } from '../../transport/link.ts';
 import type { PortMessage } from '../../transport/port.ts';
+import type { Web } from '../web.ts';
 import { CreditWindow } from './credit-window.ts';
 import { Path } from './path.ts';
 import { deriveCircuitKey, type ClusterKeys, type Envelope } from './secret.ts';
@@ -27,6 +28,7 @@ const MAX_SILENT_PERIODS = 2;
 type Bytes = Uint8Array<ArrayBuffer>;
 
 export interface CircuitOptions {
+  readonly web: Web;
   readonly keys: ClusterKeys;
   /** From this page to the other one. */
   readonly envelope: Envelope;
@@ -49,14 +51,14 @@ export function isOpening(payload: Bytes): boolean {
  * for silence uses a timer, so it works at full speed in a hidden page.
  */
 export class Circuit extends Path {
-  readonly link = createId();
+  readonly link: string;
   readonly kind = 'server';
   readonly maxMessageBytes = MAX_FRAME_BYTES;
   channel: 'relay' | null = null;
   isOpen = false;
   bufferedBytes = 0;
 
-  readonly #nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
+  readonly #nonce: Bytes;
   /** The keys for sending and for receiving. Null: the other page has not responded yet. */
   #keys: Promise<[CryptoKey, CryptoKey]> | null = null;
   #sent = 0;
@@ -70,12 +72,15 @@ export class Circuit extends Path {
   #port: MessagePort | null = null;
   #lastPayload: Bytes | null = null;
   #silentPeriods = 0;
-  readonly #timer = setInterval(() => this.#onPeriod(), PERIOD_MS);
+  #cancelPeriod: () => void;
   #isClosed = false;
 
   constructor(private readonly options: CircuitOptions) {
     super();
-    const { opening } = options;
+    const { opening, web } = options;
+    this.link = createId(web.crypto);
+    this.#nonce = web.crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
+    this.#cancelPeriod = web.clock.after(PERIOD_MS, () => this.#onPeriod());
     options.send(prefixed(opening === null ? Payload.open : Payload.answer, this.#nonce));
     if (opening !== null) this.#begin([opening.subarray(1), this.#nonce]);
   }
@@ -95,7 +100,7 @@ export class Circuit extends Path {
     const number = type === Payload.last ? LAST_NUMBER : this.#received++;
     const isRecord = type === Payload.sealed || type === Payload.last;
     const record = this.#keys
-      .then(([, key]) => (isRecord ? crypto.subtle.decrypt(gcm(number), key, body) : null))
+      .then(([, key]) => (isRecord ? this.options.web.crypto.subtle.decrypt(gcm(number), key, body) : null))
       .catch(() => null);
     this.#receiving = this.#receiving.then(async () => {
       const plain = await record;
@@ -138,7 +143,7 @@ export class Circuit extends Path {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.isOpen = false;
-    clearInterval(this.#timer);
+    this.#cancelPeriod();
     this.onClose();
   }
 
@@ -159,7 +164,7 @@ export class Circuit extends Path {
     const body = plain.slice(1);
     switch (header % WANTS_ACK) {
       case Record.ack:
-        this.#window.onAck(performance.now());
+        this.#window.onAck(this.options.web.clock.now());
         this.#drain();
         return;
       case Record.frame:
@@ -199,7 +204,7 @@ export class Circuit extends Path {
       this.bufferedBytes -= bytes;
       if (kind === Record.frame) this.#tellWorker({ type: 'taken', bytes });
       if (this.#window.add(record.length)) {
-        this.#window.mark(performance.now());
+        this.#window.mark(this.options.web.clock.now());
         record[0] = kind + WANTS_ACK;
       }
       this.#send(record);
@@ -207,13 +212,14 @@ export class Circuit extends Path {
   }
 
   #onPeriod(): void {
+    this.#cancelPeriod = this.options.web.clock.after(PERIOD_MS, () => this.#onPeriod());
     this.#silentPeriods += 1;
     if (this.#silentPeriods > MAX_SILENT_PERIODS) this.close();
     else if (this.isOpen) this.#askForAck();
   }
 
   #askForAck(): void {
-    this.#window.mark(performance.now());
+    this.#window.mark(this.options.web.clock.now());
     this.#send(Uint8Array.of(Record.empty + WANTS_ACK));
   }
 
@@ -225,7 +231,8 @@ export class Circuit extends Path {
   async #seal(type: number, number: number, record: Bytes): Promise<Bytes> {
     assert(this.#keys !== null, 'a circuit sends records only after the answer');
     const [key] = await this.#keys;
-    return prefixed(type, new Uint8Array(await crypto.subtle.encrypt(gcm(number), key, record)));
+    const sealed = await this.options.web.crypto.subtle.encrypt(gcm(number), key, record);
+    return prefixed(type, new Uint8Array(sealed));
   }
 
   #tellWorker(message: PortMessage): void {

@@ -1,7 +1,7 @@
 import type { Instance, SignalData } from 'simple-peer';
-import Peer from 'simple-peer/simplepeer.min.js';
 import { noteCandidate, UNAUTHORIZED, usesTurn, type IceReport } from './ice-report.ts';
-import { queryNetworkPermission, untilAnswered } from './network-permission.ts';
+import type { MeshWeb } from './mesh-web.ts';
+import { untilAnswered } from './network-permission.ts';
 import { Path } from './path.ts';
 
 /**
@@ -34,6 +34,7 @@ const MESSAGE_BYTES = 64 * 1024;
 export type AddChannel = (link: string, channel: RTCDataChannel) => 'worker' | 'relay' | null;
 
 export interface ConnectionOptions {
+  readonly web: MeshWeb;
   /** The id of this attempt, and of the consensus link over the connection. */
   readonly link: string;
   readonly initiator: boolean;
@@ -65,28 +66,32 @@ export class Connection extends Path {
   onKind: () => void = () => undefined;
 
   readonly link: string;
-  readonly startedAt = performance.now();
+  readonly startedAt: number;
   kind: 'direct' | 'turn' = 'direct';
   readonly channel: 'worker' | 'relay' | null = null;
   /** The worker has received its channel. */
   isTaken = false;
   readonly ice = { own: [] as string[], other: [] as string[], errors: [] as IceReport['errors'][number][] };
   readonly #peer: Instance;
-  #timer: ReturnType<typeof setTimeout>;
-  #candidateTimer: ReturnType<typeof setTimeout> | undefined;
-  #permissionTimer: ReturnType<typeof setTimeout> | undefined;
+  readonly #web: MeshWeb;
+  #cancelTimeout: () => void;
+  #cancelCandidateCheck: (() => void) | undefined;
+  #cancelPermissionCheck: (() => void) | undefined;
   /** Messages that arrived before `onControl` was set. The other side may be open earlier, and greets at once. */
   #early: string[] = [];
   #isOpen = false;
   #isDisturbed = false;
   #isClosed = false;
 
-  constructor({ link, initiator, iceServers, addChannel, carriedWithinMs }: ConnectionOptions) {
+  constructor({ web, link, initiator, iceServers, addChannel, carriedWithinMs }: ConnectionOptions) {
     super();
+    const { clock } = web;
+    this.#web = web;
     this.link = link;
+    this.startedAt = clock.now();
     const trickle = carriedWithinMs === undefined;
     const config = { iceServers };
-    this.#peer = new Peer({
+    this.#peer = web.createPeer({
       initiator,
       config,
       trickle,
@@ -102,13 +107,13 @@ export class Connection extends Path {
     let hasCandidate = false;
     this.#peer.on('signal', (data) => {
       if (data.type === 'candidate' || !trickle) hasCandidate = true;
-      else this.#candidateTimer ??= setTimeout(() => hasCandidate || this.close(), CANDIDATE_TIMEOUT_MS);
+      else this.#cancelCandidateCheck ??= clock.after(CANDIDATE_TIMEOUT_MS, () => hasCandidate || this.close());
       noteCandidate(this.ice.own, data);
       this.onSignal(data);
     });
     this.#peer.on('connect', () => {
       this.#isOpen = true;
-      clearTimeout(this.#timer);
+      this.#cancelTimeout();
       // Bypasses simple-peer's stream, which sets two timers for each message.
       withFields(this.#peer)._channel.onmessage = ({ data }) => this.#onData(data);
       // ICE may switch to a better pair of candidates. Not every browser reports that.
@@ -124,7 +129,7 @@ export class Connection extends Path {
       this.close();
     });
     this.#peer.on('close', () => this.close());
-    this.#timer = setTimeout(() => this.close(), carriedWithinMs ?? CONNECT_TIMEOUT_MS);
+    this.#cancelTimeout = clock.after(carriedWithinMs ?? CONNECT_TIMEOUT_MS, () => this.close());
   }
 
   /**
@@ -132,7 +137,7 @@ export class Connection extends Path {
    * ended.
    */
   deliverEarly(): void {
-    queueMicrotask(() => {
+    this.#web.clock.soon(() => {
       for (const text of this.#early.splice(0)) this.onControl?.(text);
     });
   }
@@ -150,7 +155,7 @@ export class Connection extends Path {
     if (this.#isClosed) return;
     noteCandidate(this.ice.other, data);
     if (data.type === 'candidate')
-      this.#permissionTimer ??= setTimeout(() => void this.#checkPermission(), HELD_BACK_MS);
+      this.#cancelPermissionCheck ??= this.#web.clock.after(HELD_BACK_MS, () => void this.#checkPermission());
     try {
       this.#peer.signal(data);
     } catch {
@@ -180,9 +185,9 @@ export class Connection extends Path {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearTimeout(this.#timer);
-    clearTimeout(this.#candidateTimer);
-    clearTimeout(this.#permissionTimer);
+    this.#cancelTimeout();
+    this.#cancelCandidateCheck?.();
+    this.#cancelPermissionCheck?.();
     this.#peer.destroy();
     this.onClose();
   }
@@ -214,15 +219,15 @@ export class Connection extends Path {
   /** The timeout is suspended while the browser prompts its user. */
   async #checkPermission(): Promise<void> {
     if (!this.#isHeldBack()) return;
-    const permission = await queryNetworkPermission();
+    const permission = await this.#web.queryNetworkPermission();
     if (permission === null || !this.#isHeldBack()) return;
     this.onPermission(permission.state);
     if (permission.state !== 'prompt') return;
-    clearTimeout(this.#timer);
-    await untilAnswered(permission, ANSWER_TIMEOUT_MS);
+    this.#cancelTimeout();
+    await untilAnswered(this.#web.clock, permission, ANSWER_TIMEOUT_MS);
     if (this.#isClosed || this.#isOpen) return;
     this.onPermission(permission.state);
-    this.#timer = setTimeout(() => this.close(), ANSWERED_MS);
+    this.#cancelTimeout = this.#web.clock.after(ANSWERED_MS, () => this.close());
   }
 
   #isHeldBack(): boolean {

@@ -23,7 +23,7 @@ const MAX_HELD = 1000;
 export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
-  readonly early = new EarlyMessages();
+  readonly early: EarlyMessages;
   readonly #sender: ControlSender;
   /** The path whose messages are delivered. Null: the path of the next message. */
   #heard: Path | null = null;
@@ -36,6 +36,7 @@ export class ControlChannel {
     private readonly page: string,
     private readonly context: RemoteContext,
   ) {
+    this.early = new EarlyMessages(context.web.clock);
     this.#sender = new ControlSender((reason) => context.onRejected('size', reason));
   }
 
@@ -54,7 +55,7 @@ export class ControlChannel {
   greet(path: Path, former: Path | null): void {
     if (former !== null && this.reads('moved')) this.send(former, { type: 'moved' });
     this.#sender.onOpen();
-    const lossy = new LossyQueue((lines) => {
+    const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
     });
     this.#lossy = lossy;

@@ -1,3 +1,4 @@
+import type { Clock } from '../../runtime/clock.ts';
 import { Announcer, introducedBy, type PagesMessage } from './announcer.ts';
 import { Introductions } from './introductions.ts';
 import type { ControlMessage } from './messages.ts';
@@ -14,6 +15,7 @@ export interface KnownPeer {
 type ForwardMessage = Extract<ControlMessage, { type: 'forward' }>;
 
 export interface ControlRouterDeps {
+  readonly clock: Clock;
   remote(page: string): Remote | undefined;
   /** The pages with an open connection. */
   connected(): readonly Remote[];
@@ -40,6 +42,7 @@ export class ControlRouter {
     private readonly deps: ControlRouterDeps,
   ) {
     this.#announcer = new Announcer({
+      clock: deps.clock,
       connected: () => deps.connected(),
       hears: (memberId) => deps.hears(memberId),
     });

@@ -1,3 +1,4 @@
+import type { Clock } from '../../runtime/clock.ts';
 import { MAX_WAITING_CHARS } from './lossy-queue.ts';
 
 /** A page that takes longer to greet has no path yet, and would get only stale values. */
@@ -11,14 +12,16 @@ export class EarlyMessages {
   readonly #waiting: { readonly text: string; readonly at: number }[] = [];
   #chars = 0;
 
+  constructor(private readonly clock: Clock) {}
+
   add(text: string): void {
-    this.#waiting.push({ text, at: performance.now() });
+    this.#waiting.push({ text, at: this.clock.now() });
     this.#chars += text.length;
     while (this.#chars > MAX_WAITING_CHARS) this.#chars -= this.#waiting.shift()?.text.length ?? 0;
   }
 
   take(): string[] {
-    const oldest = performance.now() - MAX_AGE_MS;
+    const oldest = this.clock.now() - MAX_AGE_MS;
     this.#chars = 0;
     return this.#waiting.splice(0).flatMap(({ text, at }) => (at < oldest ? [] : text));
   }

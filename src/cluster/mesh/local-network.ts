@@ -1,3 +1,4 @@
+import type { Web } from '../web.ts';
 import { parseLocal, type LocalMessage } from './messages.ts';
 
 export interface LocalHandlers {
@@ -24,12 +25,13 @@ export class LocalNetwork {
   readonly #watching = new Set<AbortController>();
 
   constructor(
+    private readonly web: Web,
     clusterId: string,
     private readonly self: string,
     private readonly handlers: LocalHandlers,
   ) {
-    this.#channel = new BroadcastChannel(`tabraft/${clusterId}/pages`);
-    this.#channel.addEventListener('message', ({ data }) => this.#onMessage(data));
+    this.#channel = web.openBroadcast(`tabraft/${clusterId}/pages`);
+    this.#channel.onmessage = ({ data }) => this.#onMessage(data);
     this.#holdLock().catch(ignoreAbort);
   }
 
@@ -49,8 +51,8 @@ export class LocalNetwork {
   onGone(page: string, callback: () => void): void {
     const controller = new AbortController();
     this.#watching.add(controller);
-    navigator.locks
-      .request(lockName(page), { signal: controller.signal }, () => {
+    this.web
+      .withLock(lockName(page), controller.signal, () => {
         this.#watching.delete(controller);
         callback();
       })
@@ -64,7 +66,8 @@ export class LocalNetwork {
   }
 
   async #holdLock(): Promise<void> {
-    await navigator.locks.request(lockName(this.self), () => {
+    await this.web.withLock(lockName(this.self), undefined, () => {
+      if (this.#release.signal.aborted) return undefined;
       // The page announces itself only once it holds its lock, because others wait for the release of that lock.
       this.#post({ type: 'here', from: this.self, to: null });
       return new Promise<void>((resolve) => {

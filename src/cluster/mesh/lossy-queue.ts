@@ -1,5 +1,5 @@
+import type { Web } from '../web.ts';
 import { CreditWindow } from './credit-window.ts';
-import { inNextTask } from './next-task.ts';
 
 const MIN_WINDOW_CHARS = 4096;
 /** This holds the largest burst that a tab's channels may send. */
@@ -16,20 +16,20 @@ export class LossyQueue {
 
   /** `send` gets several messages, one on each line, because each send costs the browser far more than its bytes do. */
   constructor(
+    private readonly web: Pick<Web, 'clock' | 'inNextTask'>,
     private readonly send: (lines: string) => void,
-    private readonly later = inNextTask,
   ) {}
 
   add(text: string): void {
     this.#waiting.push(text);
     this.#waitingChars += text.length;
     while (this.#waitingChars > MAX_WAITING_CHARS) this.#take();
-    this.later(this.#drain);
+    this.web.inNextTask(this.#drain);
   }
 
   /** The window grows only while it is too small, so a burst after a quiet time is paced too. */
   onEcho(): void {
-    this.#window.onAck(performance.now(), this.#waiting.length > 0);
+    this.#window.onAck(this.web.clock.now(), this.#waiting.length > 0);
     this.#drain();
   }
 
@@ -39,7 +39,7 @@ export class LossyQueue {
       const text = this.#take();
       lines.push(text);
       if (!this.#window.add(text.length)) continue;
-      this.#window.mark(performance.now());
+      this.#window.mark(this.web.clock.now());
       lines.push('{"type":"probe"}');
     }
     if (lines.length > 0) this.send(lines.join('\n'));

@@ -1,9 +1,9 @@
 import { messageOf } from '../../core/error-text.ts';
 import { createId } from '../../runtime/base64url.ts';
-import { hasWebRtc } from '../browser/needs.ts';
 import type { IceServers } from './ice-servers.ts';
 import { Connection } from './connection.ts';
 import { LocalNetwork } from './local-network.ts';
+import type { MeshWeb } from './mesh-web.ts';
 import {
   isTopicMessage,
   MAX_KNOWN_PAGES,
@@ -33,6 +33,10 @@ export interface MeshOptions {
   readonly reconnectMs: readonly [number, number];
   /** False: no path goes through the signaling server. */
   readonly relay?: boolean | undefined;
+  /** A socket to `signalingUrl` that was opened in advance. The mesh owns it. */
+  readonly socket?: WebSocket | undefined;
+  /** Whether a newcomer would get so much from this page that WebRTC should have a head start. Absent: never. */
+  readonly hasLargeState?: () => boolean;
   /** This page's id. Absent: a random one. */
   readonly page?: string;
   /** Whether this page connects to that one. Absent: it connects to those that its member needs. */
@@ -106,20 +110,20 @@ export class Mesh {
   /** The control message that ends each circuit in `leaveRoom`. */
   #lastWords: string | null = null;
   /** Set while pages that the server no longer lists may still be reconnecting to it. */
-  #rejoining: ReturnType<typeof setTimeout> | undefined;
+  #cancelRejoining: (() => void) | undefined;
   #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
-  readonly #onOnline = (): void => {
-    for (const remote of this.#remotes.values()) remote.onOnline();
-  };
+  readonly #stopListening: () => void;
 
   constructor(
+    private readonly web: MeshWeb,
     private readonly options: MeshOptions,
     host: LinkHost,
     private readonly handlers: MeshHandlers,
   ) {
-    this.self = options.page ?? createId();
+    this.self = options.page ?? createId(web.crypto);
     this.#router = new ControlRouter(this.self, {
+      clock: web.clock,
       remote: (page) => this.#remotes.get(page),
       connected: () => this.#connected(),
       needs: (page) => this.#needs(page),
@@ -130,12 +134,13 @@ export class Mesh {
       this.self,
       { memberId: options.memberId, isSmall: options.isWanted !== undefined },
       {
+        clock: web.clock,
         remotes: () => this.#remotes.values(),
         memberOf: (page) => this.#router.memberOf(page),
         isAnnounced: () => this.#signalingState.state === 'connected',
       },
     );
-    this.#local = new LocalNetwork(options.keys.clusterId, this.self, {
+    this.#local = new LocalNetwork(web, options.keys.clusterId, this.self, {
       onHere: (page) => this.#onHere(page),
       onOpen: (page, link) => this.#remotes.get(page)?.onLocalOpen(link),
       onControl: (page, link, text) => this.#remotes.get(page)?.onLocalControl(link, text),
@@ -143,6 +148,7 @@ export class Mesh {
       onRejected: () => handlers.onRejected('local', 'a message within this browser does not parse'),
     });
     this.#context = {
+      web,
       self: this.self,
       memberId: options.memberId,
       keys: options.keys,
@@ -150,8 +156,9 @@ export class Mesh {
       host,
       local: this.#local,
       signalPath: (page) => this.#signalPath(page),
-      mayUseWebRtc: (page) => hasWebRtc() && !this.#isDirectBlocked(page),
+      mayUseWebRtc: (page) => web.hasWebRtc() && !this.#isDirectBlocked(page),
       hasRelay: (page) => 'hasRelay' in this.#signalingState && this.#listed.has(page),
+      hasLargeState: () => options.hasLargeState?.() === true,
       needs: (page) => this.#needs(page),
       sendSignal: (page, message) => this.#sendSignal(page, message),
       sendCircuit: (page, payload) => this.#signaling?.sendCircuit(page, payload),
@@ -173,7 +180,9 @@ export class Mesh {
       },
     };
     this.#signaling = this.#openSignaling();
-    addEventListener('online', this.#onOnline);
+    this.#stopListening = web.listen('online', () => {
+      for (const remote of this.#remotes.values()) remote.onOnline();
+    });
   }
 
   /** The pages to which this one is connected, or has to be. */
@@ -251,7 +260,7 @@ export class Mesh {
     const members = [...this.#listed]
       .filter((page) => this.#remotes.has(page))
       .map((page) => this.#router.memberOf(page));
-    return this.#rejoining === undefined ? members : [...members, null];
+    return this.#cancelRejoining === undefined ? members : [...members, null];
   }
 
   /** The pages that have an open control channel. */
@@ -290,8 +299,8 @@ export class Mesh {
 
   close(): void {
     this.#isClosed = true;
-    removeEventListener('online', this.#onOnline);
-    clearTimeout(this.#rejoining);
+    this.#stopListening();
+    this.#cancelRejoining?.();
     this.#neighbourhood.close();
     this.#router.close();
     this.#signaling?.close();
@@ -309,9 +318,10 @@ export class Mesh {
    */
   createCarried(initiator: boolean, carriedWithinMs: number): Connection {
     if (this.#isClosed) throw new Error('This tab has left its cluster.');
-    const { iceServers, host } = this.#context;
-    const options = { link: createId(), initiator, iceServers, addChannel: host.addChannel, carriedWithinMs };
-    const connection = new Connection(options);
+    const { web, iceServers, host } = this.#context;
+    const { addChannel } = host;
+    const link = createId(web.crypto);
+    const connection = new Connection({ web, link, initiator, iceServers, addChannel, carriedWithinMs });
     this.#carried.add(connection);
     return connection;
   }
@@ -331,13 +341,13 @@ export class Mesh {
   }
 
   #openSignaling(): SignalingClient | null {
-    const { signalingUrl, reconnectMs, keys, relay = true, renewer } = this.options;
+    const { signalingUrl, reconnectMs, keys, relay = true, renewer, socket } = this.options;
     if (signalingUrl === null) {
       this.#signalingState = { state: 'none' };
       return null;
     }
-    const options = { url: signalingUrl, room: keys.clusterId, peer: this.self, reconnectMs, relay };
-    return new SignalingClient(options, {
+    const options = { url: signalingUrl, room: keys.clusterId, peer: this.self, reconnectMs, relay, socket };
+    return new SignalingClient(this.web, options, {
       onState: (state) => {
         this.#signalingState = state;
         for (const page of this.#listed) this.#endCircuit(page);
@@ -390,11 +400,11 @@ export class Mesh {
 
   /** After a restart of the server, each page rejoins at the end of its own pause. */
   #awaitRejoining(): void {
-    clearTimeout(this.#rejoining);
-    this.#rejoining = setTimeout(() => {
-      this.#rejoining = undefined;
+    this.#cancelRejoining?.();
+    this.#cancelRejoining = this.web.clock.after(this.options.reconnectMs[1] + JOINING_MS, () => {
+      this.#cancelRejoining = undefined;
       this.handlers.onChange();
-    }, this.options.reconnectMs[1] + JOINING_MS);
+    });
   }
 
   #onListed(page: string): void {
@@ -510,7 +520,8 @@ export class Mesh {
       // An old release does not announce its connections. If this one has none to `page`, the next attempt probably
       // picks another relay.
       const relays = this.#relays(page);
-      const relay = relays[Math.floor(Math.random() * relays.length)];
+      const [random = 0] = this.web.crypto.getRandomValues(new Uint8Array(1));
+      const relay = relays[random % relays.length];
       if (relay !== undefined) this.send(relay, { type: 'relay', ...envelope, payload });
     });
   }

@@ -1,3 +1,4 @@
+import type { Clock } from '../../runtime/clock.ts';
 import type { Remote } from './remote.ts';
 import { SpareLinks } from './spare-links.ts';
 import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
@@ -12,6 +13,7 @@ export type Neighbour = Pick<
 >;
 
 export interface NeighbourhoodDeps {
+  readonly clock: Clock;
   /** All other pages that are known. */
   remotes(): Iterable<Neighbour>;
   /** The member that a page runs. Null: not known yet. */
@@ -24,7 +26,7 @@ export interface NeighbourhoodDeps {
 export class Neighbourhood {
   readonly #topology: Topology;
   readonly #spare = new SpareLinks();
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #cancelTimer: (() => void) | undefined;
   #isClosed = false;
 
   /** `isSmall`: the page connects to all others, however many they are. */
@@ -38,7 +40,7 @@ export class Neighbourhood {
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
   }
 
   /** Returns whether the members, the members that the node hears, or its own place have changed. */
@@ -55,21 +57,21 @@ export class Neighbourhood {
 
   needs(page: string, isConnected: boolean): boolean {
     const memberId = this.deps.memberOf(page);
-    return this.#topology.needs({ page, memberId, isConnected }, this.deps.isAnnounced(), performance.now());
+    return this.#topology.needs({ page, memberId, isConnected }, this.deps.isAnnounced(), this.deps.clock.now());
   }
 
   /** The page has appeared, perhaps again. */
   reach(remote: Neighbour, delayMs = 0): void {
     this.#observe();
     if (this.needs(remote.page, remote.isConnected)) remote.reach(delayMs, !this.#topology.isFull);
-    else this.#plan(performance.now());
+    else this.#plan(this.deps.clock.now());
   }
 
   /** Call this when the members or the known pages may have changed. */
   review(): void {
     if (this.#isClosed) return;
     this.#observe();
-    const now = performance.now();
+    const now = this.deps.clock.now();
     for (const remote of this.deps.remotes()) {
       const { page, isConnected } = remote;
       const isNeeded = this.needs(page, isConnected);
@@ -85,7 +87,7 @@ export class Neighbourhood {
 
   /** The other page has announced whether it needs the connection. */
   onSpare(page: string, isSpare: boolean): void {
-    const now = performance.now();
+    const now = this.deps.clock.now();
     this.#spare.onSpare(page, isSpare, now);
     this.#plan(now);
   }
@@ -101,13 +103,14 @@ export class Neighbourhood {
       const memberId = this.deps.memberOf(page);
       return { page, memberId, isConnected, passesOn: remote.reads('pages') };
     });
-    this.#topology.observe(pages, performance.now());
+    this.#topology.observe(pages, this.deps.clock.now());
   }
 
   #plan(now: number): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     const waits = [this.#topology.patienceMs(now), this.#spare.nextMs(now)].filter((ms) => ms !== null);
-    if (waits.length > 0 && !this.#isClosed)
-      this.#timer = setTimeout(() => this.review(), Math.max(MIN_REVIEW_MS, Math.min(...waits)));
+    if (waits.length === 0 || this.#isClosed) return;
+    const delayMs = Math.max(MIN_REVIEW_MS, Math.min(...waits));
+    this.#cancelTimer = this.deps.clock.after(delayMs, () => this.review());
   }
 }

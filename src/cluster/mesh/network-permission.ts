@@ -1,3 +1,5 @@
+import type { Clock } from '../../runtime/clock.ts';
+
 /** Chromium's names of one permission. A browser rejects a query for names that it does not know. */
 const NAMES = ['local-network', 'local-network-access'];
 
@@ -23,10 +25,10 @@ export function missingPermission(
 }
 
 /** Resolves once the user has answered, or after `timeoutMs`. */
-export async function untilAnswered(permission: PermissionStatus, timeoutMs: number): Promise<void> {
-  await new Promise<unknown>((resolve) => {
-    permission.addEventListener('change', resolve, { once: true });
-    setTimeout(resolve, timeoutMs);
+export async function untilAnswered(clock: Clock, permission: PermissionStatus, timeoutMs: number): Promise<void> {
+  await new Promise<void>((resolve) => {
+    permission.addEventListener('change', () => resolve(), { once: true });
+    clock.after(timeoutMs, resolve);
   });
 }
 

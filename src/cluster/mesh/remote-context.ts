@@ -1,6 +1,7 @@
 import type { Capabilities } from '../../node/contract.ts';
 import type { AddChannel } from './connection.ts';
 import type { LocalNetwork } from './local-network.ts';
+import type { MeshWeb } from './mesh-web.ts';
 import type { ControlMessage, SignalMessage } from './messages.ts';
 import type { ClusterKeys } from './secret.ts';
 
@@ -37,6 +38,7 @@ export type LinkState = 'taken' | 'closed' | 'silent';
 
 /** The functions of the mesh that a `Remote` uses. */
 export interface RemoteContext {
+  readonly web: MeshWeb;
   /** This page's id. The page with the larger id dials the other one. */
   readonly self: string;
   readonly memberId: string;
@@ -53,6 +55,7 @@ export interface RemoteContext {
   mayUseWebRtc(page: string): boolean;
   /** Whether the signaling server lists the page, and relays circuits. */
   hasRelay(page: string): boolean;
+  hasLargeState(): boolean;
   /** Whether this page must be connected to that one. */
   needs(page: string): boolean;
   sendSignal(page: string, message: SignalMessage): void;

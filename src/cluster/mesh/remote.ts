@@ -12,7 +12,7 @@ import type { LinkState, RemoteContext } from './remote-context.ts';
 const REDIAL_MS = { first: 500, most: 10_000 };
 /** How long the side that does not dial waits before it asks to be dialled. */
 const PATIENCE_MS = 2000;
-/** How long WebRTC may take before a fallback opens. */
+/** How long a page with a large state lets WebRTC try before a fallback opens. */
 const HEAD_START_MS = 1200;
 /** The pause between attempts at WebRTC while a fallback is open. */
 const UPGRADE_MS = 15_000;
@@ -29,11 +29,12 @@ const BUSY_MS = 3000;
 /** How often to check whether a path is still pending. */
 const PENDING_MS = 200;
 
-type Timer = 'dial' | 'fallback' | 'overlap' | 'taken';
+type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
 /**
- * Another tab's page, and the choice of a path to it (docs/decisions/0057). WebRTC comes first and is always retried. The
- * fallback is a local path within one browser, and a circuit otherwise. It never replaces a connection that works.
+ * Another tab's page, and the choice of a path to it (docs/decisions/0057). A fallback opens at once, and WebRTC
+ * replaces it when it can. The fallback is a local path within one browser, and a circuit otherwise. It never replaces a
+ * connection that works.
  */
 export class Remote {
   /** The page has announced itself within this browser. */
@@ -60,11 +61,14 @@ export class Remote {
   #failures = 0;
   /** How many fallbacks this page has tried to open since a path last opened. */
   #fallbacks = 0;
-  /** The last path was a fallback, so WebRTC has had its head start. */
+  /** The last path was a fallback. */
   #hasFallenBack = false;
-  /** When this page last asked the other one to dial (`performance.now`). */
+  /** When this page last asked the other one to dial, and to open a local path. */
   #askedAt = Number.NEGATIVE_INFINITY;
-  readonly #timers = new Map<Timer, ReturnType<typeof setTimeout>>();
+  #askedLocallyAt = Number.NEGATIVE_INFINITY;
+  /** When this page learned of the other one. */
+  readonly #metAt: number;
+  readonly #timers = new Map<Timer, () => void>();
   #isClosed = false;
 
   constructor(
@@ -72,6 +76,7 @@ export class Remote {
     private readonly context: RemoteContext,
   ) {
     this.#control = new ControlChannel(page, context);
+    this.#metAt = context.web.clock.now();
   }
 
   /** Null: the page has not greeted yet. */
@@ -113,13 +118,13 @@ export class Remote {
     if (this.#connection !== null) return { ...this.#connection.ice, problem: null };
     const attempt = this.#attempt;
     const report =
-      this.#failedIce ?? (attempt && !isYounger(attempt.startedAt, BUSY_MS) ? attempt.ice : null);
+      this.#failedIce ?? (attempt && !this.#isYounger(attempt.startedAt, BUSY_MS) ? attempt.ice : null);
     return report && { ...report, problem: iceProblemOf(report, this.permission, this.context.iceServers) };
   }
 
   /** A connection is being set up. */
   get isTrying(): boolean {
-    return this.#connection === null && isYounger(this.#attempt?.startedAt ?? this.#askedAt, BUSY_MS);
+    return this.#connection === null && this.#isYounger(this.#attempt?.startedAt ?? this.#askedAt, BUSY_MS);
   }
 
   /** There is no path, and this page does nothing to get one. */
@@ -190,10 +195,10 @@ export class Remote {
 
   /** Takes a payload that the signaling server has passed on. An empty one closes the circuit. */
   onCircuit(payload: Uint8Array<ArrayBuffer>): void {
+    this.#cancelTimer('answer');
     if (!isOpening(payload)) this.#circuit?.receive(payload);
-    else if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(payload);
-    // The other page tries again. This one may doubt the connection by then.
-    else this.context.sendCircuit(this.page, new Uint8Array());
+    else if (this.#headStartMs === 0) this.#answer(payload);
+    else this.#setTimer('answer', this.#headStartMs, () => this.#answer(payload));
   }
 
   /** This device may have changed its network. ICE notices a dead path only after five seconds. */
@@ -220,10 +225,11 @@ export class Remote {
   /** The page has announced itself within this browser. The server may have been faster, so a circuit may exist already. */
   onHere(): void {
     this.isLocal = true;
-    if (this.#dials && this.#circuit !== null) this.context.local.openLink(this.page, createId());
+    if (this.#dials && this.#connection === null && this.context.needs(this.page)) this.#openLocalPath();
   }
 
   onLocalOpen(link: string): void {
+    this.#askedLocallyAt = Number.NEGATIVE_INFINITY;
     if (this.#path?.link === link || this.#connection !== null) return;
     const path = new LocalPath(link, this.page, this.context.local);
     this.#own(path);
@@ -256,7 +262,7 @@ export class Remote {
 
   close(): void {
     this.#isClosed = true;
-    for (const timer of this.#timers.values()) clearTimeout(timer);
+    for (const cancel of this.#timers.values()) cancel();
     this.hangUp();
   }
 
@@ -267,17 +273,26 @@ export class Remote {
   /** The newest connection or attempt is so young that a sign of trouble is probably about the one before. */
   get #hasJustStarted(): boolean {
     const newest = this.#attempt ?? this.#connection;
-    return newest !== null && isYounger(newest.startedAt, CROSSING_MS);
+    return newest !== null && this.#isYounger(newest.startedAt, CROSSING_MS);
+  }
+
+  #isYounger(startedAt: number, ageMs: number): boolean {
+    return this.context.web.clock.now() - startedAt < ageMs;
   }
 
   #setTimer(name: Timer, delayMs: number, callback: () => void): void {
     if (this.#isClosed) return;
-    clearTimeout(this.#timers.get(name));
+    this.#cancelTimer(name);
     const onTime = (): void => {
       this.#timers.delete(name);
       callback();
     };
-    this.#timers.set(name, setTimeout(onTime, delayMs));
+    this.#timers.set(name, this.context.web.clock.after(delayMs, onTime));
+  }
+
+  #cancelTimer(name: Timer): void {
+    this.#timers.get(name)?.();
+    this.#timers.delete(name);
   }
 
   // ── WebRTC ────────────────────────────────────────────────────────────────────────────────────
@@ -298,18 +313,15 @@ export class Remote {
     const hasLostPath = this.#lacksPath && (this.isConnected || this.#hasFallenBack);
     if (this.#attempt !== null && !this.#dials && !hasLostPath) return;
     const signalPath = this.context.signalPath(this.page);
+    if (signalPath !== 'server') this.#fallBack();
     if (signalPath === 'pending') {
       this.#plan(PENDING_MS);
-      this.#fallBackSoon();
-      return;
-    }
-    if (signalPath !== 'server') this.#fallBack();
-    if (signalPath === 'none') {
+    } else if (signalPath === 'none') {
       this.#fail();
     } else if (this.#dials) {
       this.#dial();
     } else {
-      this.#askedAt = performance.now();
+      this.#askedAt = this.context.web.clock.now();
       this.context.sendSignal(this.page, { type: 'dial-me' });
       this.#fail();
     }
@@ -322,19 +334,18 @@ export class Remote {
   }
 
   #dial(): void {
-    const mayUseWebRtc = this.context.mayUseWebRtc(this.page);
-    if (mayUseWebRtc) this.#connect(true, createId());
+    // The browser takes a while to create a connection, and the fallback should not wait for that.
+    this.#fallBack();
+    if (this.context.mayUseWebRtc(this.page)) this.#connect(true, createId(this.context.web.crypto));
     else this.#fail();
-    if (!mayUseWebRtc || this.#hasFallenBack) this.#fallBack();
-    else this.#fallBackSoon();
   }
 
   #connect(initiator: boolean, link: string): void {
     const former = this.#attempt;
     this.#attempt = null;
     former?.close();
-    const { iceServers, host } = this.context;
-    this.#attempt = new Connection({ link, initiator, iceServers, addChannel: host.addChannel });
+    const { web, iceServers, host } = this.context;
+    this.#attempt = new Connection({ web, link, initiator, iceServers, addChannel: host.addChannel });
     this.#ownConnection(this.#attempt);
     this.context.onChange();
   }
@@ -384,23 +395,41 @@ export class Remote {
 
   // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
 
-  /** Only the dialling side opens a fallback. */
-  #fallBack(): void {
-    if (!this.#dials || !this.#lacksPath || this.#isClosed) return;
-    if (this.isLocal) this.context.local.openLink(this.page, createId());
-    else if (this.context.hasRelay(this.page)) this.#openCircuit(null);
+  /** How much longer a circuit waits for WebRTC. A large state should not cross the server if it need not. */
+  get #headStartMs(): number {
+    const { web } = this.context;
+    if (!this.context.hasLargeState() || !this.context.mayUseWebRtc(this.page)) return 0;
+    return Math.max(0, this.#metAt + HEAD_START_MS - web.clock.now());
   }
 
-  #fallBackSoon(): void {
-    if (!this.#timers.has('fallback')) this.#setTimer('fallback', HEAD_START_MS, () => this.#fallBack());
+  /** Only the dialling side opens a fallback. One that is still opening is not replaced. */
+  #fallBack(): void {
+    if (!this.#dials || !this.#lacksPath || this.#isClosed) return;
+    if (this.isLocal) this.#openLocalPath();
+    else if (this.#circuit?.isOpen === false || !this.context.hasRelay(this.page)) return;
+    else if (this.#headStartMs === 0) this.#openCircuit(null);
+    else this.#setTimer('fallback', this.#headStartMs, () => this.#fallBack());
+  }
+
+  #openLocalPath(): void {
+    const { web, local } = this.context;
+    if (this.#isYounger(this.#askedLocallyAt, CROSSING_MS)) return;
+    this.#askedLocallyAt = web.clock.now();
+    local.openLink(this.page, createId(web.crypto));
+  }
+
+  #answer(opening: Uint8Array<ArrayBuffer>): void {
+    if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(opening);
+    // The other page tries again. This one may doubt the connection by then.
+    else this.context.sendCircuit(this.page, new Uint8Array());
   }
 
   #fallBackAgain(): void {
-    if (this.#circuit === null && this.context.needs(this.page)) this.#fallBack();
+    if (this.context.needs(this.page)) this.#fallBack();
   }
 
   #openCircuit(opening: Uint8Array<ArrayBuffer> | null): void {
-    const { keys, self, host } = this.context;
+    const { web, keys, self, host } = this.context;
     const former = this.#circuit;
     this.#circuit = null;
     former?.close();
@@ -408,6 +437,7 @@ export class Remote {
     const number = ++this.#circuitNumber;
     this.#fallbacks += 1;
     this.#circuit = new Circuit({
+      web,
       keys,
       envelope: { from: self, to: this.page },
       opening,
@@ -464,16 +494,12 @@ export class Remote {
       this.#path = null;
     } else return; // it was never in use, or another one has replaced it
     if (this.#attempt === null) this.#plan();
-    else this.#fallBackSoon();
+    else if (!(path instanceof Circuit)) this.#fallBack();
     // A page of an earlier release closes its connection as soon as the attempt that replaces it is open there.
     const isReplaced = this.#attempt !== null && path instanceof Connection;
     if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);
     this.context.onChange();
   }
-}
-
-function isYounger(startedAt: number, ageMs: number): boolean {
-  return performance.now() - startedAt < ageMs;
 }
 
 function backoffMs(firstMs: number, failures: number): number {

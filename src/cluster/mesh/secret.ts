@@ -1,4 +1,5 @@
 import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
+import type { WebCrypto } from '../web.ts';
 
 /**
  * A cluster's secret has 128 random bits, and is in its join link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives the
@@ -15,6 +16,8 @@ export interface ClusterKeys {
   readonly secret: string;
   readonly clusterId: string;
   readonly sealKey: CryptoKey;
+  /** The cipher to which `sealKey` belongs. */
+  readonly crypto: WebCrypto;
 }
 
 export function createSecret(): string {
@@ -24,31 +27,36 @@ export function createSecret(): string {
 /**
  * `app` separates the apps of one origin: with the same secret, each app has its own cluster. The lab passes null.
  */
-export async function deriveKeys(secret: string, app: string | null = null): Promise<ClusterKeys> {
+export async function deriveKeys(
+  secret: string,
+  app: string | null = null,
+  crypto: WebCrypto = globalThis.crypto,
+): Promise<ClusterKeys> {
   const infoOf = (use: string): string => `${use}${app === null ? '' : ` of app ${app}`}`;
-  const room = await crypto.subtle.deriveBits(hkdf(infoOf('room')), await baseKey(secret), ROOM_BYTES * 8);
-  const sealKey = await deriveKey(secret, hkdf(infoOf('signaling')));
-  return { secret, clusterId: toBase64Url(new Uint8Array(room)), sealKey };
+  const base = await baseKey(crypto, secret);
+  const room = await crypto.subtle.deriveBits(hkdf(infoOf('room')), base, ROOM_BYTES * 8);
+  const sealKey = await deriveKey(crypto, secret, hkdf(infoOf('signaling')));
+  return { secret, clusterId: toBase64Url(new Uint8Array(room)), sealKey, crypto };
 }
 
 /** The key for one direction of one circuit. `salt` has the fresh nonces of both ends. */
 export async function deriveCircuitKey(
-  { secret, clusterId }: ClusterKeys,
+  { secret, clusterId, crypto }: ClusterKeys,
   { from, to }: Envelope,
   salt: Uint8Array<ArrayBuffer>,
 ): Promise<CryptoKey> {
-  return deriveKey(secret, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
+  return deriveKey(crypto, secret, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
 }
 
-async function baseKey(secret: string): Promise<CryptoKey> {
+async function baseKey(crypto: WebCrypto, secret: string): Promise<CryptoKey> {
   const material = fromBase64Url(secret);
   if (material?.length !== SECRET_BYTES) throw new Error('a cluster’s secret has 128 bits');
   return crypto.subtle.importKey('raw', material, 'HKDF', false, ['deriveBits', 'deriveKey']);
 }
 
-async function deriveKey(secret: string, parameters: HkdfParams): Promise<CryptoKey> {
+async function deriveKey(crypto: WebCrypto, secret: string, parameters: HkdfParams): Promise<CryptoKey> {
   const algorithm = { name: 'AES-GCM', length: 256 };
-  return crypto.subtle.deriveKey(parameters, await baseKey(secret), algorithm, false, ['encrypt', 'decrypt']);
+  return crypto.subtle.deriveKey(parameters, await baseKey(crypto, secret), algorithm, false, ['encrypt', 'decrypt']);
 }
 
 function hkdf(info: string, salt = new Uint8Array()): HkdfParams {
@@ -88,6 +96,7 @@ export async function sealBytes(
   envelope: Envelope,
   bytes: Uint8Array<ArrayBuffer>,
 ): Promise<Uint8Array<ArrayBuffer>> {
+  const { crypto } = keys;
   const iv = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   const additionalData = associatedData(keys, envelope);
   const sealed = await crypto.subtle.encrypt({ name: 'AES-GCM', iv, additionalData }, keys.sealKey, bytes);
@@ -109,7 +118,7 @@ export async function unsealBytes(
   const sealed = whole.subarray(NONCE_BYTES);
   try {
     return new Uint8Array(
-      await crypto.subtle.decrypt({ name: 'AES-GCM', iv, additionalData }, keys.sealKey, sealed),
+      await keys.crypto.subtle.decrypt({ name: 'AES-GCM', iv, additionalData }, keys.sealKey, sealed),
     );
   } catch {
     return null;

@@ -6,6 +6,7 @@ import {
   type RefusalCode,
   type ServerMessage,
 } from '../../../signaling/protocol.ts';
+import type { Web } from '../web.ts';
 
 export interface SignalingOptions {
   readonly url: string;
@@ -18,6 +19,8 @@ export interface SignalingOptions {
   readonly relay: boolean;
   /** Proves that this page may be a host in a room for guests. */
   readonly key?: string | undefined;
+  /** A socket to `url` that was opened in advance. The first attempt uses it, unless it has closed. */
+  readonly socket?: WebSocket | undefined;
 }
 
 export type SignalingState =
@@ -43,7 +46,10 @@ export interface SignalingHandlers {
   onRejected(code: RefusalCode | 'unparsable', reason: string): void;
 }
 
-/** Limits the time from dialling until the server confirms the join. */
+/** The `readyState` of a socket that is open. Those of a socket that closes are higher. */
+const OPEN = 1;
+
+/** Limits the time until the socket opens, and then until the server confirms the join. */
 const JOIN_TIMEOUT_MS = 10_000;
 /** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
@@ -51,31 +57,47 @@ const PONG_TIMEOUT_MS = 5000;
 /** The timeout of a ping after a sign that the network has changed. A reconnect costs little. */
 const CHECK_TIMEOUT_MS = 1500;
 
+/** A ping's timeout is at least so many of the last round trip. */
+const PONG_ROUND_TRIPS = 3;
+/** A proxy may cut a socket that works. One that has lasted this long is replaced at once, and the page shows no loss. */
+const STABLE_MS = 5000;
+
 /** When a server stops, another one or its next process takes over. The page shows no loss within this time. */
 const HAND_OVER_MS = 10_000;
 
 /** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
 export class SignalingClient {
   #socket: WebSocket | null = null;
-  #isJoined = false;
+  /** Null: this page is not in its room. */
+  #joinedAt: number | null = null;
+  /** When the join or the ping was sent that has no response yet. */
+  #askedAt: number | null = null;
+  #roundTripMs = 0;
   #isClosed = false;
   #pauseMs: number;
-  #timer: ReturnType<typeof setTimeout> | null = null;
+  #cancelTimer: (() => void) | null = null;
   #lastRejection: string | null = null;
   /** The server has rejected the join. */
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
   /** Something has arrived since the last ping. The pong may wait behind the frames of many guests. */
   #hasHeard = false;
-  readonly #dialNow = (): void => this.#dialAtOnce();
+  readonly #stopListening: () => void;
 
   constructor(
+    private readonly web: Web,
     private readonly options: SignalingOptions,
     private readonly handlers: SignalingHandlers,
   ) {
     this.#pauseMs = options.reconnectMs[0];
-    addEventListener('online', this.#dialNow);
-    this.#dial();
+    this.#stopListening = web.listen('online', () => this.#dialAtOnce());
+    const { socket } = options;
+    if (socket !== undefined && socket.readyState <= OPEN) this.#use(socket);
+    else this.#dial();
+  }
+
+  get #isJoined(): boolean {
+    return this.#joinedAt !== null;
   }
 
   /** False: there is no connection. True does not mean that the message arrives. */
@@ -85,7 +107,7 @@ export class SignalingClient {
 
   /** A payload that is lost closes its circuit. */
   sendCircuit(to: string, payload: Uint8Array): void {
-    if (this.#isJoined && this.#socket?.readyState === WebSocket.OPEN)
+    if (this.#isJoined && this.#socket?.readyState === OPEN)
       this.#socket.send(writeCircuitFrame(to, payload));
   }
 
@@ -102,10 +124,10 @@ export class SignalingClient {
 
   close(): void {
     this.#isClosed = true;
-    removeEventListener('online', this.#dialNow);
+    this.#stopListening();
     this.#setTimer(null);
     if (this.#isJoined) this.#send({ type: 'leave' });
-    this.#isJoined = false;
+    this.#joinedAt = null;
     this.#socket?.close();
   }
 
@@ -119,7 +141,7 @@ export class SignalingClient {
     this.#setTimer(null);
     let socket: WebSocket;
     try {
-      socket = new WebSocket(this.options.url);
+      socket = this.web.openSocket(this.options.url);
     } catch (error) {
       this.handlers.onState({
         state: 'lost',
@@ -128,21 +150,30 @@ export class SignalingClient {
       });
       return;
     }
+    this.#use(socket);
+  }
+
+  #use(socket: WebSocket): void {
     socket.binaryType = 'arraybuffer';
     this.#socket = socket;
     this.#lastRejection = null;
     this.#rejection = null;
     this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
-    socket.addEventListener('open', () => {
-      const { room, peer, relay, key } = this.options;
-      this.#send({ type: 'join', room, peer, key, ...(relay && { circuits: true }) });
-    });
-    socket.addEventListener('message', ({ data }) => {
+    socket.onopen = () => this.#join();
+    socket.onmessage = ({ data }) => {
       if (socket === this.#socket) this.#onFrame(data);
-    });
-    socket.addEventListener('close', () => {
+    };
+    socket.onclose = () => {
       if (socket === this.#socket) this.#onClose();
-    });
+    };
+    if (socket.readyState === OPEN) this.#join();
+  }
+
+  #join(): void {
+    const { room, peer, relay, key } = this.options;
+    this.#askedAt = this.web.clock.now();
+    this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
+    this.#send({ type: 'join', room, peer, key, ...(relay && { circuits: true }) });
   }
 
   /** Drops a socket without waiting for its closing handshake, which takes minutes if the socket is dead. */
@@ -152,14 +183,20 @@ export class SignalingClient {
   }
 
   #onClose(): void {
+    const now = this.web.clock.now();
+    const wasCut = now - (this.#joinedAt ?? now) >= STABLE_MS && this.#lastRejection === null;
     this.#socket = null;
-    this.#isJoined = false;
+    this.#joinedAt = null;
     if (this.#isClosed) return;
-    if (performance.now() < this.#handOverUntilMs && this.#rejection === null) {
+    if (wasCut || (now < this.#handOverUntilMs && this.#rejection === null)) {
       this.handlers.onState({ state: 'connecting', detail: null });
     } else {
       const why = this.#lastRejection ?? `${this.options.url} does not answer`;
       this.handlers.onState({ state: 'lost', detail: why, refusal: this.#rejection });
+    }
+    if (wasCut) {
+      this.#dialAtOnce();
+      return;
     }
     this.#setTimer(this.#pauseMs, () => this.#dial());
     this.#pauseMs = Math.min(this.#pauseMs * 2, this.options.reconnectMs[1]);
@@ -181,7 +218,8 @@ export class SignalingClient {
   #onMessage(message: ServerMessage): void {
     switch (message.type) {
       case 'joined':
-        this.#isJoined = true;
+        this.#joinedAt = this.web.clock.now();
+        this.#onResponse();
         this.#pauseMs = this.options.reconnectMs[0];
         this.#onIce(message.ice);
         this.handlers.onState({
@@ -201,6 +239,7 @@ export class SignalingClient {
         this.handlers.onRelayed(message.from, message.payload);
         return;
       case 'pong':
+        this.#onResponse();
         this.#onIce(message.ice);
         this.#schedulePing();
         return;
@@ -208,7 +247,7 @@ export class SignalingClient {
         if (message.code === 'unknown-type') return;
         this.#lastRejection = message.reason;
         if (message.code === 'shutting-down' && this.#isJoined) {
-          this.#handOverUntilMs = performance.now() + HAND_OVER_MS;
+          this.#handOverUntilMs = this.web.clock.now() + HAND_OVER_MS;
           return;
         }
         this.handlers.onRejected(message.code, message.reason);
@@ -221,6 +260,13 @@ export class SignalingClient {
         }
         return;
     }
+  }
+
+  /** The server also sends pongs unasked. A page that was frozen measures too much, so the result is bounded. */
+  #onResponse(): void {
+    if (this.#askedAt !== null)
+      this.#roundTripMs = Math.min(this.web.clock.now() - this.#askedAt, JOIN_TIMEOUT_MS);
+    this.#askedAt = null;
   }
 
   #onIce(ice: Ice | undefined): void {
@@ -237,8 +283,9 @@ export class SignalingClient {
 
   #ping(timeoutMs: number): void {
     this.#send({ type: 'ping' });
+    this.#askedAt ??= this.web.clock.now();
     this.#hasHeard = false;
-    this.#setTimer(timeoutMs, () => {
+    this.#setTimer(Math.max(timeoutMs, PONG_ROUND_TRIPS * this.#roundTripMs), () => {
       if (this.#hasHeard) {
         this.#ping(timeoutMs);
         return;
@@ -249,13 +296,13 @@ export class SignalingClient {
   }
 
   #send(message: ClientMessage): boolean {
-    if (this.#socket?.readyState !== WebSocket.OPEN) return false;
+    if (this.#socket?.readyState !== OPEN) return false;
     this.#socket.send(JSON.stringify(message));
     return true;
   }
 
   #setTimer(delayMs: number | null, callback: () => void = () => undefined): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = delayMs === null ? null : setTimeout(callback, delayMs);
+    this.#cancelTimer?.();
+    this.#cancelTimer = delayMs === null ? null : this.web.clock.after(delayMs, callback);
   }
 }

@@ -57,7 +57,7 @@ export class Topology {
   #connected = 0;
   /** No connected voter announces this tab to the others. */
   #isUnannounced = false;
-  /** Since when no voter has been connected (`performance.now`). Null: one is. */
+  /** Since when no voter has been connected. Null: one is. */
   #aloneSince: number | null = null;
 
   /** `isSmall`: every tab is linked to all others, however many they are. */

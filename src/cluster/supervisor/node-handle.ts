@@ -66,6 +66,8 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   onNotice(notice: NodeNotice): void;
   /** Absent: the run is not the tab's own. */
   onTopic?(page: string, message: TopicMessage): void;
+  /** The page has greeted over a new path. */
+  onGreeted?(page: string): void;
 }
 
 /** Why a node has stopped. */
@@ -107,6 +109,8 @@ const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
 const COPY_TIMEOUT_MS = 30_000;
+/** The relay carries this much while WebRTC would still connect. */
+const LARGE_STATE_BYTES = 1_000_000;
 /** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
@@ -162,6 +166,8 @@ export class NodeHandle<
   /** The mesh must no longer be opened. */
   #isClosed = false;
   #mesh: PageMesh | null = null;
+  /** The socket that the mesh will use. It opens while the worker starts. */
+  #socket: WebSocket | undefined;
 
   constructor(protected readonly options: HandleOptions<C>) {
     const { platform } = options;
@@ -217,6 +223,7 @@ export class NodeHandle<
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
+    this.#openSocket();
     const claiming = this.#api
       .claim({
         clusterId: keys.clusterId,
@@ -343,6 +350,7 @@ export class NodeHandle<
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.messages?.onClose();
+    if (this.#mesh === null) this.#socket?.close();
     this.#mesh?.close();
     this.#mesh = null;
   }
@@ -409,12 +417,24 @@ export class NodeHandle<
 
   // ── Connections ───────────────────────────────────────────────────────────────────────────────
 
+  #openSocket(): void {
+    const { platform, network, isStandIn } = this.options;
+    // A stand-in often finds its member taken.
+    if (network.signalingUrl === null || isStandIn) return;
+    try {
+      this.#socket = platform.openSocket(network.signalingUrl);
+    } catch {
+      // The mesh tries again, and reports the error.
+    }
+  }
+
   #openMesh(memberId: string): void {
     const { keys, network, platform } = this.options;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const servers = { iceServers: iceServers.list, renewer: iceServers };
+    const hasLargeState = (): boolean => (this.status?.stateBytes ?? 0) > LARGE_STATE_BYTES;
     const mesh = platform.openMesh(
-      { keys, memberId, ...servers, signalingUrl, reconnectMs, relay },
+      { keys, memberId, ...servers, signalingUrl, reconnectMs, relay, socket: this.#socket, hasLargeState },
       this.#linkHost(),
       {
         onChange: () => {
@@ -424,7 +444,10 @@ export class NodeHandle<
         },
         onSignaling: (state) => this.#onSignaling(state),
         onConnected: (page) => this.messages?.onConnected(page),
-        onGreeted: (page, member) => this.messages?.onGreeted(page, member),
+        onGreeted: (page, member) => {
+          this.messages?.onGreeted(page, member);
+          this.options.onGreeted?.(page);
+        },
         onMessage: (page, message, link) =>
           this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
         onTopic: (page, message) => this.options.onTopic?.(page, message),

@@ -1,4 +1,4 @@
-import { Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/extend.ts';
+import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { createId } from '../../runtime/base64url.ts';
 import { createIceServers } from '../ice-servers.ts';
@@ -27,6 +27,7 @@ export async function enterRoom(
   // If there are no new ones, the former ones stay.
   const servers = createIceServers(config, () => undefined);
   return new Mesh(
+    browserMeshWeb(),
     {
       keys: await deriveKeys(secret, CLASS),
       page: role === 'teacher' ? `${TEACHER}${id.slice(TEACHER.length)}` : id,

@@ -1,9 +1,10 @@
 import {
   GUEST_PROTOCOL,
+  IceServers,
   parseGuestLink,
-  type GuestNetworkOptions,
   type HostSearch,
 } from '../../cluster/extend.ts';
+import { SIGNALING_RECONNECT_MS } from '../../config/node-config.ts';
 import type { SimTab } from '../tabs/platform/tab.ts';
 
 /** What a guest that does without the library needs to reach a member. */
@@ -21,7 +22,8 @@ export async function createRawGuest(
   { secret, tab } = { secret: page.time.createId(), tab: page.time.createId() },
 ): Promise<RawGuest> {
   const { address, token } = parseGuestLink(link);
-  const options = { app, signalingUrl: 'wss://app.test/signaling' } as GuestNetworkOptions;
+  const iceServers = new IceServers([], null, () => undefined);
+  const options = { app, signalingUrl: 'wss://app.test/signaling', reconnectMs: SIGNALING_RECONNECT_MS, iceServers };
   return {
     id: `guest-${await guestNetwork.digest(secret)}`,
     search: guestNetwork.search(address, options, () => undefined),

@@ -78,9 +78,9 @@ class GuestRun {
     const book = new GuestBook(referee);
     const wiretap = new Wiretap(referee, book);
     const deeds = new Deeds(referee, book);
-    const { guests } = this.#network.links;
-    guests.onText = (...given) => wiretap.onText(...given);
-    guests.onDoor = ({ secret }) => book.secrets.add(secret);
+    const { taps } = this.#network;
+    taps.onDial = (guest) => wiretap.listenTo(guest);
+    taps.onDoor = ({ secret }) => book.secrets.add(secret);
     this.venue = { referee, book, wiretap, deeds, invitation: '', version: 1, messageDelays: () => [0] };
     // In some runs, the first browser has a second member.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)

@@ -1,5 +1,5 @@
+import type { WireListener } from '../tabs/platform/taps.ts';
 import type { Thread } from '../tabs/platform/thread.ts';
-import type { SimWire } from '../tabs/platform/wire.ts';
 import type { Invariant, Referee } from '../workload/referee.ts';
 import { CHANNELS, marksIn, mayUse, PRESENCES } from './areas.ts';
 import type { GuestBook, Stay } from './guest-book.ts';
@@ -11,7 +11,6 @@ const OVERLAP_CHARS = 100;
 export class Wiretap {
   /** The latest stay in each page. A wire belongs to the stay that has dialled it. */
   readonly stays = new WeakMap<Thread, Stay>();
-  readonly #wires = new WeakMap<SimWire, { readonly stay: Stay; tail: string }>();
   readonly #servers = new Map<Stay, Thread>();
 
   constructor(
@@ -19,21 +18,19 @@ export class Wiretap {
     private readonly book: GuestBook,
   ) {}
 
-  onText(text: string, from: SimWire, to: SimWire): void {
-    const guest = from.role === 'guest' ? from : to;
-    const stay = this.stays.get(guest.party.page);
-    const tapped = this.#wires.get(guest) ?? (stay && { stay, tail: '' });
-    if (tapped === undefined) return;
-    this.#wires.set(guest, tapped);
-    if (from === guest) return;
-    // The first character belongs to the line, and not to the message.
-    const recent = tapped.tail + text.slice(1);
-    tapped.tail = recent.slice(-OVERLAP_CHARS);
-    this.#check(tapped.stay, recent);
-    if (marksIn(text).length === 0) return;
-    const former = this.#servers.get(tapped.stay) ?? from.party.page;
-    if (former !== from.party.page) this.referee.note('guest moved', tapped.stay.name);
-    this.#servers.set(tapped.stay, from.party.page);
+  listenTo(guest: Thread): WireListener {
+    const stay = this.stays.get(guest);
+    const tails = new Map<Thread, string>();
+    return (text, member) => {
+      if (stay === undefined) return;
+      // The first character belongs to the line, and not to the message.
+      const recent = (tails.get(member) ?? '') + text.slice(1);
+      tails.set(member, recent.slice(-OVERLAP_CHARS));
+      this.#check(stay, recent);
+      if (marksIn(text).length === 0) return;
+      if ((this.#servers.get(stay) ?? member) !== member) this.referee.note('guest moved', stay.name);
+      this.#servers.set(stay, member);
+    };
   }
 
   #check(stay: Stay, text: string): void {

@@ -114,9 +114,9 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
     return null;
   },
   // From now on, goodbyes are lost, late or repeated.
-  'bad-goodbyes': (user, { forMs }, { network: { links, time } }) => {
-    links.goodbyeDelays = () => Array.from({ length: time.draw([0, 3]) }, () => time.draw([0, forMs]));
+  'bad-goodbyes': (user, { forMs }, { network: { taps, time } }) => {
+    taps.goodbyeDelays = () => Array.from({ length: time.draw([0, 3]) }, () => time.draw([0, forMs]));
     user.reload(time.draw([0, forMs]), true);
-    return () => (links.goodbyeDelays = () => [0]);
+    return () => (taps.goodbyeDelays = () => [0]);
   },
 };

@@ -2,8 +2,9 @@ import type { Fault, PATH_FAULT_KINDS } from '../schedule.ts';
 import type { Inject, Stage } from './nemesis.ts';
 import type { Person } from './person.ts';
 
-/** How often `circuit-closed` closes the circuits of its tab. */
+/** How often `circuit-closed` cuts the sockets of its tab. */
 const CLOSING_MS = [300, 3000] as const;
+const MAX_RESTART_MS = 3000;
 
 /** Blocks the direct paths of the user's browser: to all others, or to one. Returns the function that restores them. */
 function block(
@@ -50,5 +51,27 @@ export const INJECT_ON_PATHS: Record<(typeof PATH_FAULT_KINDS)[number], Inject> 
       links.paths.isServerDown = false;
       restore();
     };
+  },
+  // WebRTC replaces the circuits while they are in use, or gives up just before it would open.
+  'direct-late': ({ tab: { browser, page } }, { strength }, { network: { links } }) => {
+    browser.iceDelayMs = Math.round(16_000 * strength ** 3);
+    links.reset(page, 'direct');
+    return () => (browser.iceDelayMs = 0);
+  },
+  // The server says that it stops, and the next one starts soon.
+  'server-restart': (user, fault, stage) => {
+    const { links, time } = stage.network;
+    time.after(Math.floor(fault.forMs / 2), () => {
+      links.server.shutDown();
+      links.paths.isServerDown = true;
+      time.after(Math.min(fault.forMs / 2, time.draw([0, MAX_RESTART_MS])), () => (links.paths.isServerDown = false));
+    });
+    return breakDirect(user, fault, stage);
+  },
+  // A load balancer cuts every socket once, each at its own time.
+  'sockets-cut': (user, fault, stage) => {
+    const { links, time } = stage.network;
+    for (const socket of links.sockets) time.after(time.draw([0, fault.forMs]), () => socket.end());
+    return breakDirect(user, fault, stage);
   },
 };

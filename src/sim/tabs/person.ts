@@ -36,7 +36,7 @@ export abstract class Person<C extends Closable = Closable> {
   }
 
   #closeTab(saysGoodbye: boolean): void {
-    if (saysGoodbye) this.tab.dispatch('departing');
+    if (saysGoodbye) this.tab.sayGoodbye();
     this.app = null;
     this.referee.setRestarting(this.name, false);
     this.tab.reload();

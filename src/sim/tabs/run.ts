@@ -103,7 +103,7 @@ class TabRun implements Stage {
     });
     this.referee = new Referee(this.network.time, narrate);
     this.#votes = new VoteChecks(this.referee);
-    this.network.links.onOpen = (path, former) => {
+    this.network.taps.onPath = (path, former) => {
       if (path === 'server') this.referee.note('circuit opened');
       else if (former === 'server') this.referee.note('circuit replaced');
     };

@@ -104,6 +104,10 @@ class FaultyWire implements Wire {
     return this.wire.path;
   }
 
+  get wasCut(): boolean {
+    return this.wire.wasCut;
+  }
+
   send(text: string): void {
     this.wire.send(text);
   }

@@ -38,8 +38,7 @@ export class InstrumentedTab extends SimTab {
     browser: SimBrowser,
     private readonly deps: TabDeps,
   ) {
-    const { time, links, options } = deps.network;
-    super(time, links, browser, options);
+    super(deps.network, browser);
   }
 
   get agent(): PageAgent {

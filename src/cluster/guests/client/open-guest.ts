@@ -3,14 +3,15 @@ import { createId } from '../../../runtime/base64url.ts';
 import { deviceClock } from '../../../runtime/clock.ts';
 import { findMissingPage } from '../../browser/needs.ts';
 import { hintStorage, onPageEvent } from '../../browser/page.ts';
+import { browserWeb } from '../../browser/web.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { openNetwork } from '../../open-network.ts';
 import { parseOptions } from '../../options.ts';
 import { testHook } from '../../test-hook.ts';
 import { guestIdOf } from '../grants.ts';
 import { parseGuestLink } from '../link.ts';
-import { browserGuestNetwork } from '../network/browser-network.ts';
 import { checkX25519 } from '../network/door.ts';
+import { guestNetworkOf } from '../network/guest-network.ts';
 import type { Guest } from '../types.ts';
 import { AppGuest } from './app-guest.ts';
 
@@ -30,9 +31,9 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const { invitation } = options as { invitation?: unknown };
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
-  if (!simulated) await checkX25519();
+  if (!simulated) await checkX25519(crypto);
   const platform = simulated?.platform ?? BROWSER;
-  const given = simulated?.guestNetwork ?? browserGuestNetwork;
+  const given = simulated?.guestNetwork ?? guestNetworkOf(browserWeb);
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
   const secretKey = `tabraft/guest/${address}`;

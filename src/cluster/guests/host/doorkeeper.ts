@@ -89,6 +89,9 @@ export class Doorkeeper<V> implements Host<V> {
       if (body.error) void lobby.sessions.get(body.opening)?.send({ type: 'topic', topic: RESPONSE, body });
     });
     tab.listeners.add(() => this.#review());
+    topics.greetingListeners.add((page) => {
+      if (page === this.#executorPage) for (const session of lobby.sessions.values()) session.resend();
+    });
   }
 
   get network(): GuestNetwork {
@@ -107,9 +110,14 @@ export class Doorkeeper<V> implements Host<V> {
   }
 
   forward(request: Request): void {
-    const record = this.items.get(EXECUTOR_KEY);
+    const page = this.#executorPage;
     this.#doGuestsWait ||= request.wantsResponse;
-    if (record) this.topics.deliver((JSON.parse(record.value) as ExecutorRecord).page, REQUEST, request);
+    if (page !== undefined) this.topics.deliver(page, REQUEST, request);
+  }
+
+  get #executorPage(): string | undefined {
+    const record = this.items.get(EXECUTOR_KEY);
+    return record && (JSON.parse(record.value) as ExecutorRecord).page;
   }
 
   get #hasQuorum(): boolean {

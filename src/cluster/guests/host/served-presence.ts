@@ -7,6 +7,8 @@ import { MAX_PRESENCE_BYTES, type RequestOf } from '../protocol.ts';
 import type { Served } from './served.ts';
 
 const RETRY_MS = 1000;
+/** A guest whose socket was cut has this long to write its entries again. */
+const RETURN_MS = 3000;
 
 /** The entries of one guest in presences. They are ephemeral keys of its member, so they also go when that crashes. */
 export class ServedPresence<V> {
@@ -50,8 +52,12 @@ export class ServedPresence<V> {
     });
   }
 
-  close(): void {
-    for (const [key, written] of this.#written) void this.#remove(key, written);
+  close(wasCut: boolean): void {
+    const removeAll = (): void => {
+      for (const [key, written] of this.#written) void this.#remove(key, written);
+    };
+    if (wasCut) this.served.data.deps.platform.clock.after(RETURN_MS, removeAll);
+    else removeAll();
   }
 
   /** A value that does not decode would put an error into everybody's view. */

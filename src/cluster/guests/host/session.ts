@@ -1,6 +1,6 @@
 import type { KeyRange } from '../../../core/kv/range.ts';
 import { checkValue } from '../../../runtime/text-checks.ts';
-import { MAX_GUEST_CALLS } from '../../action-protocol.ts';
+import { MAX_GUEST_CALLS, type Request } from '../../action-protocol.ts';
 import { Budget } from '../../budget.ts';
 import { costOf, MAX_VALUE_BYTES, RATE, type Message } from '../../channels.ts';
 import type { Rights } from '../../types.ts';
@@ -25,6 +25,8 @@ const MAX_LOSSY_CHARS = 32 * 1024;
 const AUDIENCE_UNIT = 10;
 /** A guest whose grant is in doubt waits this long for the reason. */
 const VERDICT_MS = 1500;
+/** After this time, a guest that still waits has repeated its calls itself. */
+const RESEND_MS = 2000;
 
 interface SessionSetup {
   readonly grant: Grant;
@@ -49,6 +51,8 @@ export class Session<V> implements Served<V> {
   /** The oldest pending call of an action, and the newest call that the guest has paid for. */
   #first = 0;
   #paid = 0;
+  /** The last request that had calls. */
+  #forwarded: { readonly request: Request; readonly at: number } | null = null;
   #hasEnded = false;
 
   constructor(
@@ -143,6 +147,12 @@ export class Session<V> implements Served<V> {
       this.#post({ type: 'topic', topic: 'channel', body });
   }
 
+  /** The executor can be reached again, so the last request may be lost. */
+  resend(): void {
+    const { request, at = 0 } = this.#forwarded ?? {};
+    if (request && this.data.deps.platform.clock.now() - at < RESEND_MS) this.host.forward(request);
+  }
+
   tick(): void {
     this.line.tick();
     this.#watches.tick();
@@ -158,7 +168,7 @@ export class Session<V> implements Served<V> {
     this.#hasEnded = true;
     this.#waiting.length = 0;
     this.#watches.close();
-    this.#presence.close();
+    this.#presence.close(this.line.wire.wasCut);
     this.onEnd();
   }
 
@@ -231,7 +241,9 @@ export class Session<V> implements Served<V> {
     this.#first = first;
     this.#paid = Math.max(paid, ...calls.map(([number]) => number));
     this.setup.input.charge(COST.key + (this.#paid - paid) * COST.newCall);
-    if (this.setup.terms.actions.length > 0)
-      this.host.forward({ ...body, opening: tab, caller: grant.guest, grant });
+    if (this.setup.terms.actions.length === 0) return;
+    const request = { ...body, opening: tab, caller: grant.guest, grant };
+    if (calls.length > 0) this.#forwarded = { request, at: data.deps.platform.clock.now() };
+    this.host.forward(request);
   }
 }

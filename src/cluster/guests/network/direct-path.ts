@@ -1,5 +1,6 @@
 import { usesTurn } from '../../mesh/ice-report.ts';
 import type { IceServers } from '../../mesh/ice-servers.ts';
+import type { Web } from '../../web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 
 /** One description, and the candidates of a device with many interfaces. Each makes the browser send packets. */
@@ -27,15 +28,16 @@ export class DirectPath {
   /** Keeps the signals in order. */
   #steps: Promise<RTCPeerConnection>;
   #signals = 0;
-  #timer: ReturnType<typeof setTimeout>;
+  #cancelTimeout: () => void;
   #isClosed = false;
 
   constructor(
+    private readonly web: Web,
     private readonly isOfferer: boolean,
     iceServers: IceServers,
     private readonly handlers: DirectHandlers,
   ) {
-    this.#timer = setTimeout(this.#fail, CONNECT_TIMEOUT_MS);
+    this.#cancelTimeout = web.clock.after(CONNECT_TIMEOUT_MS, this.#fail);
     this.#steps = iceServers.renew().then(() => this.#connect(iceServers.list));
     this.#step(async (connection) => isOfferer && this.#describe(connection));
   }
@@ -73,13 +75,13 @@ export class DirectPath {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearTimeout(this.#timer);
-    if (this.send(new Uint8Array(1))) this.#timer = setTimeout(this.#fail, GOODBYE_MS);
+    this.#cancelTimeout();
+    if (this.send(new Uint8Array(1))) this.#cancelTimeout = this.web.clock.after(GOODBYE_MS, this.#fail);
     else this.#fail();
   }
 
   readonly #fail = (): void => {
-    clearTimeout(this.#timer);
+    this.#cancelTimeout();
     this.#connection?.close();
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -96,7 +98,7 @@ export class DirectPath {
 
   #connect(iceServers: RTCIceServer[]): RTCPeerConnection {
     if (this.#isClosed) throw new Error('the path is closed');
-    const connection = (this.#connection = new RTCPeerConnection({ iceServers }));
+    const connection = (this.#connection = this.web.createConnection(iceServers));
     const channel = (this.#channel = connection.createDataChannel('guest', { negotiated: true, id: 0 }));
     connection.onicecandidate = ({ candidate }) => {
       const text = candidate?.candidate;
@@ -117,7 +119,7 @@ export class DirectPath {
         if (!this.#isClosed) this.handlers.onOpen(kind);
       });
     channel.onopen = () => {
-      clearTimeout(this.#timer);
+      this.#cancelTimeout();
       const ice = connection.sctp?.transport.iceTransport;
       if (ice) ice.onselectedcandidatepairchange = report;
       report();

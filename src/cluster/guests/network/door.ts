@@ -1,6 +1,7 @@
 import { GUEST_ROOM_PREFIX } from '../../../../signaling/protocol.ts';
 import { fromBase64Url, toBase64Url } from '../../../runtime/base64url.ts';
 import { ClusterError } from '../../cluster-error.ts';
+import type { WebCrypto } from '../../web.ts';
 import type { Door } from './network.ts';
 import type { Bytes, KeyPair } from './noise.ts';
 
@@ -12,19 +13,20 @@ import type { Bytes, KeyPair } from './noise.ts';
 const DIGEST_BYTES = 16;
 const DIGEST_CHARS = 22;
 
-export async function digest(text: string): Promise<string> {
+export async function digest(crypto: WebCrypto, text: string): Promise<string> {
   const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
   return toBase64Url(new Uint8Array(hash, 0, DIGEST_BYTES));
 }
 
-export async function createDoor(): Promise<Door> {
-  const { privateKey, publicKey } = await createKeyPair();
+export async function createDoor(crypto: WebCrypto): Promise<Door> {
+  const { privateKey, publicKey } = await createKeyPair(crypto);
   const { d: secret = '' } = await crypto.subtle.exportKey('jwk', privateKey);
-  return { address: (await digest(await roomKeyOf(secret))) + toBase64Url(publicKey), secret };
+  const room = await digest(crypto, await roomKeyOf(crypto, secret));
+  return { address: room + toBase64Url(publicKey), secret };
 }
 
-export async function roomKeyOf(secret: string): Promise<string> {
-  return digest(`tabraft 1 room key ${secret}`);
+export async function roomKeyOf(crypto: WebCrypto, secret: string): Promise<string> {
+  return digest(crypto, `tabraft 1 room key ${secret}`);
 }
 
 export function roomOf(address: string): string {
@@ -36,7 +38,7 @@ export function publicKeyOf(address: string): Bytes {
   return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
 }
 
-export async function keyPairOf({ address, secret }: Door): Promise<KeyPair> {
+export async function keyPairOf(crypto: WebCrypto, { address, secret }: Door): Promise<KeyPair> {
   const key = { kty: 'OKP', crv: 'X25519', x: address.slice(DIGEST_CHARS), d: secret };
   const privateKey = await crypto.subtle.importKey('jwk', key, 'X25519', false, ['deriveBits']);
   return { privateKey, publicKey: publicKeyOf(address) };
@@ -48,11 +50,11 @@ export function prologueOf(app: string): Bytes {
 }
 
 /** Rejects with `not-running` in a browser that lacks X25519. Each of its handshakes would fail without a reason. */
-export async function checkX25519(): Promise<void> {
-  await createKeyPair();
+export async function checkX25519(crypto: WebCrypto): Promise<void> {
+  await createKeyPair(crypto);
 }
 
-export async function createKeyPair(): Promise<KeyPair> {
+export async function createKeyPair(crypto: WebCrypto): Promise<KeyPair> {
   try {
     const pair = await crypto.subtle.generateKey('X25519', true, ['deriveBits']);
     return { ...pair, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };

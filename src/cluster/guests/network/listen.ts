@@ -1,6 +1,6 @@
 import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
-import { hasWebRtc } from '../../browser/needs.ts';
 import type { IceServers } from '../../mesh/ice-servers.ts';
+import type { Web } from '../../web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 import { checkX25519, createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './door.ts';
 import type { Door, GuestNetworkOptions, Wire } from './network.ts';
@@ -25,6 +25,7 @@ const CONNECTIONS = { atOnce: 128, perSecond: 2, burst: 128 };
 
 /** The member's half of the network. In a browser without X25519, the page does not become a host. */
 export function listen(
+  web: Web,
   door: Door,
   options: GuestNetworkOptions,
   onWire: (wire: Wire) => void,
@@ -32,10 +33,10 @@ export function listen(
 ): { close(): void } {
   let isClosed = false;
   let listener: Listener | undefined;
-  void checkX25519()
-    .then(async () => Promise.all([keyPairOf(door), roomKeyOf(door.secret)]))
+  void checkX25519(web.crypto)
+    .then(async () => Promise.all([keyPairOf(web.crypto, door), roomKeyOf(web.crypto, door.secret)]))
     .then(([keys, key]) => {
-      if (!isClosed) listener = new Listener({ room: roomOf(door.address), key, keys }, options, onWire);
+      if (!isClosed) listener = new Listener(web, { room: roomOf(door.address), key, keys }, options, onWire);
     }, onFailure);
   return {
     close() {
@@ -47,20 +48,23 @@ export function listen(
 
 class Listener {
   readonly station: Station;
-  readonly #handshakes = new Turns(HANDSHAKES);
-  readonly #connections = new Turns(CONNECTIONS);
+  readonly #handshakes: Turns;
+  readonly #connections: Turns;
   readonly #strangers = new Set<MemberWire>();
   /** The peers that have opened a wire within the pause, oldest first. */
   readonly #openedAtMs = new Map<string, number>();
 
   constructor(
+    private readonly web: Web,
     private readonly door: { readonly room: string; readonly key: string; readonly keys: KeyPair },
     private readonly options: GuestNetworkOptions,
     private readonly onWire: (wire: Wire) => void,
   ) {
     const { room, key } = door;
+    this.#handshakes = new Turns(web.clock, HANDSHAKES);
+    this.#connections = new Turns(web.clock, CONNECTIONS);
     const onOpening = (route: Route, message: Bytes): void => this.#onOpening(route, message);
-    this.station = new Station({ room, key, prefix: HOST_PREFIX, onOpening }, options);
+    this.station = new Station(web, { room, key, prefix: HOST_PREFIX, onOpening }, options);
   }
 
   #onOpening(route: Route, message: Bytes): void {
@@ -70,7 +74,7 @@ class Listener {
     }
     const shakeHands = (): void =>
       void this.#shakeHands(wire, message).finally(() => this.#handshakes.end(shakeHands));
-    const wire: MemberWire = new MemberWire(route, this.options.iceServers, this.#connections, {
+    const wire: MemberWire = new MemberWire(this.web, route, this.options.iceServers, this.#connections, {
       onAdmitted: () => this.#strangers.delete(wire),
       onGone: () => {
         this.#strangers.delete(wire);
@@ -86,7 +90,7 @@ class Listener {
   }
 
   #mayOpen(peer: string): boolean {
-    const nowMs = performance.now();
+    const nowMs = this.web.clock.now();
     for (const [other, atMs] of this.#openedAtMs) {
       if (nowMs - atMs < HANDSHAKE_PAUSE_MS) break;
       this.#openedAtMs.delete(other);
@@ -99,8 +103,9 @@ class Listener {
   async #shakeHands(wire: MemberWire, message: Bytes): Promise<void> {
     wire.hasHadTurn = true;
     const prologue = prologueOf(this.options.app);
-    const session = await createKeyPair()
-      .then(async (ephemeral) => respond(prologue, this.door.keys, ephemeral, new Uint8Array(), message))
+    const { crypto } = this.web;
+    const session = await createKeyPair(crypto)
+      .then(async (ephemeral) => respond(crypto.subtle, prologue, this.door.keys, ephemeral, new Uint8Array(), message))
       .catch(() => null);
     if (session === null || wire.isClosed || !sendPayload(wire.route, Payload.more, session.answer)) {
       wire.close();
@@ -122,12 +127,13 @@ class MemberWire extends SecureWire {
   readonly #offer = (): void => void this.connect(true);
 
   constructor(
+    web: Web,
     route: Route,
     iceServers: IceServers,
     private readonly connections: Turns,
     private readonly handlers: Readonly<Record<'onAdmitted' | 'onGone', () => void>>,
   ) {
-    super(route, iceServers, handlers.onGone);
+    super(web, route, iceServers, handlers.onGone);
   }
 
   async admit(): Promise<boolean> {
@@ -138,7 +144,7 @@ class MemberWire extends SecureWire {
       this.maxWaitingBytes = MAX_WAITING_BYTES;
       this.handlers.onAdmitted();
       if (carrier.allowsData && (this.offers & Offers.dataOnCarrier) !== 0) resolve(true);
-      if (carrier.kind === 'server' && hasWebRtc() && (this.offers & Offers.webRtc) !== 0) {
+      if (carrier.kind === 'server' && this.web.hasWebRtc() && (this.offers & Offers.webRtc) !== 0) {
         this.connections.add(this.#offer);
       } else resolve(false);
     }));

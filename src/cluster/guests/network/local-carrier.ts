@@ -1,4 +1,6 @@
 import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
+import { sleep } from '../../../runtime/clock.ts';
+import type { Web } from '../../web.ts';
 import type { Carrier, CarrierHandlers } from './carrier.ts';
 import type { Bytes } from './noise.ts';
 
@@ -22,6 +24,7 @@ export class LocalCarrier implements Carrier {
   readonly #closing = new AbortController();
 
   constructor(
+    private readonly web: Web,
     private readonly room: string,
     private readonly self: string,
     private readonly handlers: CarrierHandlers,
@@ -46,8 +49,8 @@ export class LocalCarrier implements Carrier {
     const { signal } = this.#closing;
     if (signal.aborted) return;
     const isHost = this.self.startsWith(HOST_PREFIX);
-    const all = new BroadcastChannel(this.#nameOf(''));
-    const own = new BroadcastChannel(this.#nameOf(this.self));
+    const all = this.web.openBroadcast(this.#nameOf(''));
+    const own = this.web.openBroadcast(this.#nameOf(this.self));
     const say = (word: string): void => all.postMessage([this.self, word]);
     all.onmessage = own.onmessage = ({ data }) => {
       const [peer, content] = Array.isArray(data) ? (data as unknown[]) : [];
@@ -62,14 +65,14 @@ export class LocalCarrier implements Carrier {
     if (isHost) say('bye');
     all.close();
     own.close();
-    await new Promise((resolve) => setTimeout(resolve, LINGER_MS));
+    await sleep(this.web.clock, LINGER_MS);
   }
 
   /** False: there are too many peers, or the carrier is closed. */
   #watch(peer: string): boolean {
     if (this.#peers.has(peer)) return true;
     if (this.#peers.size >= MAX_PEERS || this.#closing.signal.aborted) return false;
-    const channel = new BroadcastChannel(this.#nameOf(peer));
+    const channel = this.web.openBroadcast(this.#nameOf(peer));
     this.#peers.set(peer, channel);
     void this.#withLock(peer, () => undefined).then(() => {
       channel.close();
@@ -88,7 +91,7 @@ export class LocalCarrier implements Carrier {
 
   async #withLock(peer: string, use: () => unknown): Promise<void> {
     try {
-      await navigator.locks.request(this.#nameOf(peer), { signal: this.#closing.signal }, use);
+      await this.web.withLock(this.#nameOf(peer), this.#closing.signal, use);
     } catch {
       // The carrier is closed, or the browser blocks locks together with site data.
     }

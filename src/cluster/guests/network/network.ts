@@ -1,7 +1,7 @@
 import type { NetworkOptions } from '../../supervisor/node-handle.ts';
 import type { PathKind } from '../../mesh/path.ts';
 
-/** How guests reach members (docs/decisions/0064). The browser has one implementation, and the simulator another. */
+/** How guests reach members (docs/decisions/0064). */
 export interface GuestNetwork {
   /** The first 128 bits of SHA-256, as 22 characters of base64url. */
   digest(text: string): Promise<string>;
@@ -62,6 +62,8 @@ export interface HostSearch {
  */
 export interface Wire {
   readonly path: PathKind;
+  /** The wire has ended because a socket to the server has. The other end may be back soon. */
+  readonly wasCut: boolean;
   onText: (text: string) => void;
   /** `path` has changed. */
   onPath: () => void;

@@ -26,24 +26,28 @@ const KEY_BYTES = 32;
 export class Cipher {
   #nonce = 0n;
 
-  constructor(private readonly key: CryptoKey) {}
+  constructor(
+    private readonly subtle: SubtleCrypto,
+    private readonly key: CryptoKey,
+  ) {}
 
   async run(use: 'encrypt' | 'decrypt', bytes: Bytes, additionalData = new Uint8Array()): Promise<Bytes> {
     const iv = new DataView(new ArrayBuffer(12));
     iv.setBigUint64(4, this.#nonce++);
-    return new Uint8Array(await crypto.subtle[use]({ name: 'AES-GCM', iv, additionalData }, this.key, bytes));
+    return new Uint8Array(await this.subtle[use]({ name: 'AES-GCM', iv, additionalData }, this.key, bytes));
   }
 }
 
 /** `exchange` sends the first message, and resolves with the second. */
 export async function initiate(
+  subtle: SubtleCrypto,
   prologue: Bytes,
   responder: Bytes,
   ephemeral: KeyPair,
   payload: Bytes,
   exchange: (message: Bytes) => Promise<Bytes>,
 ): Promise<Session> {
-  const state = await Handshake.start(prologue, responder);
+  const state = await Handshake.start(subtle, prologue, responder);
   const answer = await exchange(await state.write(ephemeral, responder, payload));
   const received = await state.read(ephemeral, answer);
   const [sending, receiving] = await state.split();
@@ -52,13 +56,14 @@ export async function initiate(
 
 /** Reads the first message. The caller sends `answer`. */
 export async function respond(
+  subtle: SubtleCrypto,
   prologue: Bytes,
   own: KeyPair,
   ephemeral: KeyPair,
   payload: Bytes,
   message: Bytes,
 ): Promise<Session & { readonly answer: Bytes }> {
-  const state = await Handshake.start(prologue, own.publicKey);
+  const state = await Handshake.start(subtle, prologue, own.publicKey);
   const received = await state.read(own, message);
   const answer = await state.write(ephemeral, message.subarray(0, KEY_BYTES), payload);
   const [receiving, sending] = await state.split();
@@ -70,8 +75,10 @@ class Handshake {
   #hash = new Uint8Array(KEY_BYTES);
   #chainingKey = this.#hash;
 
-  static async start(prologue: Bytes, responder: Bytes): Promise<Handshake> {
-    const state = new Handshake();
+  private constructor(private readonly subtle: SubtleCrypto) {}
+
+  static async start(subtle: SubtleCrypto, prologue: Bytes, responder: Bytes): Promise<Handshake> {
+    const state = new Handshake(subtle);
     state.#hash.set(new TextEncoder().encode(PROTOCOL));
     await state.#mixHash(prologue);
     await state.#mixHash(responder);
@@ -95,37 +102,37 @@ class Handshake {
   }
 
   async split(): Promise<[Cipher, Cipher]> {
-    const [first, second] = await hkdf(this.#chainingKey, new Uint8Array());
-    return Promise.all([cipherOf(first), cipherOf(second)]);
+    const [first, second] = await hkdf(this.subtle, this.#chainingKey, new Uint8Array());
+    return Promise.all([cipherOf(this.subtle, first), cipherOf(this.subtle, second)]);
   }
 
   async #mixHash(bytes: Bytes): Promise<void> {
-    this.#hash = new Uint8Array(await crypto.subtle.digest('SHA-256', concatenate([this.#hash, bytes])));
+    this.#hash = new Uint8Array(await this.subtle.digest('SHA-256', concatenate([this.#hash, bytes])));
   }
 
   async #mixKey({ privateKey }: KeyPair, other: Bytes): Promise<Cipher> {
-    const key = await crypto.subtle.importKey('raw', other, 'X25519', true, []);
-    const shared = await crypto.subtle.deriveBits({ name: 'X25519', public: key }, privateKey, 8 * KEY_BYTES);
-    const [chainingKey, cipherKey] = await hkdf(this.#chainingKey, new Uint8Array(shared));
+    const key = await this.subtle.importKey('raw', other, 'X25519', true, []);
+    const shared = await this.subtle.deriveBits({ name: 'X25519', public: key }, privateKey, 8 * KEY_BYTES);
+    const [chainingKey, cipherKey] = await hkdf(this.subtle, this.#chainingKey, new Uint8Array(shared));
     this.#chainingKey = chainingKey;
-    return cipherOf(cipherKey);
+    return cipherOf(this.subtle, cipherKey);
   }
 }
 
-async function cipherOf(key: Bytes): Promise<Cipher> {
-  return new Cipher(await crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']));
+async function cipherOf(subtle: SubtleCrypto, key: Bytes): Promise<Cipher> {
+  return new Cipher(subtle, await subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']));
 }
 
 /** Section 4.3. It uses HMAC, because `split` has empty key material, which WebCrypto's HKDF would have to import. */
-async function hkdf(chainingKey: Bytes, material: Bytes): Promise<[Bytes, Bytes]> {
-  const key = await hmac(chainingKey, material);
-  const first = await hmac(key, Uint8Array.of(1));
-  return [first, await hmac(key, Uint8Array.of(...first, 2))];
+async function hkdf(subtle: SubtleCrypto, chainingKey: Bytes, material: Bytes): Promise<[Bytes, Bytes]> {
+  const key = await hmac(subtle, chainingKey, material);
+  const first = await hmac(subtle, key, Uint8Array.of(1));
+  return [first, await hmac(subtle, key, Uint8Array.of(...first, 2))];
 }
 
-async function hmac(secret: Bytes, bytes: Bytes): Promise<Bytes> {
-  const key = await crypto.subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, [
+async function hmac(subtle: SubtleCrypto, secret: Bytes, bytes: Bytes): Promise<Bytes> {
+  const key = await subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, [
     'sign',
   ]);
-  return new Uint8Array(await crypto.subtle.sign('HMAC', key, bytes));
+  return new Uint8Array(await subtle.sign('HMAC', key, bytes));
 }

@@ -1,4 +1,4 @@
-import { hasWebRtc } from '../../browser/needs.ts';
+import type { Web } from '../../web.ts';
 import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './door.ts';
 import type { GuestNetworkOptions, HostSearch } from './network.ts';
 import { initiate, type Bytes } from './noise.ts';
@@ -6,8 +6,8 @@ import { Offers, Payload, SecureWire, sendPayload } from './secure-wire.ts';
 import { Station } from './station.ts';
 
 /** The guest's half of the network. */
-export function search(address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch {
-  const station = new Station({ room: roomOf(address), prefix: 'guest-', onChange }, options);
+export function search(web: Web, address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch {
+  const station = new Station(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
   const { local, server } = station;
   let dials = 0;
   return {
@@ -21,7 +21,7 @@ export function search(address: string, options: GuestNetworkOptions, onChange: 
     dial({ id }) {
       const carrier = server === null || local.hosts.has(id) ? local : server;
       const route = { carrier, peer: id, number: dials++ % 256 };
-      const wire: GuestWire = new GuestWire(route, options.iceServers, () => station.remove(wire));
+      const wire: GuestWire = new GuestWire(web, route, options.iceServers, () => station.remove(wire));
       station.add(wire);
       wire.shakeHands(address, options.app).catch(wire.fail);
       return wire;
@@ -34,16 +34,17 @@ class GuestWire extends SecureWire {
   #onAnswer: ((answer: Bytes) => void) | null = null;
 
   async shakeHands(address: string, app: string): Promise<void> {
+    const { web } = this;
     const { carrier } = this.route;
-    const offers = (carrier.allowsData ? Offers.dataOnCarrier : 0) + (hasWebRtc() ? Offers.webRtc : 0);
+    const offers = (carrier.allowsData ? Offers.dataOnCarrier : 0) + (web.hasWebRtc() ? Offers.webRtc : 0);
     const exchange = async (message: Bytes): Promise<Bytes> =>
       new Promise((resolve) => {
         this.#onAnswer = resolve;
         if (this.isClosed || !sendPayload(this.route, Payload.open, message)) this.fail();
       });
-    const ephemeral = await createKeyPair();
+    const ephemeral = await createKeyPair(web.crypto);
     this.begin(
-      await initiate(prologueOf(app), publicKeyOf(address), ephemeral, Uint8Array.of(offers), exchange),
+      await initiate(web.crypto.subtle, prologueOf(app), publicKeyOf(address), ephemeral, Uint8Array.of(offers), exchange),
     );
   }
 

@@ -1,6 +1,7 @@
 import { concatenate } from '../../../core/bytes.ts';
 import type { IceServers } from '../../mesh/ice-servers.ts';
 import type { PathKind } from '../../mesh/path.ts';
+import type { Web } from '../../web.ts';
 import { MAX_WAITING_BYTES, type Carrier } from './carrier.ts';
 import { DirectPath } from './direct-path.ts';
 import { MAX_WIRE_CHARS, type Wire } from './network.ts';
@@ -44,6 +45,7 @@ export abstract class SecureWire implements Wire {
   onClose: () => void = () => undefined;
   path: PathKind;
   isClosed = false;
+  wasCut = false;
   /** Resolves once the records so far are with the carrier. WebCrypto is asynchronous, so this keeps them in order. */
   sending: Promise<unknown> = Promise.resolve();
 
@@ -61,6 +63,7 @@ export abstract class SecureWire implements Wire {
   readonly #early: string[] = [];
 
   constructor(
+    protected readonly web: Web,
     readonly route: Route,
     private readonly iceServers: IceServers,
     /** Called once, whichever end closes the wire. */
@@ -84,13 +87,13 @@ export abstract class SecureWire implements Wire {
     // The owner does not expect `onClose` within its own call.
     else if (!this.isClosed && this.direct?.send(text) !== true) {
       this.direct?.close();
-      queueMicrotask(this.fail);
+      this.web.clock.soon(this.fail);
     }
   }
 
   receive(type: number | undefined, body: Bytes): void {
     if (type !== Payload.more) {
-      this.loseCarrier();
+      this.#afterRecords(() => this.#onCarrierEnd());
       return;
     }
     if (!this.#reserve(body.length)) return;
@@ -103,10 +106,8 @@ export abstract class SecureWire implements Wire {
     });
   }
 
-  /** The records that have arrived are still read. */
   loseCarrier(): void {
-    if (this.#waitingBytes === 0) this.#onCarrierEnd();
-    else this.#inOrder(() => this.#onCarrierEnd());
+    this.#afterRecords(() => this.#onCarrierEnd(this.route.carrier.kind === 'server'));
   }
 
   close(): void {
@@ -127,7 +128,7 @@ export abstract class SecureWire implements Wire {
   };
 
   protected connect(isOfferer: boolean): DirectPath {
-    return (this.direct ??= new DirectPath(isOfferer, this.iceServers, {
+    return (this.direct ??= new DirectPath(this.web, isOfferer, this.iceServers, {
       onSignal: (signal) => {
         if (!this.#hasMoved) this.#sendRecord(Record.signal + signal);
       },
@@ -176,8 +177,16 @@ export abstract class SecureWire implements Wire {
     if (this.#hasDirectEnded) this.fail();
   }
 
-  #onCarrierEnd(): void {
-    if (!this.#hasMoved || !this.#hasOtherMoved) this.fail();
+  #onCarrierEnd(wasCut = false): void {
+    if (this.isClosed || (this.#hasMoved && this.#hasOtherMoved)) return;
+    this.wasCut = wasCut;
+    this.fail();
+  }
+
+  /** The records that have arrived are still read. */
+  #afterRecords(work: () => void): void {
+    if (this.#waitingBytes === 0) work();
+    else this.#inOrder(work);
   }
 
   /** False: too much waits, and the wire is closed. */
@@ -187,10 +196,10 @@ export abstract class SecureWire implements Wire {
     return !this.isClosed;
   }
 
-  /** An error of the owner's handler closes the wire, and is reported as an unhandled rejection. */
+  /** An error of the owner's handler closes the wire, and is reported as uncaught. */
   #inOrder(work: () => unknown): void {
     this.#receiving = this.#receiving.then(work).catch((error: unknown) => {
-      void Promise.resolve().then(() => {
+      this.web.clock.soon(() => {
         throw error;
       });
       this.fail();

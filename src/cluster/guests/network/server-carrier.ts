@@ -1,6 +1,7 @@
 import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
 import { fromBase64Url, toBase64Url } from '../../../runtime/base64url.ts';
 import { SignalingClient, type SignalingOptions } from '../../mesh/signaling-client.ts';
+import type { Web } from '../../web.ts';
 import { MAX_WAITING_BYTES, type Carrier, type CarrierHandlers } from './carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
@@ -19,7 +20,7 @@ export class ServerCarrier implements Carrier {
   state: 'connecting' | 'connected' | 'lost' = 'connecting';
   #hasRelay = false;
   readonly #client: SignalingClient;
-  readonly #turns = new Turns(TEXT_RATE);
+  readonly #turns: Turns;
   readonly #texts = new Map<string, string[]>();
   /** The frames that the socket may not have sent yet, oldest first. */
   readonly #frames: [peer: string, bytes: number][] = [];
@@ -27,10 +28,12 @@ export class ServerCarrier implements Carrier {
   readonly #frameBytesOf = new Map<string, number>();
 
   constructor(
+    web: Web,
     place: Pick<SignalingOptions, 'url' | 'room' | 'peer' | 'key'>,
     private readonly options: GuestNetworkOptions,
     private readonly handlers: CarrierHandlers,
   ) {
+    this.#turns = new Turns(web.clock, TEXT_RATE);
     const onPayload = (peer: string, payload: Bytes | null): void => {
       // The server sends an empty frame when it has dropped one.
       if (payload?.length) handlers.onPayload(this, peer, payload);
@@ -38,6 +41,7 @@ export class ServerCarrier implements Carrier {
     };
     // A page with `relay: false` also uses frames, because the other end cannot know that before the handshake.
     this.#client = new SignalingClient(
+      web,
       { ...place, reconnectMs: options.reconnectMs, relay: true },
       {
         onState: (state) => {

@@ -1,4 +1,5 @@
 import { createId } from '../../../runtime/base64url.ts';
+import type { Web } from '../../web.ts';
 import type { Carrier, CarrierHandlers } from './carrier.ts';
 import { LocalCarrier } from './local-carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
@@ -25,14 +26,16 @@ export class Station {
   readonly #routed = { server: new Map<string, SecureWire>(), local: new Map<string, SecureWire>() };
   /** What closed wires still have to send. */
   readonly #lastSends = new Set<Promise<unknown>>();
+  readonly #stopListening: () => void;
   #isClosed = false;
 
   constructor(
+    web: Web,
     private readonly own: StationOptions,
     options: GuestNetworkOptions,
   ) {
     const { room, prefix, key } = own;
-    const peer = prefix + createId();
+    const peer = prefix + createId(web.crypto);
     let isStarted = false;
     const handlers: CarrierHandlers = {
       onPayload: (...received) => this.#onPayload(...received),
@@ -45,10 +48,10 @@ export class Station {
       },
     };
     const url = options.signalingUrl;
-    this.local = new LocalCarrier(room, peer, handlers);
-    this.server = url === null ? null : new ServerCarrier({ url, room, peer, key }, options, handlers);
+    this.local = new LocalCarrier(web, room, peer, handlers);
+    this.server = url === null ? null : new ServerCarrier(web, { url, room, peer, key }, options, handlers);
     isStarted = true;
-    addEventListener('pagehide', this.#onPageHide);
+    this.#stopListening = web.listen('pagehide', this.#onPageHide);
   }
 
   /** An older wire to the same peer loses its carrier. */
@@ -71,7 +74,7 @@ export class Station {
 
   close(): void {
     this.#isClosed = true;
-    removeEventListener('pagehide', this.#onPageHide);
+    this.#stopListening();
     for (const wire of this.#wires) wire.close();
     void Promise.all(this.#lastSends).then(() => {
       this.local.close();

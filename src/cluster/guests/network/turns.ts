@@ -1,3 +1,4 @@
+import type { Clock } from '../../../runtime/clock.ts';
 import { Budget } from '../../budget.ts';
 
 /** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
@@ -7,8 +8,8 @@ export class Turns {
   readonly #budget: Budget;
   #hasTimer = false;
 
-  constructor(private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
-    this.#budget = new Budget(performance, limits.perSecond, limits.burst);
+  constructor(private readonly clock: Clock, private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
+    this.#budget = new Budget(clock, limits.perSecond, limits.burst);
   }
 
   /** The job may start within this call. It counts as running until `end`. */
@@ -31,10 +32,10 @@ export class Turns {
       if (!this.#budget.take()) {
         if (this.#hasTimer) return;
         this.#hasTimer = true;
-        setTimeout(() => {
+        this.clock.after(1000 / perSecond, () => {
           this.#hasTimer = false;
           this.#advance();
-        }, 1000 / perSecond);
+        });
         return;
       }
       this.#waiting.delete(job);

@@ -2,6 +2,7 @@ import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/extend
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
+import type { SimBroadcast } from './web/broadcast.ts';
 import { WebLocks } from './web-locks.ts';
 
 export function hintStorage(items: Map<string, string>): HintStorage {
@@ -12,25 +13,35 @@ export function hintStorage(items: Map<string, string>): HintStorage {
   };
 }
 
+interface WindowListener {
+  readonly page: Thread;
+  readonly event: 'online' | 'pagehide';
+  readonly listener: () => void;
+}
+
 /** One browser on a device of its own. */
 export class SimBrowser implements Device {
   readonly storage: SiteStorage;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
-  /** The browser reaches no other one. */
-  isOffline = false;
+  /** The open `BroadcastChannel`s, by their names. */
+  readonly broadcasts = new Map<string, Set<SimBroadcast>>();
   /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
   readonly blocked = new Set<SimBrowser>();
   /** Each message between this browser and another one takes this much longer. */
   extraDelayMs = 0;
   /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */
   stalledUntil = 0;
+  /** ICE takes this much longer to find a path for this browser. */
+  iceDelayMs = 0;
   /** The device's date at virtual time zero. Changing it sets the clock. */
   epochMs: number;
   /** Each page's listener for deletions of clusters. */
   readonly deletionListeners = new Map<(clusterId: string) => void, Thread>();
   /** The clusters that each app knows. The most recent one is first. */
   readonly #catalogs = new Map<string | null, CatalogEntry[]>();
+  readonly #listeners = new Set<WindowListener>();
+  #isOffline = false;
   #sleptMs = 0;
   #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
 
@@ -52,6 +63,31 @@ export class SimBrowser implements Device {
 
   get isAsleep(): boolean {
     return this.#sleep !== null;
+  }
+
+  /** The browser reaches no other one, and no server. */
+  get isOffline(): boolean {
+    return this.#isOffline;
+  }
+
+  set isOffline(isOffline: boolean) {
+    const isBack = this.#isOffline && !isOffline;
+    this.#isOffline = isOffline;
+    for (const { page, event, listener } of this.#listeners)
+      if (isBack && event === 'online') page.after(0, listener);
+  }
+
+  listen(page: Thread, event: WindowListener['event'], listener: () => void): () => void {
+    const added = { page, event, listener };
+    const remove = (): void => void this.#listeners.delete(added);
+    this.#listeners.add(added);
+    page.onEnd(remove);
+    return remove;
+  }
+
+  /** Call it within the page's last task. */
+  hide(hidden: Thread): void {
+    for (const { page, event, listener } of this.#listeners) if (page === hidden && event === 'pagehide') listener();
   }
 
   whenAwake(task: () => void): void {

@@ -1,8 +1,9 @@
 import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import { SimBrowser } from './browser.ts';
-import { SimLinks } from './links.ts';
 import { SimTab, type TabOptions } from './tab.ts';
+import { Taps } from './taps.ts';
 import { VirtualTime, type Span } from './virtual-time.ts';
+import { SimLinks } from './web/links.ts';
 
 export interface NetworkOptions extends TabOptions {
   readonly seed: number;
@@ -22,6 +23,7 @@ const DEFAULTS: NetworkOptions = {
 export class TabNetwork {
   readonly time: VirtualTime;
   readonly links: SimLinks;
+  readonly taps = new Taps();
   /** A change applies to the clusters that are opened afterwards. */
   readonly options: { -readonly [K in keyof NetworkOptions]: NetworkOptions[K] };
 
@@ -34,6 +36,6 @@ export class TabNetwork {
 
   /** Without `browser`, the tab is on a new device. */
   openTab(browser = new SimBrowser(this.time, this.options.diskMs)): SimTab {
-    return new SimTab(this.time, this.links, browser, this.options);
+    return new SimTab(this, browser);
   }
 }

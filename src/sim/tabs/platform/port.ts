@@ -2,11 +2,16 @@ import type { Thread } from './thread.ts';
 
 type Listener = (event: { readonly data: unknown }) => void;
 
+/** An object whose events go to another thread once it is transferred there. */
+export class Transferred {
+  constructor(public thread: Thread) {}
+}
+
 /**
  * One end of a message channel. Each message has a delay of its own. Messages of one channel keep their order, and
  * those of different channels overtake each other. Data is passed by reference.
  */
-class SimPort {
+class SimPort extends Transferred {
   peer: SimPort = this;
   #listener: Listener | null = null;
   readonly #inbox: unknown[] = [];
@@ -16,9 +21,11 @@ class SimPort {
   #isClosed = false;
 
   constructor(
-    private thread: Thread,
+    thread: Thread,
     private readonly delayMs: (sender: Thread) => number,
-  ) {}
+  ) {
+    super(thread);
+  }
 
   get onmessage(): Listener | null {
     return this.#listener;
@@ -37,7 +44,7 @@ class SimPort {
   postMessage(data: unknown, transferred: readonly unknown[] = []): void {
     const { peer } = this;
     if (this.#isClosed || !this.thread.isAlive || !peer.thread.isAlive) return;
-    for (const port of transferred) if (port instanceof SimPort) port.thread = peer.thread;
+    for (const each of transferred) if (each instanceof Transferred) each.thread = peer.thread;
     peer.#inbox.push(data);
     peer.#deliverIn(this.delayMs(this.thread));
   }

@@ -1,5 +1,8 @@
 import { expose } from 'comlink';
 import {
+  deriveKeys,
+  guestNetworkOf,
+  Mesh,
   RELOAD,
   TEST_HOOK,
   type AppSetup,
@@ -24,18 +27,18 @@ import {
   type Schemas,
 } from '../../../cluster/index.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
-import { mixSeed } from '../../../core/random.ts';
 import type { RunningParts } from '../../../node/networked-replica.ts';
 import type { WorkerPlatform } from '../../../node/platform.ts';
 import type { Replica } from '../../../node/replica.ts';
 import { APP_NODE, type AppKind } from '../../../node/app-node.ts';
 import { WorkerMain } from '../../../node/worker-main.ts';
+import { BroadcastNetwork } from '../../../transport/broadcast.ts';
 import { hintStorage, type SimBrowser } from './browser.ts';
-import type { SimLinks } from './links.ts';
-import { SimMesh } from './mesh.ts';
 import { createChannel } from './port.ts';
+import type { Taps } from './taps.ts';
 import { Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';
+import type { SimLinks } from './web/links.ts';
 
 export interface TabOptions {
   readonly config: NodeConfig;
@@ -46,6 +49,14 @@ export interface TabOptions {
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
   /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
   readonly ignoresDepartures?: boolean;
+}
+
+/** What all tabs of a run share. */
+interface TabWorld {
+  readonly time: VirtualTime;
+  readonly links: SimLinks;
+  readonly taps: Taps;
+  readonly options: TabOptions;
 }
 
 interface SimWorker {
@@ -71,19 +82,19 @@ export class SimTab {
   readonly notices: string[] = [];
   /** A deploy has removed the worker's file, and the browser starts no copy of it. Lasts until the page ends. */
   isWorkerGone = false;
+  protected readonly time: VirtualTime;
   #worker: SimWorker | null = null;
   readonly #sessionStorage = new Map<string, string>();
   readonly #listeners = new Set<(event: PageEvent) => void>();
   readonly #usedKeys = new Set<string>();
 
   constructor(
-    protected readonly time: VirtualTime,
-    private readonly links: SimLinks,
+    private readonly world: TabWorld,
     readonly browser: SimBrowser,
-    private readonly options: TabOptions,
   ) {
-    this.page = new Thread(time, browser);
-    this.portMs = options.portMs;
+    this.time = world.time;
+    this.page = new Thread(world.time, browser);
+    this.portMs = world.options.portMs;
   }
 
   /** The worker that last claimed a member for this tab itself, not as a stand-in. */
@@ -93,7 +104,8 @@ export class SimTab {
 
   /** The guests' network, as the current page sees it. */
   get guestNetwork(): GuestNetwork {
-    return this.links.guests.of(this.page, this.browser);
+    const { links, taps } = this.world;
+    return taps.tapGuests(this.page, guestNetworkOf(links.webOf(this.page, this.browser)));
   }
 
   openCluster<V = string, S extends Schemas = NoSchemas>(
@@ -138,8 +150,8 @@ export class SimTab {
   }
 
   protected adjust<V>(setup: AppSetup<V>, { voters, storage }: ClusterOptions): AppSetup<V> {
-    const { ignoresDepartures = false } = this.options;
-    const config = { ...this.options.config, ...(storage && { storage: { kind: storage } }) };
+    const { ignoresDepartures = false } = this.world.options;
+    const config = { ...this.world.options.config, ...(storage && { storage: { kind: storage } }) };
     const voting = {
       quorum: setup.config.voting?.quorum ?? 'fixed',
       voters: voters ?? config.servers.length,
@@ -172,8 +184,15 @@ export class SimTab {
 
   /** The user closes the tab, so its page gets `pagehide` first. */
   closeWithGoodbye(): void {
-    this.dispatch('departing');
+    this.sayGoodbye();
     this.reload();
+  }
+
+  /** The page gets `pagehide`. */
+  sayGoodbye(): void {
+    const { page } = this;
+    this.dispatch('departing');
+    page.run(() => this.browser.hide(page));
   }
 
   /** The browser freezes the page after telling it. Returns the function that resumes it. */
@@ -191,7 +210,7 @@ export class SimTab {
   /** The page ends without notice. The new page has no cluster open. */
   reload(): void {
     this.close();
-    this.links.reset(this.page);
+    this.world.links.reset(this.page, 'direct');
     this.page = new Thread(this.time, this.browser);
   }
 
@@ -203,18 +222,18 @@ export class SimTab {
   readonly #portDelay = (sender: Thread): number => this.portDelay(sender);
 
   #platform(page: Thread): Platform {
-    const { time, browser, links } = this;
+    const { time, browser } = this;
+    const { links, taps } = this.world;
+    const web = links.webOf(page, browser);
     return {
       clock: page,
       createChannel: () => createChannel(page, page, this.#portDelay),
       startWorker: () => this.#startWorker(page),
-      openMesh: (...parts) => links.add(new SimMesh(page, browser, ...parts)),
+      openSocket: (url) => web.openSocket(url),
+      openMesh: (options, host, handlers) =>
+        taps.tapMesh(page, handlers, (tapped) => new Mesh(web, options, host, tapped)),
       createSecret: () => time.createId(),
-      // WebCrypto takes real time. Only signaling uses the key, and it is not simulated.
-      deriveKeys: (secret, app) => {
-        const clusterId = `${mixSeed(1, app ?? '') >>> 0}${secret}`.slice(0, secret.length);
-        return Promise.resolve({ secret, clusterId, sealKey: {} as CryptoKey });
-      },
+      deriveKeys: (secret, app) => deriveKeys(secret, app, web.crypto),
       openCatalog: (app) => browser.openCatalog(page, app),
       tabStorage: hintStorage(this.#sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
@@ -258,7 +277,7 @@ export class SimTab {
         page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
       },
     };
-    const { limits, onReplica } = this.options;
+    const { limits, onReplica } = this.world.options;
     const platform = this.#workerPlatform(thread);
     const kind = this.kindOf(thread);
     const start: AppKind['start'] = async (parts) => {
@@ -297,7 +316,7 @@ export class SimTab {
       createId: () => time.createId(),
       acquireLock: (name, timeoutMs) => browser.locks.acquire(thread, name, timeoutMs),
       queryLocks: () => thread.sleep(1).then(() => browser.locks.query()),
-      openLocalLinks: () => this.links.linksOf(thread),
+      openLocalLinks: (name) => new BroadcastNetwork(this.world.links.openBroadcast(thread, browser, name)),
       inShortTasks: async (items, work) => {
         for (const [at, item] of [...items].entries()) {
           if (at % ITEMS_IN_A_TASK === 0) await thread.sleep(1);

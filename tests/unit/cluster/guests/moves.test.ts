@@ -3,15 +3,15 @@ import type { Guest } from '../../../../src/cluster/guest.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-/** For how many of its guests each member's page has sent something in the next five seconds. */
-async function loads(tabs: SimTabs): Promise<number[]> {
+/** Returns a function that tells for how many guests each member's page sends something in the next five seconds. */
+function watchLoads(tabs: SimTabs): () => Promise<number[]> {
   const served = new Map<unknown, Set<unknown>>();
-  tabs.links.guests.onText = (_text, from, to) => {
-    if (from.role === 'member')
-      served.set(from.party.page, (served.get(from.party.page) ?? new Set()).add(to));
+  tabs.taps.onDial = (guest) => (_text, member) => served.set(member, (served.get(member) ?? new Set()).add(guest));
+  return async () => {
+    served.clear();
+    await tabs.sleep(5000);
+    return [...served.values()].map(({ size }) => size);
   };
-  await tabs.sleep(5000);
-  return [...served.values()].map(({ size }) => size);
 }
 
 function phasesOf(guest: Guest<unknown>): string[] {
@@ -24,15 +24,16 @@ describe('guests', () => {
   it(
     'spread over members that open later, without a gap',
     inTabs(async (tabs) => {
+      const loads = watchLoads(tabs);
       const { cluster } = await tabs.open();
       const link = await cluster.invite({ presence: ['people'] });
       const all = await Promise.all(Array.from({ length: 45 }, () => visit(tabs, link)));
       const phases = all.map(({ guest }) => phasesOf(guest));
       await Promise.all(all.map(({ guest }) => guest.presence('people').set(1)));
-      expect(await loads(tabs)).toEqual([45]);
+      expect(await loads()).toEqual([45]);
       await tabs.gather('bc');
       await tabs.sleep(11_000);
-      const counts = await loads(tabs);
+      const counts = await loads();
       expect(counts.map((count) => count >= 7)).toEqual([true, true, true]);
       expect(counts.reduce((sum, count) => sum + count)).toBe(45);
       expect(new Set(phases.map(String))).toEqual(new Set(['joining,ready']));

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Announcer } from '../../../../src/cluster/mesh/announcer.ts';
+import { systemClock as clock } from '../../../../src/runtime/clock.ts';
 
 it('in a large cluster, the news of one second go out together, and a new page hears at once', () => {
   vi.useFakeTimers();
@@ -11,7 +12,7 @@ it('in a large cluster, the news of one second go out together, and a new page h
     reads: () => true,
     send: () => told.push(page) > 0,
   }));
-  const announcer = new Announcer({ connected: () => pages, hears: () => true });
+  const announcer = new Announcer({ clock, connected: () => pages, hears: () => true });
   announcer.announce('i');
   vi.advanceTimersByTime(999);
   announcer.announce();

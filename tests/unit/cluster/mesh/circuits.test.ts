@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { IceServers } from '../../../../src/cluster/mesh/ice-servers.ts';
+import type { MeshWeb } from '../../../../src/cluster/mesh/mesh-web.ts';
 import { OWN_CAPABILITIES } from '../../../../src/cluster/mesh/messages.ts';
 import { Neighbourhood } from '../../../../src/cluster/mesh/neighbourhood.ts';
 import { missingPermission } from '../../../../src/cluster/mesh/network-permission.ts';
 import { deriveKeys } from '../../../../src/cluster/mesh/secret.ts';
+import { sleep } from '../../../../src/runtime/clock.ts';
 import { MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
-// Paths through the signaling server, on a fake WebRTC and fake timers. The page with the later letter dials.
+// Paths through the signaling server, on the simulator's sockets and connections. The page with the later letter dials.
 
 let web: MeshPages;
 beforeEach(async () => {
@@ -36,24 +38,48 @@ function sendFrame(from: MeshPage, to: MeshPage, frame: Uint8Array<ArrayBuffer>)
 
 /** The server takes this long to pass each payload on. */
 function delayRelay(delayMs: number): void {
-  web.forward = (from, to, payload) => void setTimeout(() => to.pass(from, payload), delayMs);
+  web.links.server.forward = (from, to, payload) => web.time.after(delayMs, () => to.pass(from, payload));
 }
 
-describe('WebRTC comes first', () => {
-  it('so pages that it connects send nothing through the server', async () => {
+describe('a large state gives WebRTC a head start', () => {
+  const open = (name: string, large: string) => web.open(name, { hasLargeState: () => name === large });
+
+  it.each(['a', 'b'])('in %s, so nothing crosses the server if WebRTC connects', async (large) => {
+    web.hasPath = () => true;
+    web.browserOf('a').iceDelayMs = 900;
+    const a = open('a', large);
+    const b = open('b', large);
+    await web.pass(800);
+    expect([a.peers, b.peers]).toEqual([{ b: 'connecting' }, { a: 'connecting' }]);
+    await web.pass(20_000);
+    expect([a.peers, a.greetings.length, a.links.size, b.links.size]).toEqual([{ b: 'direct' }, 2, 1, 1]);
+  });
+
+  it.each(['a', 'b'])('in %s, after which a circuit opens', async (large) => {
+    const a = open('a', large);
+    open('b', large);
+    await web.pass(1150);
+    expect(a.peers).toEqual({ b: 'connecting' });
+    await web.pass(150);
+    expect(a.peers).toEqual({ b: 'server' });
+  });
+});
+
+describe('WebRTC is the path on which pages end up', () => {
+  it('so pages that it connects soon send nothing more through the server', async () => {
     web.hasPath = () => true;
     const a = web.open('a');
     web.open('b');
+    await web.pass(3000);
+    const { length } = web.payloads;
     await web.pass(20_000);
-    expect([a.peers, web.payloads]).toEqual([{ b: 'direct' }, []]);
+    expect([a.peers, a.links.size, web.payloads.length]).toEqual([{ b: 'direct' }, 1, length]);
   });
 
-  it('and has a head start, after which a circuit carries greetings, messages and frames', async () => {
+  it('but a circuit opens at once, and carries greetings, messages and frames', async () => {
     const a = web.open('a');
     const b = web.open('b');
-    await web.pass(1100);
-    expect([b.peers, web.payloads]).toEqual([{ a: 'connecting' }, []]);
-    await web.pass(300);
+    await web.pass(50);
     expect(b.mesh.peers()[0]?.link).toEqual({ id: b.linkTo(a), channel: 'relay', path: 'server' });
     expect([a.greetings, a.links.get(a.linkTo(b))]).toEqual([
       ['b connects', 'b runs member-b'],
@@ -80,7 +106,7 @@ describe('WebRTC comes first', () => {
     delayRelay(300);
     web.hasPath = () => true;
     for (const number of upTo(10)) {
-      if (number === 5) b.endTo(a).connect();
+      if (number === 5) b.endTo(a).open();
       a.mesh.send(pageOf('b'), note(number));
       await web.pass(20);
     }
@@ -101,9 +127,9 @@ describe('WebRTC comes first', () => {
     delayRelay(300);
     const a = web.open('a');
     const b = web.open('b');
-    await web.pass(1900);
+    await web.pass(700);
     web.hasPath = () => true;
-    b.endTo(a).connect();
+    b.endTo(a).open();
     await web.pass(5000);
     expect([a.peers, b.peers, a.links.size, b.links.size, web.connections.length]).toEqual([
       { b: 'direct' },
@@ -155,7 +181,7 @@ describe('a circuit opens', () => {
   });
 
   it('at once in browsers without WebRTC', async () => {
-    vi.stubGlobal('RTCPeerConnection', undefined);
+    web.hasWebRtc = false;
     const a = web.open('a');
     web.open('b');
     await web.pass(200);
@@ -194,22 +220,23 @@ describe('a circuit opens', () => {
     expect(a.peers).toEqual({ b: 'direct' });
   });
 
-  it('again without a head start after a restart of the server', async () => {
+  it('again after a restart of the server', async () => {
     const [a, b] = await relayed();
     web.stopServer();
     await web.pass(50);
     expect([a.mesh.connectedPages(), b.mesh.connectedPages()]).toEqual([[], []]);
-    web.server = 'up';
+    web.startServer();
     await web.pass(400);
     expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
   });
 
   it('again if only the page that does not dial needs it', async () => {
     const [a, b] = await relayed();
-    vi.spyOn(Neighbourhood.prototype, 'needs').mockImplementation((page) => page === pageOf('b'));
+    const needs = vi.spyOn(Neighbourhood.prototype, 'needs').mockImplementation((page) => page === pageOf('b'));
+    onTestFinished(() => needs.mockRestore());
     web.stopServer();
     await web.pass(1000);
-    web.server = 'up';
+    web.startServer();
     await web.pass(3500);
     expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
   });
@@ -224,9 +251,18 @@ describe('a circuit opens', () => {
     expect(new Set(z.connections.map(({ other }) => other?.owner)).size).toBe(10);
   });
 
+  it('once, although the other page asks to be dialled meanwhile', async () => {
+    web.isRelayed = (from) => from === pageOf('a');
+    delayRelay(1500);
+    const a = web.open('a');
+    web.open('b');
+    await web.pass(4600);
+    expect([a.peers, web.payloads.filter(({ payload }) => payload[0] === 0).length]).toEqual([{ b: 'server' }, 1]);
+  });
+
   it('once, although the attempt at WebRTC fails meanwhile', async () => {
     web.hasInterface = false;
-    delayRelay(1000);
+    delayRelay(1500);
     web.open('a');
     const b = web.open('b');
     await web.pass(3400);
@@ -252,16 +288,11 @@ describe('a circuit opens', () => {
   });
 
   it.each(['a', 'b'])('only until %s announces itself as a page of the same browser', async (late) => {
-    const open = (name: string): MeshPage => {
-      if (name === late) {
-        const request = navigator.locks.request.bind(navigator.locks);
-        vi.spyOn(navigator.locks, 'request').mockImplementationOnce(async (...args) => {
-          await new Promise((resolve) => setTimeout(resolve, 3000));
-          return request(...args);
-        });
-      }
-      return web.open(name, { browser: 'one' });
-    };
+    const lateLocks = (own: MeshWeb): Partial<MeshWeb> => ({
+      withLock: (...given) => sleep(own.clock, 3000).then(() => own.withLock(...given)),
+    });
+    const open = (name: string): MeshPage =>
+      web.open(name, { browser: 'one', ...(name === late && { web: lateLocks }) });
     const early = open(late === 'a' ? 'b' : 'a');
     await web.pass(100);
     const pages = [early, open(late)];
@@ -344,15 +375,15 @@ describe('the server', () => {
       const link = b.linkTo(a);
       for (const number of [0, 1]) a.mesh.send(pageOf('b'), note(number));
       await web.pass(50);
-      const { forward } = web;
+      const forward = web.links.server.forward.bind(web.links.server);
       const kept: Uint8Array[] = [];
-      web.forward = (_from, _to, payload) => void kept.push(payload);
+      web.links.server.forward = (_from, _to, payload) => void kept.push(payload);
       for (const number of [2, 3]) a.mesh.send(pageOf('b'), note(number));
       await web.pass(10);
-      web.forward = forward;
+      web.links.server.forward = forward;
       expect(kept).toHaveLength(2);
       for (const [to, payload, from = 'a'] of trick(...(kept as [Uint8Array, Uint8Array])))
-        web.room.get(pageOf(to))?.pass(pageOf(from), payload);
+        web.socketOf(to)?.pass(pageOf(from), payload);
       await web.pass(100);
       expect([b.links.has(link), a.mesh.connectedPages().includes(pageOf('b'))]).toEqual([false, false]);
       await web.pass(1000);
@@ -368,8 +399,8 @@ describe('the server', () => {
     b.mesh.send(pageOf('a'), note(0));
     await web.pass(50);
     const recording = web.payloads.filter(({ to }) => to === pageOf('a'));
-    web.forward = () => undefined;
-    for (const { from, payload } of recording) web.room.get(pageOf('a'))?.pass(from, payload);
+    web.links.server.forward = () => undefined;
+    for (const { from, payload } of recording) web.socketOf('a')?.pass(from, payload);
     await web.pass(100);
     expect([numbersAt(a), a.greetings.length, a.mesh.connectedPages()]).toEqual([[0], 2, []]);
   });
@@ -378,10 +409,10 @@ describe('the server', () => {
     const [a, b] = await relayed();
     const [opening] = web.payloads;
     web.hasPath = () => true;
-    b.endTo(a).connect();
+    b.endTo(a).open();
     await web.pass(3000);
     const sent = web.payloads.length;
-    web.room.get(pageOf('a'))?.pass(pageOf('b'), opening?.payload ?? new Uint8Array());
+    web.socketOf('a')?.pass(pageOf('b'), opening?.payload ?? new Uint8Array());
     await web.pass(100);
     const responses = web.payloads.slice(sent).map(({ payload }) => payload.length);
     expect([a.peers, b.peers, responses]).toEqual([{ b: 'direct' }, { a: 'direct' }, [0]]);
@@ -390,8 +421,8 @@ describe('the server', () => {
   it('passes nothing on in one direction: both ends close within 15 seconds', async () => {
     const [a, b] = await relayed();
     const links = [a.linkTo(b), b.linkTo(a)] as const;
-    web.forward = (from, to, payload) => from === pageOf('a') && to.pass(from, payload);
-    await web.pass(14_000);
+    web.links.server.forward = (from, to, payload) => from === pageOf('a') && to.pass(from, payload);
+    await web.pass(13_000);
     expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([true, true]);
     await web.pass(1100);
     expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([false, false]);
@@ -399,7 +430,7 @@ describe('the server', () => {
 
   it('names each limit that a page has reached', async () => {
     const [a] = await relayed();
-    web.room.get(pageOf('a'))?.tell({ type: 'refused', code: 'relay-room-rate', reason: 'so many bytes' });
+    web.socketOf('a')?.tell({ type: 'refused', code: 'relay-room-rate', reason: 'so many bytes' });
     await web.pass(10);
     expect([a.refused, a.peers]).toEqual([['relay-room-rate: so many bytes'], { b: 'server' }]);
   });
@@ -413,13 +444,13 @@ describe('the credit window', () => {
   it('holds frames back from a page that does not read, and tells the worker so', async () => {
     const [a, b] = await relayed();
     const held: (() => void)[] = [];
-    const { forward } = web;
-    web.forward = (...given) => void held.push(() => forward(...given));
+    const forward = web.links.server.forward.bind(web.links.server);
+    web.links.server.forward = (...given) => void held.push(() => forward(...given));
     for (const frame of frames) sendFrame(a, b, frame);
     await web.pass(1000);
     expect(bytesFrom('a')).toBeLessThan(50 * KIB);
     expect(a.carriers.get(a.linkTo(b))?.bufferedBytes).toBe(198 * 16 * KIB);
-    web.forward = forward;
+    web.links.server.forward = forward;
     for (const pass of held) pass();
     await web.pass(1000);
     expect([b.frames.map(([first]) => first), a.carriers.get(a.linkTo(b))?.bufferedBytes]).toEqual([
@@ -457,9 +488,9 @@ describe('the credit window', () => {
     await web.pass(1500);
     // 2 Mbit/s
     let freeAt = 0;
-    web.forward = (from, to, payload) => {
-      if (from === pageOf('a')) freeAt = Math.max(freeAt, performance.now()) + payload.length / 250;
-      setTimeout(() => to.pass(from, payload), from === pageOf('a') ? freeAt - performance.now() : 0);
+    web.links.server.forward = (from, to, payload) => {
+      if (from === pageOf('a')) freeAt = Math.max(freeAt, web.time.now) + payload.length / 250;
+      web.time.after(from === pageOf('a') ? freeAt - web.time.now : 0, () => to.pass(from, payload));
     };
     for (const frame of frames) sendFrame(a, b, frame);
     await web.pass(5000);
@@ -470,7 +501,7 @@ describe('the credit window', () => {
 
   it('bounds the control messages that wait', async () => {
     const [a] = await relayed();
-    web.forward = () => undefined;
+    web.links.server.forward = () => undefined;
     const message = { type: 'note', text: 'x'.repeat(16_000) };
     const sent = upTo(600).filter(() => a.mesh.send(pageOf('b'), message));
     expect(Math.round((sent.length * 16_000) / KIB / KIB)).toBe(8);
@@ -486,8 +517,7 @@ describe('a page that leaves', () => {
     await web.pass(1400);
     expect([b.messages, c.messages]).toEqual([[], []]);
     a.mesh.leaveRoom();
-    // The page is gone.
-    web.forward = (from, to, payload) => from !== pageOf('a') && to.pass(from, payload);
+    a.end();
     await web.pass(50);
     expect([numbersAt(b), numbersAt(c), b.peers, c.peers]).toEqual([
       [1],
@@ -499,13 +529,12 @@ describe('a page that leaves', () => {
 
   it('leaves no timer or link, and the other page forgets it at once', async () => {
     const [a, b] = await relayed();
-    await web.pass(1000); // simple-peer leaves its timer for candidates running
     a.mesh.close();
     await web.pass(50);
     expect([b.peers, b.links.size, a.links.size]).toEqual([{}, 0, 0]);
     b.mesh.close();
     await web.pass(50);
-    expect(vi.getTimerCount()).toBe(0);
+    expect(web.timers).toBe(0);
   });
 });
 
@@ -538,10 +567,12 @@ describe('the ICE servers of the signaling server', () => {
 
   it('are reported and left out if the browser rejects them', async () => {
     web.ice = { servers: [{ urls: 'nonsense' }] };
-    web.refusal = 'no such scheme';
+    vi.stubGlobal('RTCPeerConnection', function () {
+      throw new Error('no such scheme');
+    });
     const b = open('b', null);
     await web.pass(50);
-    web.refusal = null;
+    vi.unstubAllGlobals();
     web.open('a');
     await web.pass(50);
     expect([b.refused, usedBy(b)]).toEqual([['signaling: the server’s iceServers: no such scheme'], []]);
@@ -578,8 +609,7 @@ describe('a page tells why WebRTC does not open', () => {
   });
 
   it('local-network-permission, and talks through the server meanwhile', async () => {
-    web.location.hostname = 'app.example.com';
-    web.permission.state = 'prompt';
+    web.permission = Object.assign(new EventTarget(), { state: 'prompt' });
     const [, b] = await relayed();
     await web.pass(2000);
     expect(b.mesh.peers()[0]?.ice?.problem).toBe('local-network-permission');

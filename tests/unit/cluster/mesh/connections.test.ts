@@ -7,7 +7,7 @@ import {
 import { Topics } from '../../../../src/cluster/topics.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../support/mesh-pages.ts';
 
-// The decisions of the mesh, on a fake WebRTC and fake timers. tests/contracts/mesh.browser.test.ts uses the real one.
+// The decisions of the mesh, on the simulator's sockets and connections. tests/contracts/mesh.browser.test.ts uses the real one.
 
 let web: MeshPages;
 beforeEach(async () => {
@@ -78,7 +78,7 @@ describe('two pages that the server lists', () => {
 
     async function connect(a: MeshPage): Promise<void> {
       web.hasPath = () => true;
-      web.connections[0]?.connect();
+      web.connections[0]?.open();
       await web.pass(200);
       expect(a.peers).toEqual({ b: 'direct' });
     }
@@ -89,7 +89,7 @@ describe('two pages that the server lists', () => {
       await connect(a);
       send(3);
       await web.pass(100);
-      await vi.waitFor(() => expect(b.topics).toEqual([1, 2, 3]));
+      expect(b.topics).toEqual([1, 2, 3]);
     });
 
     it('up to 64 KB, of which the newest', async () => {
@@ -97,7 +97,7 @@ describe('two pages that the server lists', () => {
       const bodies = Array.from('abcde', (letter) => letter.repeat(20_000));
       bodies.forEach(send);
       await connect(a);
-      await vi.waitFor(() => expect(b.topics).toEqual(bodies.slice(2)));
+      expect(b.topics).toEqual(bodies.slice(2));
     });
   });
 
@@ -135,7 +135,7 @@ describe('two pages that the server lists', () => {
   it('reject a signal that is not sealed with their secret', async () => {
     const a = web.open('a');
     await web.pass(50);
-    web.room.get(pageOf('a'))?.tell({ type: 'relayed', from: pageOf('z'), payload: 'A'.repeat(60) });
+    web.socketOf('a')?.tell({ type: 'relayed', from: pageOf('z'), payload: 'A'.repeat(60) });
     await web.pass(50);
     expect([a.refused, a.peers]).toEqual([[`signal: a signal from ${pageOf('z')} is forged or damaged`], {}]);
   });
@@ -193,7 +193,7 @@ describe('a page is forgotten, with its link,', () => {
     expect([a.peers, a.mesh.listedMembers()]).toEqual([{ b: 'connecting' }, [null]]);
     web.stopServer();
     b.mesh.close();
-    web.server = 'up';
+    web.startServer();
     await web.pass(1000);
     expect([a.peers, a.links.size]).toEqual([{}, 0]);
     // It does not count as gone while it may still wait to rejoin.
@@ -209,8 +209,8 @@ it('a closed mesh leaves no timer, connection, link, socket or channel', async (
   web.hasPath = (from, to) => from !== 'c' && to !== 'c';
   await web.pass(3000);
   for (const { mesh } of pages) mesh.close();
-  await web.pass(100);
-  expect([vi.getTimerCount(), web.room.size, web.connections.filter(({ isClosed }) => !isClosed)]).toEqual([
+  await web.pass(300);
+  expect([web.timers, web.links.sockets.size, web.connections.filter(({ isClosed }) => !isClosed)]).toEqual([
     0,
     0,
     [],
@@ -220,7 +220,7 @@ it('a closed mesh leaves no timer, connection, link, socket or channel', async (
     [0, []],
     [0, []],
   ]);
-  expect(web.channelsOf('a', `tabraft/${web.keys.clusterId}/pages`).size).toBe(0);
+  expect(web.browserOf('a').broadcasts.get(`tabraft/${web.keys.clusterId}/pages`)?.size).toBe(0);
   expect(() => pages[0]?.mesh.createCarried(true, 1000)).toThrow('has left its cluster');
 });
 
@@ -271,8 +271,7 @@ describe('without a path', () => {
   });
 
   it('an attempt waits while the browser asks its user for the local network', async () => {
-    web.location.hostname = 'app.example.com';
-    web.permission.state = 'prompt';
+    web.permission = Object.assign(new EventTarget(), { state: 'prompt' });
     web.hasPath = () => false;
     const [a, b] = await connected();
     await web.pass(60_000);
@@ -286,7 +285,7 @@ describe('without a path', () => {
     await web.pass(4000);
     expect(b.mesh.peers()[0]?.permission).toBe('granted');
     web.hasPath = () => true;
-    b.endTo(a).connect();
+    b.endTo(a).open();
     await web.pass(10_000);
     expect([b.mesh.peers()[0]?.permission, b.peers, b.connections.length]).toEqual([
       null,
@@ -348,7 +347,7 @@ describe('a connection is replaced', () => {
     first.setIceState('failed');
     await web.pass(50);
     web.hasPath = () => true;
-    b.connections.at(-1)?.connect();
+    b.connections.at(-1)?.open();
     await web.pass(50);
     expect([a.peers, b.peers, b.connections.length]).toEqual([{ b: 'direct' }, { a: 'direct' }, 2]);
   });
@@ -364,7 +363,7 @@ describe('a connection is replaced', () => {
   const SIGNS = {
     ice: (page: MeshPage, other: MeshPage) => page.endTo(other).setIceState('disconnected'),
     recovered: (page: MeshPage, other: MeshPage) => page.endTo(other).setIceState('connected'),
-    online: () => web.window.dispatchEvent(new Event('online')),
+    online: () => web.comeOnline(),
     silent: (page: MeshPage, other: MeshPage) =>
       page.mesh.onLink({ type: 'silent', link: page.linkTo(other) }),
   };
@@ -387,7 +386,10 @@ describe('a connection is replaced', () => {
       await web.pass(3000);
       const link = page.linkTo(other);
       page.probed.length = 0;
-      for (const sign of signs) SIGNS[sign](page, other);
+      for (const sign of signs) {
+        SIGNS[sign](page, other);
+        await web.pass(0);
+      }
       await web.pass(200);
       expect(page.linkTo(other) !== link).toBe(isReplaced);
       expect(page.probed).toEqual(
@@ -432,20 +434,18 @@ describe('two pages of one browser', () => {
     process.once('unhandledRejection', onUnhandled);
     const request = vi.fn(() => Promise.reject(new DOMException('The page is going away.', 'AbortError')));
     // A plain function, because a mock handles the promises that it returns.
-    vi.stubGlobal('navigator', { locks: { request: async () => await request() } });
-    web.open('a').mesh.whenGone(pageOf('b'), () => undefined);
+    web.open('a', { web: () => ({ withLock: async () => await request() }) }).mesh.whenGone(pageOf('b'), () => undefined);
     await web.pass(10);
     process.off('unhandledRejection', onUnhandled);
     expect([request.mock.calls.length, onUnhandled.mock.calls]).toEqual([2, []]);
   });
 
   it('leave it to the page that dials to open the link', async () => {
-    web.browser = 'one';
     const openers: string[] = [];
-    const channel = new BroadcastChannel(`tabraft/${web.keys.clusterId}/pages`);
-    channel.addEventListener('message', ({ data }: MessageEvent<LocalMessage>) => {
+    const channel = web.broadcastIn('one');
+    channel.onmessage = ({ data }: MessageEvent<LocalMessage>) => {
       if (data.type === 'open') openers.push(data.from);
-    });
+    };
     web.hasInterface = false;
     await connected({ browser: 'one' });
     await web.pass(5000);
@@ -453,19 +453,17 @@ describe('two pages of one browser', () => {
   });
 
   it('link within it if the browser has no WebRTC', async () => {
-    vi.stubGlobal('RTCPeerConnection', undefined);
+    web.hasWebRtc = false;
     const [a, b] = await connected({ browser: 'one' });
     await web.pass(1000);
     expect([a.peers, a.refused, b.refused]).toEqual([{ b: 'local' }, [], []]);
   });
 
-  it('prefer WebRTC, link within it while that fails, and try it again every 15 seconds', async () => {
+  it('link within it at once, and try WebRTC again every 15 seconds', async () => {
     web.hasInterface = false;
     const [a, b] = await connected({ browser: 'one' });
-    expect(b.peers).toEqual({ a: 'connecting' });
-    await web.pass(3000);
     expect([a.peers, b.peers]).toEqual([{ b: 'local' }, { a: 'local' }]);
-    await web.pass(10_000);
+    await web.pass(13_000);
     web.hasInterface = true;
     await web.pass(15_000);
     expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
@@ -484,8 +482,7 @@ describe('two pages of one browser', () => {
 
   it('ignore what is meant for a third page or an earlier link, and report what does not parse', async () => {
     const [a, b] = await connected({ browser: 'one', signalingUrl: null });
-    web.browser = 'one';
-    const channel = new BroadcastChannel(`tabraft/${web.keys.clusterId}/pages`);
+    const channel = web.broadcastIn('one');
     const envelope = { from: pageOf('b'), to: pageOf('a'), link: pageOf('earlier') };
     channel.postMessage({ ...envelope, type: 'control', text: JSON.stringify(NOTE) });
     channel.postMessage({ ...envelope, type: 'close' });
@@ -602,23 +599,56 @@ describe('the socket to the server', () => {
   const NO_RESPONSE = 'ws://signaling.test does not answer';
 
   it('is dialled after pauses that double, and at once when the device is online again', async () => {
-    web.server = 'down';
+    web.stopServer();
     const a = web.open('a');
     await web.pass(13_000);
     expect([pausesOf(web.dials), a.signaling.at(-1)]).toEqual([[3, 5, 10, 20, 40, 40], lost(NO_RESPONSE)]);
-    web.server = 'up';
-    web.window.dispatchEvent(new Event('online'));
+    web.startServer();
+    web.comeOnline();
     await web.pass(20);
     expect(a.signaling.at(-1)).toEqual({ state: 'connected' });
-    web.window.dispatchEvent(new Event('online'));
+    web.comeOnline();
     expect(web.dials).toHaveLength(8);
     web.stopServer();
     await web.pass(300);
     expect(web.dials).toHaveLength(9);
   });
 
+  it('is replaced at once and without a loss if it is cut, unless it has just opened', async () => {
+    const a = web.open('a');
+    await web.pass(6000);
+    for (const state of ['connecting', 'lost']) {
+      a.signaling.length = 0;
+      web.socketOf('a')?.end();
+      await web.pass(50);
+      expect(a.signaling.map((each) => each.state)).toEqual(state === 'lost' ? [state] : [state, 'connected']);
+    }
+  });
+
+  it.each([
+    ['open', 100, 1],
+    ['still opening', 0, 1],
+    ['closed', 100, 2],
+  ])('may be opened in advance, and be %s', async (state, forMs, dials) => {
+    const socket = web.webOf('a').openSocket('ws://signaling.test');
+    await web.pass(forMs);
+    if (state === 'closed') socket.close();
+    const a = web.open('a', { socket });
+    await web.pass(50);
+    expect([a.signaling, web.dials.length]).toEqual([[{ state: 'connected' }], dials]);
+  });
+
+  it('waits longer for a pong over a slow network', async () => {
+    web.browserOf('a').extraDelayMs = 3000;
+    const a = web.open('a');
+    await web.pass(30_000);
+    web.browserOf('a').extraDelayMs = 7000;
+    await web.pass(60_000);
+    expect(a.signaling).toEqual([{ state: 'connected' }]);
+  });
+
   it('is given up after ten seconds without a response to its join', async () => {
-    web.server = 'silent';
+    web.isServerSilent = true;
     const a = web.open('a');
     await web.pass(9900);
     expect(a.signaling).toEqual([]);
@@ -629,7 +659,7 @@ describe('the socket to the server', () => {
   it('pings every ten seconds, and is given up five seconds after a ping without a response', async () => {
     const a = web.open('a');
     await web.pass(25_000);
-    web.server = 'silent';
+    web.isServerSilent = true;
     await web.pass(9900);
     expect(a.signaling).toEqual([{ state: 'connected' }]);
     await web.pass(300);
@@ -639,7 +669,7 @@ describe('the socket to the server', () => {
 
   it('is checked within two seconds once a path is disturbed', async () => {
     const [a, b] = await connected();
-    web.server = 'silent';
+    web.isServerSilent = true;
     a.endTo(b).setIceState('disconnected');
     await web.pass(1600);
     expect([a, b].map(({ signaling }) => signaling.at(-1)?.state)).toEqual(['lost', 'connected']);
@@ -664,7 +694,7 @@ describe('the socket to the server', () => {
   it('stays open after other rejections and unknown messages, and reports only the serious ones', async () => {
     const a = web.open('a');
     await web.pass(50);
-    const socket = web.room.get(pageOf('a'));
+    const socket = web.socketOf('a');
     for (const code of ['no-such-peer', 'unknown-type', 'rate-limited'] as const)
       socket?.tell({ type: 'refused', code, reason: code });
     for (const text of ['{"type":"later"}', 'no JSON']) socket?.tell(text);
@@ -679,7 +709,7 @@ describe('the socket to the server', () => {
     const [a, b] = await connected();
     a.mesh.leaveRoom();
     await web.pass(20_000);
-    web.window.dispatchEvent(new Event('online'));
+    web.comeOnline();
     expect([b.peers, b.mesh.listedMembers(), web.dials.length]).toEqual([{ a: 'direct' }, [], 2]);
     expect(web.sent).toContainEqual({ type: 'leave' });
   });

@@ -5,6 +5,7 @@ import { MAX_MEMBERS } from '../../../../src/core/raft/log-entry.ts';
 import { parseToFollower } from '../../../../src/lab/classroom/messages.ts';
 import { NO_TRAFFIC } from '../../../../src/lab/node/traffic.ts';
 import { parseLabMessage } from '../../../../src/lab/tabs/messages.ts';
+import { systemClock as clock } from '../../../../src/runtime/clock.ts';
 
 // What pages say of a cluster with as many members as it can have must fit into their messages.
 
@@ -19,7 +20,7 @@ it('a page introduces as many pages as fit into a message, if it is connected to
     reads: () => true,
     send: (message: object) => told.push(JSON.stringify(message)) > 0,
   }));
-  const announcer = new Announcer({ connected: () => pages, hears: () => false });
+  const announcer = new Announcer({ clock, connected: () => pages, hears: () => false });
   announcer.announce(pages[0]?.page);
   announcer.close();
   const parsed = parseControl(told[0] ?? '');

@@ -1,14 +1,13 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { LossyQueue } from '../../../../src/cluster/mesh/lossy-queue.ts';
+import { deviceClock } from '../../../../src/runtime/clock.ts';
 
 it('the window starts at 4 KB, grows only while messages wait, and shrinks when echoes are late', () => {
   let nowMs = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  onTestFinished(() => clock.mockRestore());
   let lines: string[] = [];
   const queue = new LossyQueue(
+    { clock: { ...deviceClock, now: () => nowMs }, inNextTask: (drain) => drain() },
     (text) => lines.push(...text.split('\n')),
-    (drain) => drain(),
   );
   const add = (count: number) => Array.from({ length: count }, () => queue.add('x'.repeat(1024)));
   /** Echoes the probes of a round trip, and returns how many messages it had. */

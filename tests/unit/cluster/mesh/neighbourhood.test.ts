@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Neighbourhood, type Neighbour } from '../../../../src/cluster/mesh/neighbourhood.ts';
 import type { KnownMember } from '../../../../src/cluster/mesh/topology.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 
 const SELF = 'page m';
 const MEMBERS: KnownMember[] = Array.from('abcdefghijklm', (id) => {
@@ -57,6 +58,7 @@ beforeEach(() => {
     SELF,
     { memberId: 'm', isSmall: false },
     {
+      clock: { ...systemClock, now: () => performance.now() },
       remotes: () => others,
       // A page is a stranger until it has greeted.
       memberOf: (page) => others.find((other) => other.page === page && other.isConnected)?.memberId ?? null,

@@ -28,8 +28,8 @@ it.each(Array.from({ length: SEEDS }, (_, at) => at + 1))(
     web.hasPath = () => hasPath;
     let lossRate = 0;
     const delayMs = pick([0, 50, 400]);
-    web.forward = (from, to, payload) => {
-      if (nextFraction(random) >= lossRate) setTimeout(() => to.pass(from, payload), delayMs);
+    web.links.server.forward = (from, to, payload) => {
+      if (nextFraction(random) >= lossRate) web.time.after(delayMs, () => to.pass(from, payload));
     };
     let next = 0;
     const sendBoth = (): void => {
@@ -42,16 +42,16 @@ it.each(Array.from({ length: SEEDS }, (_, at) => at + 1))(
     const faults: ((page: MeshPage) => void)[] = [
       () => (hasPath = !hasPath),
       () => (lossRate = pick([0, 0, 0.3])),
-      () => (web.server === 'up' ? web.stopServer() : (web.server = 'up')),
-      () => (web.server = 'up'),
-      ({ mesh }) => web.room.get(mesh.self)?.close(),
+      () => (web.links.paths.isServerDown ? web.startServer() : web.stopServer()),
+      () => web.startServer(),
+      ({ name }) => web.socketOf(name)?.end(),
       (page) => page.mesh.onLink({ type: 'closed', link: linkOf(page) }),
       (page) => openEndsOf(page).forEach((end) => end.setIceState('failed')),
       (page) => {
         for (const end of openEndsOf(page)) end.setIceState('disconnected');
         page.mesh.onLink({ type: 'silent', link: linkOf(page) });
       },
-      () => b.connections.findLast(({ iceConnectionState }) => iceConnectionState === 'new')?.connect(),
+      () => b.connections.findLast(({ iceConnectionState }) => iceConnectionState === 'new')?.open(),
     ];
     for (let step = 0; step < STEPS; step += 1) {
       pick(faults)(pick([a, b]));
@@ -59,7 +59,7 @@ it.each(Array.from({ length: SEEDS }, (_, at) => at + 1))(
       await web.pass(pick([5, 20, 300, 1300]));
     }
 
-    web.server = 'up';
+    web.startServer();
     lossRate = 0;
     // ICE gives up on a connection without a path, or whose other end is closed.
     for (const end of [a, b].flatMap(openEndsOf))

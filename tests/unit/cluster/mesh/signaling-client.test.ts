@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
 import { createSignalingServer, type SignalingServer } from '../../../../signaling/index.ts';
+import { browserWeb } from '../../../../src/cluster/browser/web.ts';
 import { SignalingClient, type SignalingState } from '../../../../src/cluster/mesh/signaling-client.ts';
 
 /** In a browser, an error that has no listener stops nothing. */
@@ -29,6 +30,7 @@ beforeEach(async () => {
   await start(0);
   const { port } = http.address() as AddressInfo;
   client = new SignalingClient(
+    browserWeb,
     {
       url: `ws://127.0.0.1:${port}/signaling`,
       room: 'r'.repeat(16),

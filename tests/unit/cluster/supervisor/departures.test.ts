@@ -173,7 +173,7 @@ describe('a goodbye', () => {
       const [a, b] = await tabs.gather('abcd');
       const changes = changesIn(a);
       await b.cluster.put('old', 'v', { ephemeral: true });
-      tabs.links.goodbyeDelays = () => [2000, 3000];
+      tabs.taps.goodbyeDelays = () => [2000, 3000];
       b.tab.closeWithGoodbye();
       const back = await tabs.open(b.tab);
       await back.cluster.put('new', 'v', { ephemeral: true });

@@ -5,6 +5,7 @@ import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts
 async function pathsOf({ cluster }: OpenTab): Promise<string> {
   const { links } = await cluster.diagnose();
   return links
+    .filter(({ path }) => path !== null)
     .map(({ name, path }) => `${name} ${path}`)
     .sort()
     .join(', ');
@@ -24,15 +25,15 @@ const leadershipOf = (all: OpenTab[]) =>
 
 describe('a blocked direct path', () => {
   it(
-    'lets a guest join over the relay after the head start',
+    'lets a guest join over the relay at once',
     inTabs(async (tabs) => {
       await tabs.gather('a');
       const tab = tabs.openTab();
       tabs.links.paths.blockDirect(tab.browser);
       const guest = await tabs.open(tab);
-      await tabs.sleep(1000);
-      expect(await pathsOf(guest)).toBe('');
+      const start = tabs.time.now;
       await guest.cluster.put('seat', 'Ada');
+      expect(tabs.time.now - start).toBeLessThan(600);
       expect((await guest.cluster.diagnose()).links).toMatchObject([{ path: 'server', channel: 'relay' }]);
     }),
   );

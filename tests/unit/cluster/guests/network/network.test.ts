@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import WebSocket from 'ws';
 import type { SignalingOptions } from '../../../../../signaling/index.ts';
-import { browserGuestNetwork as network } from '../../../../../src/cluster/guests/network/browser-network.ts';
+import { browserWeb } from '../../../../../src/cluster/browser/web.ts';
+import { guestNetworkOf } from '../../../../../src/cluster/guests/network/guest-network.ts';
 import {
   createKeyPair,
   prologueOf,
@@ -21,7 +22,8 @@ import { Payload } from '../../../../../src/cluster/guests/network/secure-wire.t
 import { IceServers } from '../../../../../src/cluster/mesh/ice-servers.ts';
 import { joinRoom, startSite } from '../../../../support/signaling-site.ts';
 
-// Node has no WebRTC. guests.e2e.ts moves wires to data channels.
+// Node has no WebRTC. wires.test.ts and guests.e2e.ts move wires to data channels.
+const network = guestNetworkOf(browserWeb);
 
 /** In a browser, an error that has no listener stops nothing. */
 class BrowserSocket extends WebSocket {
@@ -212,10 +214,10 @@ describe('a guest that breaks the rules', () => {
   async function shakeHands({ site, door }: Awaited<ReturnType<typeof start>>, host: string) {
     const peer = await joinRoom(site, `guest-0123456789-${count++}`, { room: roomOf(door.address) });
     const send = (type: number, body: Uint8Array): void => peer.sendFrame(host, latin1([type, 0], body));
-    const { sending } = await initiate(
+    const { sending } = await initiate(crypto.subtle, 
       prologueOf('test'),
       publicKeyOf(door.address),
-      await createKeyPair(),
+      await createKeyPair(crypto),
       Uint8Array.of(3),
       async (message) => {
         send(Payload.open, message);
@@ -251,8 +253,8 @@ describe('a guest that breaks the rules', () => {
     onTestFinished(() => channel.close());
     // A member cannot tell a repeated opening from a new one.
     const opening = await new Promise<Uint8Array>((resolve) => {
-      void createKeyPair().then((keys) =>
-        initiate(
+      void createKeyPair(crypto).then((keys) =>
+        initiate(crypto.subtle, 
           prologueOf('test'),
           publicKeyOf(world.door.address),
           keys,

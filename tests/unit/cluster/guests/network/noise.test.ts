@@ -52,12 +52,12 @@ async function keyPair(hex: string): Promise<KeyPair> {
 async function respondTo(message: Bytes, prologue = PROLOGUE): ReturnType<typeof respond> {
   const own = await keyPair(VECTOR.responderStatic);
   const ephemeral = await keyPair(VECTOR.responderEphemeral);
-  return respond(prologue, own, ephemeral, bytes(secondPayload), message);
+  return respond(crypto.subtle, prologue, own, ephemeral, bytes(secondPayload), message);
 }
 
 async function initiateWith(answer: Bytes): ReturnType<typeof initiate> {
   const ephemeral = await keyPair(VECTOR.initiatorEphemeral);
-  return initiate(PROLOGUE, bytes(VECTOR.responderPublic), ephemeral, bytes(firstPayload), (message) => {
+  return initiate(crypto.subtle, PROLOGUE, bytes(VECTOR.responderPublic), ephemeral, bytes(firstPayload), (message) => {
     expect(message).toEqual(bytes(first));
     return Promise.resolve(answer);
   });

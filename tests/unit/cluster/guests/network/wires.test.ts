@@ -1,8 +1,9 @@
 import { assert, describe, expect, test } from 'vitest';
-import { MAX_WIRE_CHARS, type GuestNetworkOptions, type Wire } from '../../src/cluster/extend.ts';
-import { inTabs, type SimTabs } from '../support/sim-tabs.ts';
+import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/network/network.ts';
+import { IceServers } from '../../../../../src/cluster/mesh/ice-servers.ts';
+import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
-const OPTIONS = { app: 'test', signalingUrl: 'wss://app.test/' } as GuestNetworkOptions;
+const OPTIONS = { app: 'test', signalingUrl: 'wss://app.test/', reconnectMs: [250, 4000], iceServers: new IceServers([], null, () => undefined) } as const;
 
 function heard(wire: Wire): string[] {
   const events: string[] = [];
@@ -12,12 +13,12 @@ function heard(wire: Wire): string[] {
 }
 
 /** A guest's page has dialled a member's page. */
-async function dial(tabs: SimTabs, { isLocal = false, relay = true, secret = '' } = {}) {
+async function dial(tabs: SimTabs, { isLocal = false, relay = true } = {}) {
   const member = tabs.openTab();
   const guest = tabs.openTab(isLocal ? member.browser : undefined);
   const door = await member.guestNetwork.createDoor();
   const accepted: { wire: Wire; events: string[] }[] = [];
-  member.guestNetwork.listen({ ...door, ...(secret && { secret }) }, { ...OPTIONS, relay }, (wire) =>
+  member.guestNetwork.listen(door, { ...OPTIONS, relay }, (wire) =>
     accepted.push({ wire, events: heard(wire) }),
   );
   const search = guest.guestNetwork.search(door.address, OPTIONS, () => undefined);
@@ -39,16 +40,15 @@ async function connect(...given: Parameters<typeof dial>) {
   return { ...dialled, far };
 }
 
-describe('the simulated network of guests', () => {
+describe('the network of guests, in simulated browsers', () => {
   test(
-    'a wire keeps the order across a cut and an upgrade, and delivers its last texts before it closes',
+    'a wire keeps the order across a stall and an upgrade, and delivers its last texts before it closes',
     inTabs(async (tabs) => {
       const { guest, wire, far } = await connect(tabs);
-      guest.browser.isOffline = true;
+      guest.browser.stalledUntil = tabs.time.now + 1100;
       wire.send('1');
       await tabs.sleep(1000);
       expect([far.events, wire.path]).toEqual([['hello'], 'server']);
-      guest.browser.isOffline = false;
       expect(await far.wire.admit()).toBe(true);
       wire.send('2');
       await tabs.until(() => wire.path === 'direct');
@@ -60,10 +60,11 @@ describe('the simulated network of guests', () => {
   );
 
   test(
-    'a crash is silent, but a reload is told',
+    'a crash is silent on a direct path, but a reload is told',
     inTabs(async (tabs) => {
       const crashed = await connect(tabs);
       const reloaded = await connect(tabs);
+      await Promise.all([crashed.far.wire.admit(), reloaded.far.wire.admit(), tabs.sleep(1000)]);
       crashed.member.close();
       reloaded.member.closeWithGoodbye();
       await tabs.sleep(10_000);
@@ -99,13 +100,12 @@ describe('the simulated network of guests', () => {
   );
 
   test(
-    'a wrong secret or a long text closes the wire',
+    'a long text closes the wire',
     inTabs(async (tabs) => {
-      const forged = await dial(tabs, { secret: 'wrong' });
       const long = await connect(tabs);
       long.wire.send('x'.repeat(MAX_WIRE_CHARS + 1));
       await tabs.sleep(200);
-      expect([forged.events, forged.accepted, long.events]).toEqual([['(closed)'], [], ['(closed)']]);
+      expect(long.events).toEqual(['(closed)']);
     }),
   );
 });

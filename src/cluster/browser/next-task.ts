@@ -1,7 +1,7 @@
 const waiting = new Set<() => void>();
 let channel: MessageChannel | undefined;
 
-/** Calls back once, after the tasks that are queued now. A timer would wait for a second in a hidden page. */
+/** Calls back once, after the tasks that are queued now. */
 export function inNextTask(callback: () => void): void {
   if (waiting.size === 0) {
     const { port1, port2 } = (channel ??= new MessageChannel());

@@ -1,0 +1,8 @@
+import Peer from 'simple-peer/simplepeer.min.js';
+import type { MeshWeb } from '../mesh/mesh-web.ts';
+import { queryNetworkPermission } from '../mesh/network-permission.ts';
+import { browserWeb } from './web.ts';
+
+export function browserMeshWeb(): MeshWeb {
+  return { ...browserWeb, createPeer: (options) => new Peer(options), queryNetworkPermission };
+}

@@ -1,0 +1,14 @@
+import type { Web } from '../../web.ts';
+import { createDoor, digest } from './door.ts';
+import { listen } from './listen.ts';
+import type { GuestNetwork } from './network.ts';
+import { search } from './search.ts';
+
+export function guestNetworkOf(web: Web): GuestNetwork {
+  return {
+    digest: (text) => digest(web.crypto, text),
+    createDoor: () => createDoor(web.crypto),
+    listen: (...given) => listen(web, ...given),
+    search: (...given) => search(web, ...given),
+  };
+}
