@@ -1,5 +1,6 @@
+import { decodeText } from '../bytes.ts';
 import { RANGE_VERSION } from '../cluster-version.ts';
-import type { Instruction, RangeInstruction } from './instruction.ts';
+import type { Instruction, MachineInstruction, RangeInstruction } from './instruction.ts';
 import type { ItemTable } from './item-table.ts';
 import { isSameJson } from './json-equality.ts';
 import type { LockTable } from './locks.ts';
@@ -22,8 +23,8 @@ export interface State {
 }
 
 interface Write {
-  /** Null: the key is deleted. */
-  readonly value: string | null;
+  /** Bytes are UTF-8. Null: the key is deleted. */
+  readonly value: string | Uint8Array | null;
   /** The session that owns this ephemeral key. 0: none. */
   readonly owner: number;
 }
@@ -42,7 +43,7 @@ export class Draft {
   ) {}
 
   /** Returns why the instruction is rejected. Null: it is accepted. */
-  add(instruction: Exclude<Instruction, { op: 'ELSE' }>): Rejection | null {
+  add(instruction: Exclude<MachineInstruction, { op: 'ELSE' }>): Rejection | null {
     const { key } = instruction;
     switch (instruction.op) {
       case 'ASSERT': {
@@ -103,7 +104,9 @@ export class Draft {
 
   #valueOf(key: string): string | null {
     const write = this.writes.get(key);
-    return write === undefined ? (this.state.items.get(key)?.value ?? null) : write.value;
+    if (write === undefined) return this.state.items.get(key)?.value ?? null;
+    const { value } = write;
+    return value === null || typeof value === 'string' ? value : decodeText(value);
   }
 
   #revisionOf(key: string): number {
@@ -135,7 +138,7 @@ const isFinal = (rejection: Rejection): boolean =>
 
 /** The changes of a transaction, and the first condition that failed. */
 export function evaluate(
-  instructions: readonly Instruction[],
+  instructions: readonly MachineInstruction[],
   state: State,
   at: EntryContext,
 ): { readonly draft: Draft; readonly refused: Rejection | null } {

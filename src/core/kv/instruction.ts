@@ -58,6 +58,16 @@ export type Instruction =
   /** Deletes the session's ephemeral keys, and releases its locks. */
   | { readonly op: 'DISOWN'; readonly key: ''; readonly owner: number };
 
+/** A `SET` whose value is valid UTF-8. The value is a view of the command, so whoever keeps it must copy it. */
+interface EncodedSet {
+  readonly op: 'SET';
+  readonly key: string;
+  readonly val: Uint8Array | null;
+}
+
+/** An instruction as the state machine takes it. */
+export type MachineInstruction = Instruction | EncodedSet;
+
 type Op = Instruction['op'];
 
 /** A tag never changes its meaning. A new instruction gets the next one, and is used from a later cluster version on. */
@@ -183,11 +193,24 @@ export function firstKey(command: Uint8Array): string | null {
  * instruction that only a later release can know.
  */
 export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_VERSION): Instruction[] {
+  return readInstructions(command, clusterVersion, readRest);
+}
+
+/** Like `decodeTransaction`, but the value of each `SET` stays in UTF-8, as the state machine stores it. */
+export function decodeForMachine(command: Uint8Array, clusterVersion: number): MachineInstruction[] {
+  return readInstructions(command, clusterVersion, readRestForMachine);
+}
+
+function readInstructions<I>(
+  command: Uint8Array,
+  clusterVersion: number,
+  read: (reader: Reader, op: Op, key: string) => I,
+): I[] {
   const reader = new Reader(command);
-  const instructions: Instruction[] = [];
+  const instructions: I[] = [];
   for (let left = reader.count(MAX_INSTRUCTIONS); left > 0; left -= 1) {
     const op = readOp(reader, clusterVersion);
-    instructions.push(readRest(reader, op, reader.text(MAX_TEXT_BYTES)));
+    instructions.push(read(reader, op, reader.text(MAX_TEXT_BYTES)));
   }
   reader.end();
   return instructions;
@@ -217,6 +240,10 @@ function readOp(reader: Reader, clusterVersion: number): Op {
   if (op === undefined) throw new UnknownKindError(`${tag} is not a kind of instruction`);
   if (versionOf(op) > clusterVersion) throw new NotYetError();
   return op;
+}
+
+function readRestForMachine(reader: Reader, op: Op, key: string): MachineInstruction {
+  return op === 'SET' ? { op, key, val: reader.utf8OrNull(MAX_TEXT_BYTES) } : readRest(reader, op, key);
 }
 
 function readRest(reader: Reader, op: Op, key: string): Instruction {

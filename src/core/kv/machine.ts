@@ -2,7 +2,13 @@ import { DecodeError, decodeText, encoded, encodeText, type Reader, type Writer 
 import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
-import { decodeSingleSet, decodeTransaction, type Instruction } from './instruction.ts';
+import {
+  decodeForMachine,
+  decodeSingleSet,
+  decodeTransaction,
+  type Instruction,
+  type MachineInstruction,
+} from './instruction.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { entryBytes, type Item } from './item.ts';
 import { LockTable } from './locks.ts';
@@ -49,9 +55,9 @@ export class KeyValueMachine {
 
   /** Applies an encoded transaction and returns its encoded result. */
   apply(command: Uint8Array, at: EntryContext): Uint8Array {
-    let decoded: ReturnType<typeof decodeSingleSet> | Instruction[];
+    let decoded: ReturnType<typeof decodeSingleSet> | MachineInstruction[];
     try {
-      decoded = decodeSingleSet(command) ?? decodeTransaction(command, at.clusterVersion);
+      decoded = decodeSingleSet(command) ?? decodeForMachine(command, at.clusterVersion);
     } catch (error) {
       return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.clusterVersion) });
     }
@@ -72,11 +78,11 @@ export class KeyValueMachine {
    * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. No text has
    * half of a surrogate pair, because instructions are decoded from UTF-8.
    */
-  transact(instructions: readonly Instruction[], at: EntryContext): TransactionResult {
+  transact(instructions: readonly MachineInstruction[], at: EntryContext): TransactionResult {
     this.#revision = at.revision;
     const { draft, refused } = evaluate(instructions, { items: this.#items, locks: this.locks }, at);
     for (const [key, { value, owner }] of draft.writes)
-      this.#set(key, value === null ? null : encodeText(value), owner);
+      this.#set(key, typeof value === 'string' ? encodeText(value) : value, owner);
     for (const change of draft.ownerChanges) this.#changeOwner(change);
     return refused ?? { applied: true };
   }
@@ -238,6 +244,7 @@ export class KeyValueMachine {
     this.onLock(null);
   }
 
+  /** The table and the history copy `value`, so a view does not keep its command alive. */
   #set(key: string, value: Uint8Array | null, owner: number): void {
     const item = this.#items.getEncoded(key);
     const revision = this.#revision;
