@@ -33,7 +33,7 @@ import { size } from './size.ts';
 import { soak } from './soak.ts';
 import { state, writePauses } from './state.ts';
 import { testNetwork } from './test-network.ts';
-import { throughput } from './throughput.ts';
+import { bulk, throughput } from './throughput.ts';
 import { trace } from './trace.ts';
 import { watch } from './watch.ts';
 
@@ -42,6 +42,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   commit,
   commitFollower,
   throughput,
+  bulk,
   read,
   serial,
   compression,

@@ -2,6 +2,7 @@ import { createCluster, openCluster, type Cluster } from '../../src/cluster/inde
 import { runLoad, type Load } from '../load/load.ts';
 import { valueOf } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';
+import { runBulkLoad } from './bulk.ts';
 import { clockOfOther, tellTime } from './clock.ts';
 import type { Counter } from './counter.ts';
 import { openCursors, type Cursors } from './cursors.ts';
@@ -158,6 +159,7 @@ const api = {
   /** Runs a load of writes or reads. Rejects if one fails. */
   async putLoad(load: Load): Promise<LoadResult> {
     const open = theCluster();
+    if (load.putsPerCall !== undefined) return runBulkLoad(open, load, load.putsPerCall);
     const value = valueOf(load.content ?? 'noise', load.bytes);
     return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
   },

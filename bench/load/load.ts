@@ -14,6 +14,8 @@ export interface Load {
   readonly count: number | null;
   /** The number of keys. The operations use them in turn. */
   readonly keys: number;
+  /** Groups the writes into transactions of this size. Only the library's page can. Absent: each is a `put`. */
+  readonly putsPerCall?: number;
   /** Retries an operation that fails. Absent: a failure ends the load. */
   readonly isRepeated?: true;
 }
