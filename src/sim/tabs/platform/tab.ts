@@ -210,7 +210,7 @@ export class SimTab {
   /** The page ends without notice. The new page has no cluster open. */
   reload(): void {
     this.close();
-    this.world.links.reset(this.page, 'direct');
+    this.world.links.unload(this.page);
     this.page = new Thread(this.time, this.browser);
   }
 

@@ -70,6 +70,11 @@ export class SimLinks {
       if (end.page === page || end.other?.page === page) end.fail();
   }
 
+  /** The browser closes the connections of a page that it unloads, after their last messages. */
+  unload(page: Thread): void {
+    for (const end of this.connections.values()) if (end.page === page) end.close();
+  }
+
   #review(): void {
     const { now } = this.time;
     for (const socket of this.sockets) {
