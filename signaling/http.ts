@@ -10,7 +10,7 @@ import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
 import { respond, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
-import { rejectUpgrade } from './upgrades.ts';
+import { offerUpgrades } from './upgrades.ts';
 
 export interface ServerOptions {
   /** 0: any free port. */
@@ -130,9 +130,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
     server.keepAliveTimeout = KEEP_ALIVE_MS;
-    server.on('upgrade', (request, socket, head) => {
-      if (!signaling.handleUpgrade(request, socket, head)) rejectUpgrade(socket);
-    });
+    offerUpgrades(server, (...upgrade) => signaling.handleUpgrade(...upgrade));
     return server;
   };
 

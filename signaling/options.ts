@@ -12,7 +12,8 @@ import type { HttpServer } from './upgrades.ts';
 export interface SignalingOptions {
   /**
    * The server whose upgrades to `path` the signaling server takes. The app's own listeners get all other upgrades. If
-   * there are none, the response is 404. Without `server`, the app calls `handleUpgrade`.
+   * there are none, a WebSocket gets 404, and any other upgrade is an ordinary request. Without `server`, the app calls
+   * `handleUpgrade`.
    */
   server?: HttpServer;
   /** The path at which clients connect, without a query, or several. Default: `/signaling`. */

@@ -2,6 +2,7 @@ import type { IncomingMessage, Server } from 'node:http';
 import type { Http2SecureServer } from 'node:http2';
 import type { Server as SecureServer } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { declineUpgrades } from './declined-upgrades.ts';
 
 /** A server of Node's `http` or `https`, or of `http2` if it allows HTTP/1. */
 export type HttpServer = Server | SecureServer | Http2SecureServer;
@@ -31,15 +32,20 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
 
   // Node reports upgrades only to a server that has a listener for them.
   const rejectRest = (_request: IncomingMessage, socket: Duplex): void => {
-    const listeners = server.listeners('upgrade');
-    if (listeners[0] === rejectRest && listeners.every((one) => ownListeners.has(one))) rejectUpgrade(socket);
+    if (server.listeners('upgrade')[0] === rejectRest && !hasAppListener(server)) rejectUpgrade(socket);
   };
   ownListeners.add(rejectRest);
   server.on('upgrade', rejectRest);
+  // That listener must not take requests from the app's routes. Java's client offers HTTP/2 in an upgrade, for example.
+  const stopDeclining = declineUpgrades(
+    server,
+    (request) => !isWebSocket(request) && !hasAppListener(server),
+  );
 
   return () => {
     isOver = true;
     server.off('upgrade', rejectRest);
+    stopDeclining();
     // Code that has replaced `emit` since then still calls this one, which from here on only passes events on.
     if (emitter.emit !== emitRest) return;
     if (hadOwnEmit) emitter.emit = emit;
@@ -47,8 +53,16 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
   };
 }
 
+function hasAppListener(server: HttpServer): boolean {
+  return server.listeners('upgrade').some((listener) => !ownListeners.has(listener));
+}
+
+function isWebSocket({ headers }: IncomingMessage): boolean {
+  return headers.upgrade?.toLowerCase() === 'websocket';
+}
+
 /** Answers an upgrade that no listener takes. */
-export function rejectUpgrade(socket: Duplex): void {
+function rejectUpgrade(socket: Duplex): void {
   socket.on('error', () => socket.destroy());
   socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n');
 }

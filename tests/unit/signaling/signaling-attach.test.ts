@@ -91,6 +91,8 @@ describe('a signaling server attached to the server of an app', () => {
   });
 
   test('leaves the server of the app as it was when it closes', async () => {
+    const hooks = (): unknown[] => [app.listeners('connection'), Reflect.get(app, 'shouldUpgradeCallback')];
+    const before = hooks();
     const signaling = attach();
     const socket = new WebSocket(`ws://${address}/signaling`);
     await once(socket, 'open');
@@ -99,6 +101,7 @@ describe('a signaling server attached to the server of an app', () => {
     expect((await closed)[0]).toBe(1001);
     expect(app.listenerCount('upgrade')).toBe(0);
     expect(Object.hasOwn(app, 'emit')).toBe(false);
+    expect(hooks()).toEqual(before);
     expect(await (await fetch(`http://${address}/`)).text()).toBe("the app's /");
     attach();
     expect(await ask('/signaling', JOIN)).toBe(JOINED);
