@@ -1,11 +1,14 @@
 // The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses only what
 // comes with Node.
 
+import { isIP } from 'node:net';
 import { parseArgs } from 'node:util';
 import { reportUsageError, USAGE_STATUS, UsageError } from './usage-error.mjs';
 
 const DEFAULT_PORT = 5173;
 const STUN_PORT = 3478;
+/** The names that `proxy-addr` has for ranges of addresses. */
+const PROXY_RANGES = ['loopback', 'linklocal', 'uniquelocal'];
 
 /** The ways to start the server. Each describes the same options in its own words. */
 const COMMANDS = {
@@ -66,6 +69,9 @@ ${does}
   --port N        the port; 0 for any free one (default: 5173)
   --origin URL    let pages of this site use the server, such as https://example.org; needed behind a
                   reverse proxy, and for pages of a static host; may be repeated
+  --trust-proxy PROXIES
+                  take each client's address from these reverse proxies: their number, or their addresses,
+                  such as loopback or 10.0.0.0/8,192.0.2.7 (default: none; docs/deploying.md)
   --config FILE   ${config}
   --stun [[ADDRESS:]PORT]
                   answer STUN on this UDP port, so that more tabs connect directly (default: 3478, on all
@@ -129,6 +135,7 @@ export function readStartOptions(args, env) {
     appDir,
     relay: rest['no-relay'] !== true,
     stun: stun === undefined ? null : readStun(stun),
+    trustProxy: readProxies(rest['trust-proxy']),
     log,
   };
 }
@@ -150,6 +157,7 @@ function parse(args) {
       serve: { type: 'string' },
       'no-relay': { type: 'boolean' },
       stun: { type: 'string' },
+      'trust-proxy': { type: 'string' },
       log: { type: 'string' },
     },
   });
@@ -176,6 +184,23 @@ function readStun(text) {
   if (port === undefined)
     throw new UsageError(`--stun is "${text}": expected a port such as 3478, or 192.0.2.7:3478`);
   return { port: readPort('--stun', port), host: readHost('--stun', host) };
+}
+
+/** False: the server trusts no proxy. */
+function readProxies(text) {
+  if (text === undefined) return false;
+  if (/^[1-9]\d?$/.test(text)) return Number(text);
+  if (text.split(',').every((one) => isProxyRange(one.trim()))) return text;
+  throw new UsageError(
+    `--trust-proxy is "${text}": expected the number of proxies, or their addresses, such as loopback or 10.0.0.0/8`,
+  );
+}
+
+function isProxyRange(text) {
+  if (PROXY_RANGES.includes(text)) return true;
+  const [, address = '', prefixBits = '1'] = /^([\da-f:.]+)(?:\/([1-9]\d*))?$/i.exec(text) ?? [];
+  const family = isIP(address);
+  return family !== 0 && Number(prefixBits) <= (family === 4 ? 32 : 128);
 }
 
 function readOrigin(text) {

@@ -38,6 +38,8 @@ export interface ServerOptions {
   relay?: boolean;
   /** The server's STUN port. Null: none. */
   stun?: StunAddress | null;
+  /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
+  trustProxy?: false | number | string;
   limits?: Partial<SignalingLimits>;
   log?: Log;
 }
@@ -94,7 +96,14 @@ const LAB_HEADERS = {
 /** Serves the page, the configuration, health checks and signaling on one port. Throws a `StartProblem`. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { distDir, configFile, host, tls = null, origins = [], turnSecret = null, limits = {} } = options;
-  const { appDir = null, redis = null, relay = true, stun = null, log = textLog } = options;
+  const {
+    appDir = null,
+    redis = null,
+    relay = true,
+    stun = null,
+    trustProxy = false,
+    log = textLog,
+  } = options;
   const config = readConfig(configFile, turnSecret);
   if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
   if (appDir !== null) {
@@ -112,6 +121,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     limits,
     redis,
     relay,
+    trustProxy,
     isApp: appDir !== null,
   });
   const { signaling } = services;

@@ -1,18 +1,21 @@
 /** Tells the server's operator what happens. */
 export interface Log {
   info(message: string, facts?: object): void;
+  warn(message: string, facts?: object): void;
   error(message: string, facts?: object): void;
 }
 
 /** For people: messages alone. */
 export const textLog: Log = {
   info: (message) => console.log(message),
+  warn: (message) => console.warn(message),
   error: (message) => console.error(message),
 };
 
 /** For programs: one JSON object a line, on the same streams. */
 export const jsonLog: Log = {
   info: (message, facts) => console.log(lineOf('info', message, facts)),
+  warn: (message, facts) => console.warn(lineOf('warn', message, facts)),
   error: (message, facts) => console.error(lineOf('error', message, facts)),
 };
 

@@ -27,6 +27,8 @@ export interface CommandOptions {
   relay: boolean;
   /** The server's STUN port. Null: none. A `host` of null means all addresses. */
   stun: { port: number; host: string | null } | null;
+  /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
+  trustProxy: false | number | string;
   log: 'text' | 'json';
 }
 
@@ -53,7 +55,7 @@ export async function serve(options: ServeOptions): Promise<void> {
 
 async function start(options: ServeOptions, log: Log): Promise<void> {
   const { https, host, port, origins, config, turnSecret, redis, distDir, certificatesDir } = options;
-  const { appDir, relay, stun } = options;
+  const { appDir, relay, stun, trustProxy } = options;
   const reach = reachOf(host);
   const certificate = https ? await findCertificate(reach, certificatesDir) : null;
   const server = await startServer({
@@ -69,6 +71,7 @@ async function start(options: ServeOptions, log: Log): Promise<void> {
     appDir,
     relay,
     stun,
+    trustProxy,
   });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stop(server, log));
   if (options.log === 'json') {

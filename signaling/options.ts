@@ -6,6 +6,7 @@ import { RELAY_RATES } from '../src/config/relay-rates.ts';
 import { parseIceServers } from '../src/config/schema.ts';
 import type { IceSettings } from './ice.ts';
 import { MAX_FRAME_BYTES, SIGNALING_PATH } from './protocol.ts';
+import { parseTrust, type ProxyTrust } from './proxies.ts';
 import type { HttpServer } from './upgrades.ts';
 
 /** Where a signaling server listens, and its limits. */
@@ -29,6 +30,12 @@ export interface SignalingOptions {
    * true, which admits any name.
    */
   allowedHosts?: true | readonly string[];
+  /**
+   * The reverse proxies whose `X-Forwarded-For` names the client: their number, or their addresses and subnets, such as
+   * `loopback` or `10.0.0.0/8`. Use a number only if no client can bypass the proxies. Default: false, so all clients
+   * behind a proxy share the limits of its address.
+   */
+  trustProxy?: false | number | string | readonly string[];
   /** Limits on what clients may use. A missing limit has its default. */
   limits?: Partial<SignalingLimits>;
   /**
@@ -69,7 +76,7 @@ export interface SignalingLimits {
   roomGuestsBytesPerSecond: number;
   /**
    * The number of connections from one address. All tabs of a machine share an address, and so do all machines behind
-   * one router or proxy, such as a school. Guests may join while a quarter is free. Default: 1000.
+   * one router, such as a school, or in one /64 of IPv6. Guests may join while a quarter is free. Default: 1000.
    */
   connectionsPerAddress: number;
   /** The rate at which each connection's token bucket refills, up to `messagesBurst`. Default: 50. */
@@ -100,10 +107,7 @@ export interface SignalingLimits {
    * rate are read more slowly. Default: 16777216.
    */
   relayRoomBytesPerSecond: number;
-  /**
-   * The byte rate of the relay for the pages at one address. Behind a reverse proxy, that is all pages. Default:
-   * 33554432.
-   */
+  /** The byte rate of the relay for the pages at one address. Default: 33554432. */
   relayAddressBytesPerSecond: number;
   /** The byte rate of the relay for all pages. Default: 67108864. */
   relayServerBytesPerSecond: number;
@@ -159,6 +163,7 @@ const OPTIONS = [
   'iceServers',
   'turnSecret',
   'stun',
+  'trustProxy',
 ];
 
 export interface StunAddress {
@@ -178,6 +183,8 @@ export interface CheckedOptions {
   relay: boolean;
   ice: IceSettings;
   stun: StunAddress | null;
+  /** Null: the server trusts no proxy. */
+  trust: ProxyTrust | null;
 }
 
 /**
@@ -187,7 +194,14 @@ export interface CheckedOptions {
 export function checkOptions(options: SignalingOptions): CheckedOptions {
   const given = checkKeys(options, 'the options', OPTIONS);
   const { server = null, path = SIGNALING_PATH, origins = [], allowedHosts = true, limits = {} } = given;
-  const { redis = null, relay = true, iceServers = [], turnSecret = null, stun = false } = given;
+  const {
+    redis = null,
+    relay = true,
+    iceServers = [],
+    turnSecret = null,
+    stun = false,
+    trustProxy = false,
+  } = given;
   // An Express app accepts listeners too, but would never report an upgrade.
   if (server !== null && !(server instanceof Server)) {
     throw problem('server', 'expected a server of node:http or node:https, such as app.listen() returns');
@@ -203,6 +217,7 @@ export function checkOptions(options: SignalingOptions): CheckedOptions {
     relay,
     ice: checkIce(iceServers, turnSecret),
     stun: checkStun(stun),
+    trust: checkTrust(trustProxy),
   };
 }
 
@@ -220,6 +235,15 @@ function checkAllowedHosts(hosts: unknown): readonly string[] | null {
     'allowedHosts',
     `expected true or a list of names such as example.org, received ${shown(hosts)}`,
   );
+}
+
+/** It rejects `true`, with which other servers believe any header that a client has forged. */
+function checkTrust(proxies: unknown): ProxyTrust | null {
+  if (proxies === false) return null;
+  const trust = parseTrust(proxies);
+  if (trust !== null) return trust;
+  const expected = 'expected the number of proxies, or their addresses, such as loopback or 10.0.0.0/8';
+  throw problem('trustProxy', `${expected}, received ${shown(proxies)}`);
 }
 
 /** No message repeats the secret or a credential. */

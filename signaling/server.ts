@@ -18,6 +18,7 @@ import {
   type StunAddress,
 } from './options.ts';
 import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from './protocol.ts';
+import { clientKeyOf, type ProxyTrust, seemsProxied } from './proxies.ts';
 import { openRedis } from './redis.ts';
 import { Relay } from './relay.ts';
 import { RelayQueues } from './relay-queues.ts';
@@ -77,7 +78,8 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
     nameAdvice: (name) => `add "${name}" to allowedHosts`,
     log: textLog,
   });
-  const signaling = new Server(checked, { admission, ice: () => ice, log: textLog });
+  const proxyOption = 'the option trustProxy of createSignalingServer';
+  const signaling = new Server(checked, { admission, ice: () => ice, proxyOption, log: textLog });
   if (stun !== null) signaling.startStunWith(server, stun);
   return signaling;
 }
@@ -88,6 +90,8 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
 interface Surroundings {
   readonly admission: Admission;
   readonly ice: () => IceSettings;
+  /** The option with which the operator names the proxies, for a warning. */
+  readonly proxyOption: string;
   readonly log: Log;
 }
 
@@ -97,6 +101,8 @@ export class Server implements SignalingServer {
   readonly stun: StunResponder;
   readonly #paths: readonly string[];
   readonly #limits: Readonly<SignalingLimits>;
+  /** Null: the server trusts no proxy. */
+  readonly #trust: ProxyTrust | null;
   readonly #rooms: Rooms;
   /** Null: it is off. */
   readonly #relay: Relay | null;
@@ -107,14 +113,16 @@ export class Server implements SignalingServer {
   readonly #heartbeat: NodeJS.Timeout;
   readonly #detach: (() => void) | null;
   #isClosing = false;
+  #hasWarnedOfProxy = false;
 
   /** Throws `MissingClient`. */
   constructor(
-    { server, paths, limits, redis, relay }: CheckedOptions,
+    { server, paths, limits, redis, relay, trust }: CheckedOptions,
     private readonly surroundings: Surroundings,
   ) {
     this.#paths = paths;
     this.#limits = limits;
+    this.#trust = trust;
     const queues = new RelayQueues(limits, this.#connections, this.counts.relay);
     this.#rooms = new Rooms(limits, queues);
     this.#guestRates = new GuestRates(limits);
@@ -157,9 +165,10 @@ export class Server implements SignalingServer {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
     if (!this.#paths.includes(request.url?.split('?')[0] ?? '')) return false;
     const rejection = this.surroundings.admission.judgePage(request);
+    if (rejection === null) this.#warnOfProxy(request);
     // A rejected page still gets a connection, because browsers hide why an upgrade has failed.
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      if (rejection === null) this.#accept(webSocket, request.socket.remoteAddress ?? 'unknown');
+      if (rejection === null) this.#accept(webSocket, clientKeyOf(request, this.#trust));
       else this.#open(webSocket, null).dismiss(rejection);
     });
     return true;
@@ -194,6 +203,16 @@ export class Server implements SignalingServer {
     for (const connection of this.#connections) connection.dismiss(SHUTTING_DOWN);
     await Promise.all(gone);
     this.#sockets.close();
+  }
+
+  #warnOfProxy(request: IncomingMessage): void {
+    if (this.#trust !== null || this.#hasWarnedOfProxy || !seemsProxied(request)) return;
+    this.#hasWarnedOfProxy = true;
+    const { log, proxyOption } = this.surroundings;
+    log.warn(
+      'tabraft seems to run behind a reverse proxy, so all clients share the limits of one address. ' +
+        `Name the proxy with ${proxyOption} (docs/signaling.md).`,
+    );
   }
 
   #accept(socket: WebSocket, address: string): void {

@@ -13,7 +13,10 @@ import { checkOptions, type SignalingOptions } from './options.ts';
 import { Server } from './server.ts';
 
 /** These options take precedence over the configuration. */
-export interface ServiceOptions extends Pick<SignalingOptions, 'server' | 'path' | 'limits' | 'redis'> {
+export interface ServiceOptions extends Pick<
+  SignalingOptions,
+  'server' | 'path' | 'limits' | 'redis' | 'trustProxy'
+> {
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   readonly configFile: string | null;
   /** The pages that may use the server, besides those that the configuration lists. */
@@ -63,7 +66,8 @@ export function startServices(services: ServiceOptions): Services {
     log,
   });
   const ice = (): IceSettings => iceOf(currentConfig());
-  const signaling = new Server(checkOptions(withConfig(options, currentConfig())), { admission, ice, log });
+  const surroundings = { admission, ice, proxyOption: '--trust-proxy', log };
+  const signaling = new Server(checkOptions(withConfig(options, currentConfig())), surroundings);
   const startedAtMs = performance.now();
   /** Reads the file for each request, so that an edit needs no restart. */
   const serveConfig = (request: IncomingMessage, response: ServerResponse): void => {

@@ -1,4 +1,4 @@
-import { isIPv4 } from 'node:net';
+import { bytesOf } from './ip-address.ts';
 
 /** The Binding method of STUN (RFC 8489), as far as a server without credentials needs it. */
 
@@ -33,18 +33,4 @@ export function bindingResponse(request: Buffer, address: string, port: number):
   response.writeUInt16BE(port ^ (MAGIC_COOKIE >>> 16), 26);
   for (const [at, byte] of bytes.entries()) response[28 + at] = byte ^ request.readUInt8(4 + at);
   return response;
-}
-
-/** A socket for both families reports an IPv4 address as `::ffff:192.0.2.7`. A link-local address ends with `%eth0`. */
-function bytesOf(address: string): number[] {
-  const plain = address.replace(/^::ffff:(?=.*\.)|%.*$/g, '');
-  if (isIPv4(plain)) return plain.split('.').map(Number);
-  const [head = [], tail = []] = plain.split('::').map((half) => half.match(/[^:]+/g)?.flatMap(bytesOfGroup));
-  return [...head, ...new Array<number>(16 - head.length - tail.length).fill(0), ...tail];
-}
-
-function bytesOfGroup(group: string): number[] {
-  if (isIPv4(group)) return bytesOf(group);
-  const value = parseInt(group, 16);
-  return [value >> 8, value & 0xff];
 }

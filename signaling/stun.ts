@@ -2,6 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import type { StunCounts } from './counts.ts';
+import { limitKeyOf } from './ip-address.ts';
 import { messageOf } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
 import { bindingResponse, isBindingRequest } from './stun-messages.ts';
@@ -63,7 +64,7 @@ export class StunResponder {
   #onPacket(socket: Socket, packet: Buffer, { address, port }: RemoteInfo): void {
     if (!isBindingRequest(packet) || port === 0) {
       this.counts.ignored += 1;
-    } else if (this.#mayRespond(address)) {
+    } else if (this.#mayRespond(limitKeyOf(address))) {
       this.counts.answered += 1;
       socket.send(bindingResponse(packet, address, port), port, address);
     } else {
@@ -71,17 +72,17 @@ export class StunResponder {
     }
   }
 
-  #mayRespond(address: string): boolean {
+  #mayRespond(source: string): boolean {
     const nowMs = performance.now();
     if (nowMs >= this.#secondEndsAtMs) {
       this.#secondEndsAtMs = nowMs + 1000;
       this.#responses.clear();
       this.#answersOfAll = 0;
     }
-    const responses = this.#responses.get(address) ?? 0;
+    const responses = this.#responses.get(source) ?? 0;
     if (responses >= this.limits.stunAddressRequestsPerSecond) return false;
     if (this.#answersOfAll >= this.limits.stunServerRequestsPerSecond) return false;
-    this.#responses.set(address, responses + 1);
+    this.#responses.set(source, responses + 1);
     this.#answersOfAll += 1;
     return true;
   }

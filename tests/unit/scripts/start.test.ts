@@ -20,6 +20,7 @@ const DEFAULTS = {
   appDir: null,
   relay: true,
   stun: null,
+  trustProxy: false,
   log: 'text',
 };
 
@@ -47,6 +48,8 @@ describe('the options of npm start', () => {
     ['STUN before an option', ['--stun', '--https'], {}, { stun: { port: 3478, host: null }, https: true }],
     ['a port for STUN', ['--stun', '0'], {}, { stun: { port: 0, host: null } }],
     ['an address for STUN', ['--stun=[::1]:5'], {}, { stun: { port: 5, host: '::1' } }],
+    ['a number of proxies', ['--trust-proxy', '2'], {}, { trustProxy: 2 }],
+    ['addresses of proxies', ['--trust-proxy=loopback,fc00::/7'], {}, { trustProxy: 'loopback,fc00::/7' }],
     ['an app', ['--serve', 'dist'], {}, { appDir: 'dist' }],
     ['an app on a platform', ['--serve=a'], { PORT: '80' }, { appDir: 'a', port: 80, host: '0.0.0.0' }],
     ['an app with a host', ['--serve=a'], { PORT: '80', HOST: 'b' }, { appDir: 'a', port: 80, host: 'b' }],
@@ -70,6 +73,9 @@ describe('the options of npm start', () => {
     [['--serve='], {}, '--serve is "": expected a folder'],
     [['--stun', 'yes'], {}, '--stun is "yes": expected a port such as 3478'],
     [['--stun', '70000'], {}, '--stun is "70000": expected a number from 0 to 65535'],
+    [['--trust-proxy', 'true'], {}, '--trust-proxy is "true": expected the number of proxies, or their'],
+    [['--trust-proxy', '0.0.0.0/0'], {}, '--trust-proxy is "0.0.0.0/0": expected'],
+    [['--trust-proxy', '10.0.0.0/33'], {}, '--trust-proxy is "10.0.0.0/33": expected'],
     [['--host'], {}, "Option '--host <value>' argument missing"],
     [['--htps'], {}, "Unknown option '--htps'"],
     [['0.0.0.0'], {}, "Unexpected argument '0.0.0.0'"],
