@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import type { Log } from './log.ts';
 import type { RefusalCode } from './protocol.ts';
+import { parseTarget } from './request-target.ts';
 
 /** Why a request is rejected. The reason says what to configure. */
 export interface Rejection {
@@ -59,7 +60,8 @@ export class Admission {
    * Checks the name by which a request reached the server. A foreign site can point a name of its own at this machine,
    * and then read the server's responses (DNS rebinding). It cannot do so with an address. Null: the name is known.
    */
-  judgeHost({ headers: { host } }: IncomingMessage): Rejection | null {
+  judgeHost(request: IncomingMessage): Rejection | null {
+    const host = hostOf(request);
     const { names, origins, advice, nameAdvice } = this.options;
     if (names === null || host === undefined) return null;
     const name = nameIn(`http://${host}`);
@@ -95,10 +97,15 @@ export function originOf(address: string): string | null {
  * The names by which the client reached the server. A proxy may have replaced `Host`, and some proxies then tell the
  * original name. No browser lets a page set this header for a WebSocket.
  */
-function ownNames({ headers }: IncomingMessage): (string | null)[] {
-  const forwarded = headers['x-forwarded-host'];
-  const hosts = [headers.host, ...(typeof forwarded === 'string' ? forwarded.split(',') : [])];
+function ownNames(request: IncomingMessage): (string | null)[] {
+  const forwarded = request.headers['x-forwarded-host'];
+  const hosts = [hostOf(request), ...(typeof forwarded === 'string' ? forwarded.split(',') : [])];
   return hosts.map((host) => (host === undefined ? null : nameIn(`http://${host.trim()}`)));
+}
+
+/** A host in the request's target takes precedence over the header (RFC 9112, section 3.2.2). */
+function hostOf({ url, headers }: IncomingMessage): string | undefined {
+  return parseTarget(url).host ?? headers.host;
 }
 
 /** The host name in an address, without the port. An IPv6 address has no brackets. */

@@ -1,9 +1,12 @@
 import type { Stats } from 'node:fs';
-import { open, realpath, stat } from 'node:fs/promises';
+import { type FileHandle, open, readFile, realpath, stat } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { Compressor, type FileVersion } from './compressor.ts';
+import { answerConditions, sendContent } from './file-response.ts';
 import { mediaTypeOf } from './media-types.ts';
+import { parseTarget } from './request-target.ts';
 import { respond } from './services.ts';
 
 /** The error codes for a path that leads to no file. */
@@ -14,10 +17,12 @@ const HIDDEN = /\/\.(?!well-known\/)/;
 
 /** The files of an app's build, with `index.html` for the routes that the app handles in the page. */
 export class AppFiles {
+  readonly #compressor = new Compressor();
+
   constructor(private readonly folder: string) {}
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [, path = '', query = ''] = /^([^?]*)(.*)$/.exec(request.url ?? '') ?? [];
+    const { path, query } = parseTarget(request.url);
     if (HIDDEN.test(path.replace(/%2e/gi, '.').replace(/%2f|%5c|\\/gi, '/')) || !path.startsWith('/')) {
       respond(response, 404, 'Not found\n');
       return;
@@ -47,10 +52,29 @@ export class AppFiles {
     for (const name of names) {
       const file = await this.#find(name);
       if (file === null) continue;
-      await sendFile(file, mediaTypeOf(name), request, response);
+      await this.#sendFile(file, mediaTypeOf(name), request, response);
       return true;
     }
     return false;
+  }
+
+  async #sendFile(
+    path: string,
+    mediaType: string,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
+    const handle = await open(path);
+    try {
+      const stats = await handle.stat();
+      const file = { path, tag: tagOf(stats), mediaType, sizeBytes: stats.size, read: () => readFile(path) };
+      // A range counts the bytes of the file as it is.
+      const copy = rangeOf(request) === undefined ? await this.#compressor.copyFor(request, file) : null;
+      if (copy === null) await streamFile(handle, file, request, response);
+      else sendContent(request, response, mediaType, copy);
+    } finally {
+      await handle.close();
+    }
   }
 
   /**
@@ -85,43 +109,34 @@ function decode(path: string): string {
   }
 }
 
-/** Browsers must revalidate each file, because the server cannot tell whether a name contains a hash of the content. */
-async function sendFile(
-  file: string,
-  type: string,
+/** Sends a file as it is, or the requested range of it. */
+async function streamFile(
+  handle: FileHandle,
+  { tag, mediaType, sizeBytes }: FileVersion,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const handle = await open(file);
-  try {
-    const stats = await handle.stat();
-    const tag = tagOf(stats);
-    const { 'if-none-match': known, 'if-range': partOf = tag, range } = request.headers;
-    response
-      .setHeader('ETag', tag)
-      .setHeader('Cache-Control', 'no-cache')
-      .setHeader('Accept-Ranges', 'bytes');
-    // A proxy that compresses puts `W/` before the tag.
-    if (known?.includes(tag) === true) {
-      response.writeHead(304).end();
-      return;
-    }
-    const part = partOf === tag ? partIn(range, stats.size) : null;
-    const { start, end } = part ?? { start: 0, end: stats.size - 1 };
-    if (part !== null && start > end) {
-      response.writeHead(416, { 'Content-Range': `bytes */${stats.size}` }).end();
-      return;
-    }
-    if (part !== null) response.setHeader('Content-Range', `bytes ${start}-${end}/${stats.size}`);
-    response.writeHead(part === null ? 200 : 206, {
-      'Content-Type': type,
-      'Content-Length': end - start + 1,
-    });
-    if (request.method === 'HEAD' || stats.size === 0) response.end();
-    else await pipeline(handle.createReadStream({ start, end }), response).catch(unlessClientLeft);
-  } finally {
-    await handle.close();
+  response.setHeader('Accept-Ranges', 'bytes');
+  if (answerConditions(request, response, tag)) return;
+  const { 'if-range': partOf = tag } = request.headers;
+  const part = partOf === tag ? partIn(rangeOf(request), sizeBytes) : null;
+  const { start, end } = part ?? { start: 0, end: sizeBytes - 1 };
+  if (part !== null && start > end) {
+    response.writeHead(416, { 'Content-Range': `bytes */${sizeBytes}` }).end();
+    return;
   }
+  if (part !== null) response.setHeader('Content-Range', `bytes ${start}-${end}/${sizeBytes}`);
+  response.writeHead(part === null ? 200 : 206, {
+    'Content-Type': mediaType,
+    'Content-Length': end - start + 1,
+  });
+  if (request.method === 'HEAD' || sizeBytes === 0) response.end();
+  else await pipeline(handle.createReadStream({ start, end }), response).catch(unlessClientLeft);
+}
+
+/** Only GET has ranges (RFC 9110, section 14.2). */
+function rangeOf({ method, headers }: IncomingMessage): string | undefined {
+  return method === 'GET' ? headers.range : undefined;
 }
 
 /** Some builders give all files one fixed `mtime`, and a new `index.html` often has the size of the old one. */

@@ -2,7 +2,10 @@ import { open } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Compressor } from './compressor.ts';
+import { sendContent } from './file-response.ts';
 import { mediaTypeOf } from './media-types.ts';
+import { parseTarget } from './request-target.ts';
 import { respond } from './services.ts';
 
 /** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
@@ -34,13 +37,15 @@ interface Copy {
 export class PageFiles {
   /** Clients that read slowly share one copy of a file. The copy is freed when the last of them ends. */
   readonly #copies = new Map<string, { readonly tag: string; readonly content: WeakRef<Buffer> }>();
+  readonly #compressor = new Compressor();
 
   constructor(private readonly folder: string) {}
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const path = request.url?.split('?')[0] ?? '';
+    const { path } = parseTarget(request.url);
     const name = path.endsWith('/') ? `${path}index.html` : path;
-    const copy = PLAIN_PATH.test(path) ? await this.#read(join(this.folder, name)) : 'missing';
+    const file = join(this.folder, name);
+    const copy = PLAIN_PATH.test(path) ? await this.#read(file) : 'missing';
     // The server has started with a page. If it is gone, a build has deleted it and will write another one.
     if (copy === 'changing' || (copy === 'missing' && name === '/index.html')) {
       response.setHeader('Retry-After', REFRESH_SECONDS);
@@ -51,17 +56,16 @@ export class PageFiles {
     } else if (copy === 'missing') {
       respond(response, 404, 'Not found\n');
     } else {
-      response.setHeader('ETag', copy.tag);
-      response.setHeader('Cache-Control', 'no-cache');
-      if (request.headers['if-none-match'] === copy.tag) {
-        response.writeHead(304).end();
-        return;
-      }
-      response.writeHead(200, {
-        'Content-Type': mediaTypeOf(name),
-        'Content-Length': copy.content.length,
-      });
-      response.end(request.method === 'HEAD' ? undefined : copy.content);
+      const { tag, content } = copy;
+      const mediaType = mediaTypeOf(name);
+      const version = {
+        path: file,
+        tag,
+        mediaType,
+        sizeBytes: content.length,
+        read: () => Promise.resolve(content),
+      };
+      sendContent(request, response, mediaType, (await this.#compressor.copyFor(request, version)) ?? copy);
     }
   }
 

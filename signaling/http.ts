@@ -8,6 +8,7 @@ import { AppFiles, isInside } from './app-files.ts';
 import { PageFiles } from './files.ts';
 import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
+import { parseTarget } from './request-target.ts';
 import { respond, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
 import { offerUpgrades } from './upgrades.ts';
@@ -133,10 +134,14 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
       for (const [name, value] of headers) response.setHeader(name, value);
-      if (request.method !== 'GET' && request.method !== 'HEAD')
-        respond(response, 405, 'Only GET and HEAD\n');
-      else if (request.url === AUTHORITY_PATH && authority !== null) serveAuthority(authority, response);
-      else services.serveData(request, response, () => void servePage(files, request, response, log));
+      const target = parseTarget(request.url);
+      if (request.method !== 'GET' && request.method !== 'HEAD') {
+        respond(response.setHeader('Allow', 'GET, HEAD'), 405, 'Only GET and HEAD\n');
+      } else if (target.path === AUTHORITY_PATH && authority !== null) {
+        serveAuthority(authority, response);
+      } else {
+        services.serveData(request, response, () => void servePage(files, request, response, log));
+      }
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
     server.keepAliveTimeout = KEEP_ALIVE_MS;

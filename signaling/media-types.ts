@@ -17,3 +17,8 @@ export function mediaTypeOf(name: string): string {
   const type = TYPES.get(extname(name).slice(1).toLowerCase()) ?? 'application/octet-stream';
   return /^text\/|json$/.test(type) ? `${type}; charset=utf-8` : type;
 }
+
+/** Most images, fonts, audio and video are compressed already. */
+export function isCompressible(mediaType: string): boolean {
+  return /^text\/|[/+](?:json|xml|wasm|ttf|otf|bmp|x-icon)\b/.test(mediaType);
+}

@@ -22,6 +22,7 @@ import { clientKeyOf, type ProxyTrust, seemsProxied } from './proxies.ts';
 import { openRedis } from './redis.ts';
 import { Relay } from './relay.ts';
 import { RelayQueues } from './relay-queues.ts';
+import { parseTarget } from './request-target.ts';
 import { Rooms } from './rooms.ts';
 import { StunResponder } from './stun.ts';
 import { type HttpServer, offerUpgrades } from './upgrades.ts';
@@ -163,7 +164,7 @@ export class Server implements SignalingServer {
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
-    if (!this.#paths.includes(request.url?.split('?')[0] ?? '')) return false;
+    if (!this.#paths.includes(parseTarget(request.url).path)) return false;
     const rejection = this.surroundings.admission.judgePage(request);
     if (rejection === null) this.#warnOfProxy(request);
     // A rejected page still gets a connection, because browsers hide why an upgrade has failed.

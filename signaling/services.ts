@@ -10,6 +10,7 @@ import { Admission, originOf } from './admission.ts';
 import { type IceSettings, withCredentials } from './ice.ts';
 import { type Log, messageOf, textLog } from './log.ts';
 import { checkOptions, type SignalingOptions } from './options.ts';
+import { parseTarget } from './request-target.ts';
 import { Server } from './server.ts';
 
 /** These options take precedence over the configuration. */
@@ -88,7 +89,7 @@ export function startServices(services: ServiceOptions): Services {
   return {
     signaling,
     serveData(request, response, next) {
-      const path = request.url?.split('?')[0];
+      const { path } = parseTarget(request.url);
       if (path === '/config.json' && !isApp) {
         serveConfig(request, response);
       } else if (path === '/healthz') {

@@ -22,6 +22,8 @@ let logged: string[];
 beforeEach(() => {
   logged = [];
   vi.spyOn(console, 'error').mockImplementation((text: string) => void logged.push(text));
+  // Most pages here come as through a proxy, of which the server warns.
+  vi.spyOn(console, 'warn').mockImplementation(() => undefined);
 });
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,0 +1,56 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+/** The bytes of a file, in memory. */
+interface Content {
+  readonly tag: string;
+  readonly content: Buffer;
+  /** Absent: it is not compressed. */
+  readonly encoding?: string;
+}
+
+export function sendContent(
+  request: IncomingMessage,
+  response: ServerResponse,
+  mediaType: string,
+  { tag, content, encoding }: Content,
+): void {
+  if (answerConditions(request, response, tag)) return;
+  if (encoding !== undefined) response.setHeader('Content-Encoding', encoding);
+  response.writeHead(200, { 'Content-Type': mediaType, 'Content-Length': content.length });
+  response.end(request.method === 'HEAD' ? undefined : content);
+}
+
+/**
+ * Sets the headers for caches, and ends the response if a precondition fails (RFC 9110, section 13.2.2). Returns true if
+ * it has ended it. Browsers must revalidate each file, because the server cannot tell whether a name contains a hash.
+ */
+export function answerConditions(request: IncomingMessage, response: ServerResponse, tag: string): boolean {
+  response
+    .setHeader('ETag', tag)
+    .setHeader('Cache-Control', 'no-cache')
+    .appendHeader('Vary', 'Accept-Encoding');
+  const { 'if-match': required, 'if-none-match': known } = request.headers;
+  if (required !== undefined && !matchesStrongly(required, tag)) {
+    response.writeHead(412).end();
+    return true;
+  }
+  if (known !== undefined && matchesWeakly(known, tag)) {
+    response.writeHead(304).end();
+    return true;
+  }
+  return false;
+}
+
+function matchesStrongly(header: string, tag: string): boolean {
+  return header === '*' || (!tag.startsWith('W/') && tagsIn(header).includes(tag));
+}
+
+/** A proxy that compresses puts `W/` before the tag. */
+function matchesWeakly(header: string, tag: string): boolean {
+  const opaque = (one: string): string => one.replace(/^W\//, '');
+  return header === '*' || tagsIn(header).map(opaque).includes(opaque(tag));
+}
+
+function tagsIn(header: string): string[] {
+  return header.match(/(?:W\/)?"[^"]*"/g) ?? [];
+}
