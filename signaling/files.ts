@@ -11,9 +11,6 @@ import { respond } from './services.ts';
 /** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
 const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
 
-/** A join link that another program has encoded, up to its secret. */
-const ENCODED_LINK = /^.*%23(?=c(?:=|%3D))/i;
-
 /** The error codes for a missing file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
 
@@ -51,8 +48,6 @@ export class PageFiles {
       response.setHeader('Retry-After', REFRESH_SECONDS);
       response.setHeader('Refresh', REFRESH_SECONDS);
       respond(response, 503, 'The page is being built. It loads by itself once it is there.\n');
-    } else if (copy === 'missing' && ENCODED_LINK.test(path)) {
-      response.writeHead(302, { Location: path.replace(ENCODED_LINK, './#') }).end();
     } else if (copy === 'missing') {
       respond(response, 404, 'Not found\n');
     } else {

@@ -5,6 +5,7 @@ import { createServer as createSecureServer } from 'node:https';
 import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
 import { AppFiles, isInside } from './app-files.ts';
+import { INVITATION, LAB_FRAGMENT, restoreLink } from './encoded-links.ts';
 import { PageFiles } from './files.ts';
 import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
@@ -128,6 +129,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const { signaling } = services;
   const files = appDir === null ? new PageFiles(distDir) : new AppFiles(appDir);
   const headers = Object.entries(appDir === null ? LAB_HEADERS : APP_HEADERS);
+  const fragment = appDir === null ? LAB_FRAGMENT : INVITATION;
   const authority = tls?.authority ?? null;
   const unanswered = new Unanswered();
   const makeServer = () => {
@@ -135,8 +137,11 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       unanswered.add(response);
       for (const [name, value] of headers) response.setHeader(name, value);
       const target = parseTarget(request.url);
+      const link = restoreLink(target, fragment);
       if (request.method !== 'GET' && request.method !== 'HEAD') {
         respond(response.setHeader('Allow', 'GET, HEAD'), 405, 'Only GET and HEAD\n');
+      } else if (link !== null) {
+        response.writeHead(302, { Location: link, 'Cache-Control': 'no-store' }).end();
       } else if (target.path === AUTHORITY_PATH && authority !== null) {
         serveAuthority(authority, response);
       } else {
@@ -209,7 +214,8 @@ async function servePage(
   try {
     await files.answer(request, response);
   } catch (error) {
-    log.error(`${request.url ?? ''} cannot be read: ${messageOf(error)}`);
+    // A query may hold a link with its secret.
+    log.error(`${parseTarget(request.url).path} cannot be read: ${messageOf(error)}`);
     if (response.headersSent) response.destroy();
     else respond(response, 500, 'The file cannot be read\n');
   }

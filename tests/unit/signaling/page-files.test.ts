@@ -57,13 +57,6 @@ function betweenStatAndRead(act: () => Promise<void>, times: 'once' | 'always' =
   else vi.mocked(open).mockImplementation(openAndAct);
 }
 
-test('a join link that was encoded leads to the page, with its secret', async () => {
-  const { port } = server.address() as AddressInfo;
-  const asked = `http://127.0.0.1:${port}/table/%23c%3DAAECAwQFBgcICQoLDA0ODw`;
-  const { status, headers } = await fetch(asked, { redirect: 'manual' });
-  expect([status, headers.get('location')]).toEqual([302, './#c%3DAAECAwQFBgcICQoLDA0ODw']);
-});
-
 describe('a file that a build touches between the look at its size and the read', () => {
   test('is answered as it was, if the build deletes it', async () => {
     betweenStatAndRead(() => rm(file));
