@@ -5,7 +5,7 @@ import type { StunCounts } from './counts.ts';
 import { limitKeyOf } from './ip-address.ts';
 import { messageOf } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
-import { bindingResponse, isBindingRequest } from './stun-messages.ts';
+import { bindingResponse, parseBindingRequest } from './stun-messages.ts';
 
 /** Tells pages the address at which the internet sees them, so that tabs in different networks can connect directly. */
 export class StunResponder {
@@ -62,11 +62,12 @@ export class StunResponder {
   }
 
   #onPacket(socket: Socket, packet: Buffer, { address, port }: RemoteInfo): void {
-    if (!isBindingRequest(packet) || port === 0) {
+    const request = parseBindingRequest(packet);
+    if (request === null || port === 0) {
       this.counts.ignored += 1;
     } else if (this.#mayRespond(limitKeyOf(address))) {
       this.counts.answered += 1;
-      socket.send(bindingResponse(packet, address, port), port, address);
+      socket.send(bindingResponse(request, address, port), port, address);
     } else {
       this.counts.limited += 1;
     }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { SignalingOptions } from '../../../signaling/index.ts';
-import { bindingResponse } from '../../../signaling/stun-messages.ts';
+import { bindingResponse, parseBindingRequest } from '../../../signaling/stun-messages.ts';
 import { sendJoin, startSite } from '../../support/signaling-site.ts';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
@@ -26,6 +26,11 @@ async function start(options: SignalingOptions) {
   return { site, port: ice?.stunPort ?? 0, ice };
 }
 
+function responseTo(packet: Buffer, address: string, port: number): Buffer | null {
+  const request = parseBindingRequest(packet);
+  return request === null ? null : bindingResponse(request, address, port);
+}
+
 async function clientAt(address: string) {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
   onTestFinished(() => void socket.close());
@@ -43,7 +48,23 @@ test.each([
   ['fe80::1%eth0.5', `0101 0018 ${ID} 0020 0014 0002 a147 df92a442 b7e7a701 bc34d686 fa87dfaf`],
   ['::0.0.1.1', `0101 0018 ${ID} 0020 0014 0002 a147 2112a442 b7e7a701 bc34d686 fa87deaf`],
 ])('the response to %s has only the mapped address', (address, expected) => {
-  expect(bindingResponse(REQUEST, address, 32853)).toEqual(hex(expected));
+  expect(responseTo(REQUEST, address, 32853)).toEqual(hex(expected));
+});
+
+const SUCCESS = `0101 000c ${ID} 0020 0008 0001 a147 e112a643`;
+const ERROR_420 = `0111 0010 ${ID} 0009 0004 00000414`;
+
+test.each([
+  ['an optional attribute with padding', '8022 0001 74000000', SUCCESS],
+  ['a known attribute that the server does not need', '0006 0004 74657374', SUCCESS],
+  ['an unknown required attribute', '0003 0004 00000006', `${ERROR_420} 000a 0002 0003 0000`],
+  ['several unknown ones', '7fff 0000 8022 0000 0003 0000 7fff 0000', `${ERROR_420} 000a 0004 7fff 0003`],
+  ['an unknown one after the proof of integrity', `0008 0014 ${'00'.repeat(20)} 7fff 0000`, SUCCESS],
+  ['an attribute that is longer than the packet', '8022 0005 74657374', null],
+])('a request with %s gets the response of RFC 8489', (_name, attributes, expected) => {
+  const request = hex(`0001 0000 ${ID} ${attributes}`);
+  request.writeUInt16BE(hex(attributes).length, 2);
+  expect(responseTo(request, '192.0.2.1', 32853)).toEqual(expected === null ? null : hex(expected));
 });
 
 test.each(['127.0.0.1', ...(HAS_IPV6 ? ['::1'] : [])])(
@@ -54,7 +75,7 @@ test.each(['127.0.0.1', ...(HAS_IPV6 ? ['::1'] : [])])(
     const client = await clientAt(address);
     client.send(REQUEST, port, address);
     const [response] = (await once(client, 'message')) as [Buffer];
-    expect(response).toEqual(bindingResponse(REQUEST, address, client.address().port));
+    expect(response).toEqual(responseTo(REQUEST, address, client.address().port));
   },
 );
 
