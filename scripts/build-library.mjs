@@ -18,6 +18,12 @@ const ENTRIES = {
   'tabraft/actions': '../actions/index.ts',
 };
 
+/**
+ * The oldest browsers that README.md names. Safari parses static blocks only from 16.4, and the compiler writes such
+ * blocks even where the source has none.
+ */
+const FOR_BROWSERS = { target: ['chrome110', 'firefox126', 'safari16'] };
+
 const FILES = [
   { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
   { file: 'guest.js', source: 'src/cluster/guest.ts', minify: false },
@@ -37,6 +43,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
     const bundle = await rolldown({
       input: join(ROOT, source),
       platform: 'browser',
+      transform: FOR_BROWSERS,
       checks: { pluginTimings: false },
       plugins: [builtWorker(), opfsOnDemand(), slimPeer()],
       // The page imports some constants from the node's modules, and must not get their tables with them.
@@ -54,6 +61,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   }
   const actions = await rolldown({
     input: join(ROOT, 'src/actions/index.ts'),
+    transform: FOR_BROWSERS,
     checks: { pluginTimings: false },
     // The add-on takes a few helpers from the seam, and must not get the library's other modules with them.
     treeshake: { moduleSideEffects: false },
@@ -68,6 +76,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   const react = await rolldown({
     input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/bindings', name)),
     external: 'react',
+    transform: FOR_BROWSERS,
     plugins: [builtLibrary()],
   });
   // With this directive, a server component can render the provider. The two entries share their contexts and hooks.
