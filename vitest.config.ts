@@ -11,6 +11,7 @@ const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 /** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
 const LONG = [
   'tests/sim/command.test.ts',
+  'tests/unit/scripts/npm-shell.test.ts',
   'tests/unit/signaling/{fleet,redis,turn}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];

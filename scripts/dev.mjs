@@ -1,5 +1,6 @@
 // npm run dev: like npm start, but with Vite's hot reload instead of a build (see vite.config.ts).
 
+import { endWithNpmShell } from './npm-shell.mjs';
 import { ROOT, setUp } from './setup.mjs';
 
 const HELP = `Usage: npm run dev
@@ -19,6 +20,7 @@ if (argument !== undefined) {
   process.exit(isHelp ? 0 : 1);
 }
 
+endWithNpmShell('node scripts/dev.mjs');
 setUp();
 const { createServer } = await import('vite');
 const server = await createServer({ root: ROOT, clearScreen: false });

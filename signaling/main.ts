@@ -73,7 +73,7 @@ async function start(options: ServeOptions, log: Log): Promise<void> {
     stun,
     trustProxy,
   });
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stop(server, log));
+  stopOnSignals(server, log);
   if (options.log === 'json') {
     const stunPort = server.stunPort ?? undefined;
     log.info('The server listens.', { port: server.port, stunPort, fingerprint: certificate?.fingerprint });
@@ -88,6 +88,17 @@ function stackOf(error: unknown): string {
 
 function adviceOn({ message, wayOut }: StartProblem, commandLine: ServeOptions['commandLine']): string {
   return wayOut === null ? message : `${message}, as in ${commandLine(wayOut)}`;
+}
+
+/** A second Ctrl-C ends the process at once. A second SIGTERM does not: npm repeats one that its whole group has got. */
+function stopOnSignals(server: RunningServer, log: Log): void {
+  let isStopping = false;
+  const onSignal = (): void => {
+    if (isStopping) return;
+    isStopping = true;
+    void stop(server, log);
+  };
+  process.once('SIGINT', onSignal).on('SIGTERM', onSignal);
 }
 
 async function stop(server: RunningServer, log: Log): Promise<void> {

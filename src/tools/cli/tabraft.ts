@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { resolve } from 'node:path';
+import { endWithNpmShell } from '../../../scripts/npm-shell.mjs';
 import { commandLine, installedCommand, runCommand } from '../../../scripts/start-options.mjs';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
 import { PAGE_DIR } from './home/package.ts';
@@ -48,6 +49,7 @@ if (first === undefined || first.startsWith('-')) await runServer();
 else await runTool(first);
 
 async function runServer(): Promise<void> {
+  endWithNpmShell('tabraft');
   await runCommand(
     command,
     async (options) => {

@@ -1,0 +1,2 @@
+export declare function endWithNpmShell(command: string): void;
+export declare function waitsFor(script: string, command: string): boolean;

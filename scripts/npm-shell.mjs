@@ -1,0 +1,27 @@
+// npm and npx run a command in a shell, and pass SIGTERM only to that shell. dash, the shell of Debian and Ubuntu, then
+// ends and leaves the command running. This file uses only what comes with Node.
+
+const CHECK_EVERY_MS = 100;
+
+/** If npm has started this process as `command`, the process gets SIGTERM when npm's shell ends. */
+export function endWithNpmShell(command) {
+  if (!waitsFor(process.env.npm_lifecycle_script ?? '', command)) return;
+  const shell = process.ppid;
+  const timer = setInterval(() => {
+    if (process.ppid === shell) return;
+    clearInterval(timer);
+    process.kill(process.pid, 'SIGTERM');
+  }, CHECK_EVERY_MS);
+  timer.unref();
+}
+
+/**
+ * Whether a script of npm ends with `command`, in the foreground. Otherwise the server may be meant to outlive its
+ * parent: the script starts it with `&`, or it starts another program that has passed the variable on.
+ */
+export function waitsFor(script, command) {
+  const last = script.split(/&&|;/).at(-1).trim();
+  const withoutVariables = last.replace(/^(?:\w+=\S*\s+)*/, '').replaceAll(/["']/g, '');
+  const isInBackground = last.replaceAll('>&', '>').includes('&');
+  return `${withoutVariables} `.startsWith(`${command} `) && !isInBackground;
+}
