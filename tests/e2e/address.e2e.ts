@@ -1,21 +1,12 @@
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import WebSocket from 'ws';
 import { writeCircuitFrame } from '../../signaling/circuit-frames.ts';
 import { startServer } from '../../signaling/http.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { agreedLeader, expect, openCluster, ROOT, Tab } from './support/fixtures.ts';
-import { NGINX, startNginx } from './support/nginx.ts';
+import { documentedLocation, NGINX, startNginx } from './support/nginx.ts';
 import { startStaticHost, test } from './support/sites.ts';
-
-/** What a page of the manual tells people to put into nginx's configuration, for a server on this port. */
-async function documentedLocation(name: string, port: number): Promise<string> {
-  const page = await readFile(join(ROOT, 'docs', name), 'utf8');
-  const [, text = ''] = /```nginx\n([^]*?)```/.exec(page) ?? [];
-  expect(text.split('127.0.0.1:5173')).toHaveLength(2);
-  return text.replace('127.0.0.1:5173', `127.0.0.1:${port}`);
-}
 
 test('tabs form a cluster beneath a path of nginx, configured as the documentation says', async ({
   profile,
@@ -26,7 +17,11 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
   test.skip(NGINX === undefined, 'this machine has no nginx');
   const port = await findFreePort();
   const site = `https://tabs.test:${port}`;
-  const locations = await documentedLocation('joining.md', await serve({ isSecure: false, origins: [site] }));
+  const locations = await documentedLocation(
+    'joining.md',
+    '/tabraft/',
+    await serve({ isSecure: false, origins: [site] }),
+  );
   const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
   try {
     const tabs = await openCluster(await visit(), `${site}/tabraft/`, 3);
@@ -56,7 +51,7 @@ test('an app’s server relays behind nginx under a name that it does not know',
     configFile: null,
   });
   const port = await findFreePort();
-  const locations = await documentedLocation('deploying.md', server.port);
+  const locations = await documentedLocation('deploying.md', '/', server.port);
   const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
   try {
     const site = { origin: 'https://quiz.test', headers: { host: 'quiz.test' }, rejectUnauthorized: false };

@@ -1,25 +1,43 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Certificate } from '../../../signaling/certificate.ts';
 import { findProgram } from '../../support/programs.ts';
-import { expect } from './fixtures.ts';
+import { expect, ROOT } from './fixtures.ts';
 
 export const NGINX = findProgram('nginx');
 
 interface Site {
-  /** For nginx's files. */
+  /** For nginx's files, such as `access.log`. */
   readonly folder: string;
   readonly certificate: Certificate;
   readonly port: number;
   /** The text in the site's `server` block. */
   readonly locations: string;
+  /** The text at the top level, with the `events` block. */
+  readonly topLevel?: string;
+}
+
+/** The block of a page of the manual that starts with `start`. */
+export async function documentedNginx(page: string, start: string): Promise<string> {
+  const text = await readFile(join(ROOT, 'docs', page), 'utf8');
+  const blocks = Array.from(text.matchAll(/```nginx\n([^]*?)```/g), ([, block = '']) => block);
+  const block = blocks.find((one) => one.startsWith(start));
+  if (block === undefined) throw new Error(`${page} has no block for nginx that starts with ${start}`);
+  return block;
+}
+
+/** What a page of the manual tells people to put into a site, for a server on this port. */
+export async function documentedLocation(page: string, path: string, port: number): Promise<string> {
+  const block = await documentedNginx(page, `location ${path} `);
+  expect(block.split('127.0.0.1:5173')).toHaveLength(2);
+  return block.replace('127.0.0.1:5173', `127.0.0.1:${port}`);
 }
 
 /** Runs nginx with one site over HTTPS. Returns a function that stops it. */
 export async function startNginx(site: Site): Promise<() => Promise<void>> {
-  const { folder, certificate, port, locations } = site;
+  const { folder, certificate, port, locations, topLevel = 'events {}' } = site;
   if (NGINX === undefined) throw new Error('There is no nginx.');
   await mkdir(folder, { recursive: true });
   const files = {
@@ -37,9 +55,9 @@ daemon off;
 worker_processes 1;
 pid ${folder}/nginx.pid;
 error_log stderr;
-events {}
+${topLevel}
 http {
-  access_log off;
+  access_log ${folder}/access.log;
   ${temporary.map((name) => `${name}_temp_path ${folder}/${name};`).join('\n  ')}
   server {
     listen 127.0.0.1:${port} ssl;
