@@ -1,6 +1,8 @@
 // npm and npx run a command in a shell, and pass SIGTERM only to that shell. dash, the shell of Debian and Ubuntu, then
 // ends and leaves the command running. This file uses only what comes with Node.
 
+import { clearInterval, setInterval } from 'node:timers';
+
 const CHECK_EVERY_MS = 100;
 
 /** If npm has started this process as `command`, the process gets SIGTERM when npm's shell ends. */

@@ -42,7 +42,7 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect(String((await ask('http://localhost/healthz')).body)).toContain('"status":"ok"');
     expect((await ask('http://localhost/.env')).status).toBe(404);
 
-    const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==', 'sec-websocket-version': 13 };
+    const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==', 'sec-websocket-version': '13' };
     const headers = { connection: 'Upgrade', upgrade: 'websocket', ...key };
     const asked = request({ host: '127.0.0.1', port, path: 'http://localhost/signaling', headers }).end();
     const [response] = (await Promise.race([once(asked, 'upgrade'), once(asked, 'response')])) as [

@@ -29,6 +29,7 @@ class ObservedBus {
     const handlers = { onText: report, onFrame: () => report('frame'), onReady: () => report('ready') };
     this.bus = openRedis(url, { texts: [CHANNEL], frames: 'frames' }, handlers, {
       info: write,
+      warn: write,
       error: write,
     });
     onTestFinished(() => this.bus.close());
