@@ -5,12 +5,14 @@ import { createServer as createSecureServer } from 'node:https';
 import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
 import { AppFiles, isInside } from './app-files.ts';
+import { INVITATION, LAB_FRAGMENT, restoreLink } from './encoded-links.ts';
 import { PageFiles } from './files.ts';
 import { type Log, messageOf, textLog } from './log.ts';
 import type { SignalingLimits, StunAddress } from './options.ts';
+import { parseTarget } from './request-target.ts';
 import { respond, readConfig, startServices, wrongConfig } from './services.ts';
 import { Unanswered } from './unanswered.ts';
-import { rejectUpgrade } from './upgrades.ts';
+import { offerUpgrades } from './upgrades.ts';
 
 export interface ServerOptions {
   /** 0: any free port. */
@@ -38,6 +40,8 @@ export interface ServerOptions {
   relay?: boolean;
   /** The server's STUN port. Null: none. */
   stun?: StunAddress | null;
+  /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
+  trustProxy?: false | number | string;
   limits?: Partial<SignalingLimits>;
   log?: Log;
 }
@@ -94,7 +98,14 @@ const LAB_HEADERS = {
 /** Serves the page, the configuration, health checks and signaling on one port. Throws a `StartProblem`. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { distDir, configFile, host, tls = null, origins = [], turnSecret = null, limits = {} } = options;
-  const { appDir = null, redis = null, relay = true, stun = null, log = textLog } = options;
+  const {
+    appDir = null,
+    redis = null,
+    relay = true,
+    stun = null,
+    trustProxy = false,
+    log = textLog,
+  } = options;
   const config = readConfig(configFile, turnSecret);
   if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
   if (appDir !== null) {
@@ -112,27 +123,34 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     limits,
     redis,
     relay,
+    trustProxy,
     isApp: appDir !== null,
   });
   const { signaling } = services;
   const files = appDir === null ? new PageFiles(distDir) : new AppFiles(appDir);
   const headers = Object.entries(appDir === null ? LAB_HEADERS : APP_HEADERS);
+  const fragment = appDir === null ? LAB_FRAGMENT : INVITATION;
   const authority = tls?.authority ?? null;
   const unanswered = new Unanswered();
   const makeServer = () => {
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
       for (const [name, value] of headers) response.setHeader(name, value);
-      if (request.method !== 'GET' && request.method !== 'HEAD')
-        respond(response, 405, 'Only GET and HEAD\n');
-      else if (request.url === AUTHORITY_PATH && authority !== null) serveAuthority(authority, response);
-      else services.serveData(request, response, () => void servePage(files, request, response, log));
+      const target = parseTarget(request.url);
+      const link = restoreLink(target, fragment);
+      if (request.method !== 'GET' && request.method !== 'HEAD') {
+        respond(response.setHeader('Allow', 'GET, HEAD'), 405, 'Only GET and HEAD\n');
+      } else if (link !== null) {
+        response.writeHead(302, { Location: link, 'Cache-Control': 'no-store' }).end();
+      } else if (target.path === AUTHORITY_PATH && authority !== null) {
+        serveAuthority(authority, response);
+      } else {
+        services.serveData(request, response, () => void servePage(files, request, response, log));
+      }
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
     server.keepAliveTimeout = KEEP_ALIVE_MS;
-    server.on('upgrade', (request, socket, head) => {
-      if (!signaling.handleUpgrade(request, socket, head)) rejectUpgrade(socket);
-    });
+    offerUpgrades(server, (...upgrade) => signaling.handleUpgrade(...upgrade));
     return server;
   };
 
@@ -196,7 +214,8 @@ async function servePage(
   try {
     await files.answer(request, response);
   } catch (error) {
-    log.error(`${request.url ?? ''} cannot be read: ${messageOf(error)}`);
+    // A query may hold a link with its secret.
+    log.error(`${parseTarget(request.url).path} cannot be read: ${messageOf(error)}`);
     if (response.headersSent) response.destroy();
     else respond(response, 500, 'The file cannot be read\n');
   }
