@@ -89,7 +89,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
-        pathNot: ['^src/cluster/', '^src/sim/(tabs|days|guests|waits)/(action-)?mutants\\.ts$'],
+        pathNot: ['^src/cluster/', '^src/sim/(tabs|days|guests|waits)/(action-|mesh-)?mutants\\.ts$'],
       },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend|link-target)\\.ts$' },
     },

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import { ROOT } from '../scripts/setup.mjs';
+import tabraft from '../src/bindings/vite.ts';
 import { LIBRARY_ENTRY } from './earlier.ts';
 
 const HERE = join(ROOT, 'bench');
@@ -13,8 +15,8 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
   await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
 }
 
-/** `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. */
-export type BenchPage = 'baseline' | 'app';
+/** `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes. */
+export type BenchPage = 'baseline' | 'app' | 'newcomer' | 'newcomer without hints';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
@@ -22,7 +24,8 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
     existsSync(join(root, entry)),
   );
   await build({
-    root: join(HERE, page),
+    root: join(HERE, page.replace(' without hints', '')),
+    plugins: page === 'newcomer' ? [await pluginOf(root)] : [],
     configFile: false,
     logLevel: 'error',
     resolve: { alias: Object.fromEntries(entries.map((entry) => [`../../${entry}`, join(root, entry)])) },
@@ -35,6 +38,13 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
     },
     worker: { format: 'es' },
   });
+}
+
+/** The Vite plugin of the sources in `root`. */
+async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
+  if (root === ROOT) return tabraft();
+  const url = pathToFileURL(join(root, 'src/bindings/vite.ts')).href;
+  return ((await import(url)) as { default: typeof tabraft }).default();
 }
 
 /** Builds the script that a page runs during a measurement, and returns its text. */

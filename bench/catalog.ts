@@ -17,6 +17,7 @@ import { guestCrowd } from './guest-crowd.ts';
 import { guests } from './guests.ts';
 import { idle } from './idle.ts';
 import { jank } from './jank.ts';
+import { join } from './join.ts';
 import { keys } from './keys.ts';
 import { lock } from './lock.ts';
 import { members } from './members.ts';
@@ -59,6 +60,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   failover,
   churn,
   form,
+  join,
   reload,
   catchUp,
   members,

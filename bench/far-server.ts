@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 
 /** The traffic through a `FarServer` so far. */
 export interface Passed {
@@ -17,23 +18,41 @@ export interface FarServer extends AsyncDisposable {
   passed(): Passed;
 }
 
+export interface FarOptions {
+  /** The rate in each direction, which all connections share. Absent: no limit. */
+  readonly bytesPerMs?: number;
+  /** The first request of a WebSocket takes this much longer. */
+  readonly socketDelayMs?: number;
+}
+
 /** Starts a `FarServer`. It has no back-pressure, so it suits only light traffic. */
-export async function placeFar(serverPort: number, oneWayMs: number): Promise<FarServer> {
+export async function placeFar(serverPort: number, oneWayMs: number, { bytesPerMs = Infinity, socketDelayMs = 0 }: FarOptions = {}): Promise<FarServer> {
   const counts = { sentBytes: 0, receivedBytes: 0, sentPieces: 0 };
   const sockets = new Set<Socket>();
-  const lead = (from: Socket, to: Socket): void => {
+  const freeAt = { up: 0, down: 0 };
+  const lead = (from: Socket, to: Socket, way: keyof typeof freeAt): void => {
+    let passed = Promise.resolve();
+    // Timers of different lengths may fire out of order.
+    const pass = (delayMs: number, task: () => unknown): void => {
+      passed = Promise.all([passed, pause(delayMs)]).then(() => void task());
+    };
     sockets.add(from.setNoDelay());
-    from.on('data', (bytes) => setTimeout(() => to.write(bytes), oneWayMs));
+    from.on('data', (bytes: Buffer) => {
+      const now = performance.now();
+      const isUpgrade = from.bytesRead === bytes.length && bytes.includes('Sec-WebSocket-Key');
+      freeAt[way] = Math.max(freeAt[way], now) + bytes.length / bytesPerMs;
+      pass(freeAt[way] - now + oneWayMs + (isUpgrade ? socketDelayMs : 0), () => to.write(bytes));
+    });
     from.on('error', () => undefined); // `close` follows
     from.on('close', () => {
       sockets.delete(from);
-      setTimeout(() => to.end(), oneWayMs);
+      pass(oneWayMs, () => to.end());
     });
   };
   const proxy = createServer((page) => {
     const server = connect(serverPort, '127.0.0.1');
-    lead(page, server);
-    lead(server, page);
+    lead(page, server, 'up');
+    lead(server, page, 'down');
     page.on('data', ({ length }) => (counts.receivedBytes += length));
     server.on('data', ({ length }) => {
       counts.sentBytes += length;

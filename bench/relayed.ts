@@ -10,10 +10,7 @@ import { WRITE_BYTES } from './loads.ts';
 import { spreadOf } from './statistics.ts';
 
 const NAME = 'relayed';
-/**
- * The round trip between a person and the server, and of a direct path. A relayed path then has the round trip of
- * `network`.
- */
+/** The round trip between a person and the server. A relayed path then has the round trip of `network`. */
 const ROUND_TRIP_MS = 100;
 
 /** Each run for traffic spans a whole attempt at WebRTC and the pause after it. */
@@ -25,10 +22,9 @@ const SERIES_LIMIT_MS = 300_000;
 
 export const relayed: Benchmark = {
   name: NAME,
-  about: 'joining, writes and traffic of people whose links go through the signaling server',
-  note: `Each person has a browser context, and a round trip of ${ROUND_TRIP_MS} ms to the server. A direct path has the same round trip, so a
-relayed one has twice that. Relayed pages find no ICE candidates: they wait for the whole head start, and keep trying. A guest's time runs
-from \`openCluster\` to the end of its first write. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
+  about: 'writes and traffic of people whose links go through the signaling server',
+  note: `Each person has a browser context, and a round trip of ${ROUND_TRIP_MS} ms to the server. A relayed path has twice that.
+The pages find no ICE candidates, and keep trying. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
 
 The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
 IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the idle traffic.`,
@@ -36,49 +32,12 @@ IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTE
     const { testbed } = context;
     await using far = await placeFar(Number(new URL(await testbed.urlOf('app')).port), ROUND_TRIP_MS / 2);
     const url = `http://localhost:${far.port}/`;
-    const joining = await joinRows(context, url);
     await using tabs = await new AppTabs(await testbed.browser(), url, true).open({ isRelayed: true });
     await expectPath(tabs.pages, 'server');
     const write = await writeRow(context, tabs.follower);
-    return [...joining, write, ...(await trafficRows(context, tabs.follower, far))];
+    return [write, ...(await trafficRows(context, tabs.follower, far))];
   },
 };
-
-async function joinRows(context: BenchContext, url: string): Promise<Row[]> {
-  context.tell('a guest’s first write');
-  const { baselines, values } = await interleave(
-    context,
-    () => timeJoin(context, url, 'direct'),
-    () => timeJoin(context, url, 'server'),
-  );
-  const directMs = spreadOf(baselines).value;
-  return [
-    rowOf(NAME, {
-      figure: 'a guest’s first write',
-      unit: 'ms',
-      values,
-      baseline: { what: 'over a direct path', values: baselines },
-    }),
-    rowOf(NAME, {
-      figure: 'a guest’s first write: later than over a direct path',
-      unit: 'ms',
-      values: values.map((relayedMs) => relayedMs - directMs),
-      target: { bound: 'at most', limit: 2000, of: 'value' },
-    }),
-  ];
-}
-
-async function timeJoin({ testbed }: BenchContext, url: string, path: 'direct' | 'server'): Promise<number> {
-  await using tabs = new AppTabs(await testbed.browser(), url, true);
-  await tabs.load(2, { link: { roundTripMs: ROUND_TRIP_MS, lossPercent: 0 }, isRelayed: path === 'server' });
-  const app = crypto.randomUUID();
-  let opened = { invitation: '', elapsedMs: 0 };
-  // The first page founds the cluster, and the second one joins it.
-  for (const page of tabs.pages)
-    opened = await page.evaluate((all) => window.app.openAndWrite(...all), [app, opened.invitation] as const);
-  await expectPath(tabs.pages.slice(1), path);
-  return opened.elapsedMs;
-}
 
 async function expectPath(pages: readonly Page[], expected: string): Promise<void> {
   const paths = (await Promise.all(pages.map((page) => page.evaluate(() => window.app.paths())))).flat();

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../scripts/browser.mjs';
 import { ROOT } from '../scripts/setup.mjs';
+import type * as Files from '../signaling/app-files.ts';
 import type * as Server from '../signaling/http.ts';
 import type { Config } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
@@ -16,7 +17,7 @@ import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
 import { BaselineTabs } from './baseline-tabs.ts';
-import { servePage, type PageServer } from './page-server.ts';
+import { serveDeployed, servePage, type PageServer } from './page-server.ts';
 
 /**
  * Builds and serves the pages of one commit, and runs one browser for all of them. A figure and its baseline therefore
@@ -186,7 +187,14 @@ export class Testbed {
   async #serve(page: BenchPage): Promise<PageServer> {
     const outDir = join(await this.#directory, page);
     await buildPage(this.root, page, outDir);
-    return servePage(outDir);
+    if (!page.startsWith('newcomer')) return servePage(outDir);
+    const { AppFiles } = await this.#appFiles();
+    return serveDeployed(new AppFiles(outDir));
+  }
+
+  async #appFiles(): Promise<typeof Files> {
+    if (this.root === ROOT) return import('../signaling/app-files.ts');
+    return (await import(pathToFileURL(join(this.root, 'signaling/app-files.ts')).href)) as typeof Files;
   }
 
   async #writeConfig(amend: (config: Config) => Config): Promise<string> {

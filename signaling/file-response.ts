@@ -1,5 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+/**
+ * Vite's name for a script: `assets/worker-Bp6_cadG.js`. A worker can use its preloaded script only if that needs no revalidation.
+ * The time is short, because a person may have chosen such a name too.
+ */
+const HASHED_SCRIPT = /\/assets\/[^/?]+-(?![a-z-]{8})[\w-]{8}\.js$/;
+const HASHED_SECONDS = 600;
+
 /** The bytes of a file, in memory. */
 interface Content {
   readonly tag: string;
@@ -22,12 +29,12 @@ export function sendContent(
 
 /**
  * Sets the headers for caches, and ends the response if a precondition fails (RFC 9110, section 13.2.2). Returns true if
- * it has ended it. Browsers must revalidate each file, because the server cannot tell whether a name contains a hash.
+ * it has ended it. Browsers must revalidate each file, except for the scripts that a bundler has named by their content.
  */
 export function answerConditions(request: IncomingMessage, response: ServerResponse, tag: string): boolean {
   response
     .setHeader('ETag', tag)
-    .setHeader('Cache-Control', 'no-cache')
+    .setHeader('Cache-Control', HASHED_SCRIPT.test(request.url ?? '') ? `max-age=${HASHED_SECONDS}` : 'no-cache')
     .appendHeader('Vary', 'Accept-Encoding');
   const { 'if-match': required, 'if-none-match': known } = request.headers;
   if (required !== undefined && !matchesStrongly(required, tag)) {

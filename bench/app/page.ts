@@ -85,14 +85,6 @@ const api = {
     return cluster.invitation;
   },
 
-  /** Opens the cluster through the signaling server, and measures the time until its first write has ended. */
-  async openAndWrite(app: string, invitation: string): Promise<{ invitation: string; elapsedMs: number }> {
-    const start = now();
-    cluster = await openCluster({ app, invitation, signaling: '/signaling' });
-    await cluster.put(KEY, 'first', { timeoutMs: 60_000 });
-    return { invitation: cluster.invitation, elapsedMs: now() - start };
-  },
-
   paths: async () => (await theCluster().diagnose()).links.map(({ path }) => path),
 
   timeEchoes,

@@ -1,10 +1,13 @@
 /** `tabraft/vite`: docs/frameworks.md. */
 
 import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../signaling/index.ts';
+import { urlOf, workersOf, type BuiltFile, type BuiltFiles } from './vite-hints.ts';
 
 export interface PluginOptions {
   /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;
+  /** False: a built page does not load the worker together with its own script. A page that opens only guests needs no worker. */
+  readonly hints?: boolean;
 }
 
 /** The part of Vite's dev server and preview server that the plugin uses. */
@@ -26,16 +29,30 @@ export interface ViteHosts {
   readonly https?: unknown;
 }
 
+/** What Vite says about a page that it builds. `vite dev` gives only the path. */
+export interface VitePage {
+  readonly path: string;
+  readonly bundle?: BuiltFiles | undefined;
+  readonly chunk?: BuiltFile | undefined;
+}
+
 /** Fits `Plugin` of Vite 6, 7 and 8. */
 export interface TabraftPlugin {
   readonly name: string;
   config(): { optimizeDeps: { exclude: string[] } };
+  configResolved(config: { readonly base: string; readonly experimental?: object }): void;
+  transformIndexHtml(html: string, page: VitePage): { tag: string; attrs: Record<string, string>; injectTo: 'head' }[];
   configureServer(server: ViteServer): void;
   configurePreviewServer(server: ViteServer): void;
 }
 
-/** Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. */
-export default function tabraft({ signaling = {} }: PluginOptions = {}): TabraftPlugin {
+/**
+ * Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A built page
+ * gets a hint that loads the worker early.
+ */
+export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
+  /** Null: there are no hints, or the app makes the URLs of its files itself. */
+  let hintsBase: string | null = null;
   const attach = ({ httpServer: server, config }: ViteServer, hosts: ViteHosts = {}): void => {
     if (signaling === false) return;
     if (server === null) {
@@ -54,6 +71,19 @@ export default function tabraft({ signaling = {} }: PluginOptions = {}): Tabraft
   return {
     name: 'tabraft',
     config: () => ({ optimizeDeps: { exclude: ['tabraft'] } }),
+    configResolved: ({ base, experimental = {} }) => {
+      hintsBase = hints && !Reflect.get(experimental, 'renderBuiltUrl') ? base : null;
+    },
+    transformIndexHtml: (_html, { path, bundle, chunk }) => {
+      const base = hintsBase;
+      if (base === null || bundle === undefined || chunk === undefined) return [];
+      // This fills the browser's cache, in which the worker then finds its script.
+      return workersOf(chunk, bundle).map((file) => ({
+        tag: 'link',
+        attrs: { rel: 'modulepreload', href: urlOf(file, base, path) },
+        injectTo: 'head',
+      }));
+    },
     configureServer: (server) => attach(server, server.config.server),
     configurePreviewServer: (server) => attach(server, server.config.preview),
   };

@@ -46,6 +46,7 @@ export function raftOptions(
     commitsOnResponses: true,
     offersCommit: true,
     repeatsOnNewLink: true,
+    forwardsWithJoin: true,
     level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };

@@ -82,7 +82,10 @@ export class Circuit extends Path {
     this.#nonce = web.crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
     this.#cancelPeriod = web.clock.after(PERIOD_MS, () => this.#onPeriod());
     options.send(prefixed(opening === null ? Payload.open : Payload.answer, this.#nonce));
-    if (opening !== null) this.#begin([opening.subarray(1), this.#nonce]);
+    if (opening === null) return;
+    this.#begin([opening.subarray(1), this.#nonce]);
+    // Only a page with the secret can read the node's greeting. So it need not wait a round trip for the proof.
+    this.#linkWorker();
   }
 
   /**
@@ -175,18 +178,21 @@ export class Circuit extends Path {
     }
   }
 
-  /** The owner removes the link from the worker when the circuit closes, which closes the port. */
   #open(): void {
     this.isOpen = true;
-    this.#port = this.options.addPort(this.link);
-    if (this.#port !== null) {
-      this.channel = 'relay';
-      this.#port.onmessage = ({ data }: MessageEvent<PortMessage>) => {
-        if (data instanceof ArrayBuffer && this.isOpen) this.#enqueue(Record.frame, new Uint8Array(data));
-      };
-      this.#tellWorker({ type: 'open' });
-    }
+    if (this.#port === null) this.#linkWorker();
     this.onOpen();
+  }
+
+  /** The owner removes the link from the worker when the circuit closes, which closes the port. */
+  #linkWorker(): void {
+    this.#port = this.options.addPort(this.link);
+    if (this.#port === null) return;
+    this.channel = 'relay';
+    this.#port.onmessage = ({ data }: MessageEvent<PortMessage>) => {
+      if (data instanceof ArrayBuffer && !this.#isClosed) this.#enqueue(Record.frame, new Uint8Array(data));
+    };
+    this.#tellWorker({ type: 'open' });
   }
 
   #enqueue(kind: number, body: Bytes): void {

@@ -88,8 +88,9 @@ export class LocalNetwork {
     if (from === this.self) return;
     switch (message.type) {
       case 'here':
-        this.handlers.onHere(from);
+        // The handler may open a link, which the other page accepts only from a page that it knows.
         if (message.to === null) this.#post({ type: 'here', from: this.self, to: from });
+        this.handlers.onHere(from);
         return;
       case 'open':
         this.#post({ type: 'accept', from: this.self, to: from, link: message.link });

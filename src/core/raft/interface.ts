@@ -228,6 +228,8 @@ export interface RaftOptions {
   readonly offersCommit?: true;
   /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
   readonly repeatsOnNewLink?: true;
+  /** A newcomer sends its first commands right behind its join request, which saves a round trip if that goes to the leader. */
+  readonly forwardsWithJoin?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

@@ -139,6 +139,7 @@ function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
     requests.repeatForwardedTo(raft, id);
     reads.repeatAskedOf(raft, id);
   }
+  if (reached[0] !== undefined) requests.forwardWithJoin(raft, reached[0]);
 }
 
 function handleTick(raft: Raft): void {

@@ -133,6 +133,25 @@ export function routeRequests(raft: Raft): void {
   }
 }
 
+/** Whether a server with this term has never heard of a leader, and may send a command with its join request. */
+function isNewcomer(raft: Raft, term: number): boolean {
+  return raft.options.forwardsWithJoin === true && term === 0;
+}
+
+/**
+ * Sends a newcomer's commands right behind its join request. `server` may not lead, or may not add it yet. So only commands go
+ * that the state machine recognises, and whose client leaves their repetition to this server: those that open a session.
+ */
+export function forwardWithJoin(raft: Raft, server: MemberId): void {
+  if (!isNewcomer(raft, raft.term) || raft.leader !== null) return;
+  for (const request of raft.queued) {
+    const pending = raft.requests.get(request);
+    if (pending?.attempts !== 0 || pending.reportsLoss || !isRepeatable(pending.operation)) continue;
+    handToLeader(raft, server, request, pending);
+    if (pending.stage.kind === 'forwarded') pending.stage.isGuess = true;
+  }
+}
+
 function reportLoss(raft: Raft, request: RequestId, pending: PendingRequest): void {
   pending.stage = { kind: 'lost' };
   raft.effects.push({ type: 'lost', request });
@@ -228,7 +247,9 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
     pending.stage.kind === 'forwarded' && pending.stage.to === from && pending.attempts === attempt;
   // The success of an earlier attempt is the operation's success. Its failure says nothing about the current attempt.
   if (!isCurrent && result.outcome !== 'ok') return;
-  if (isRepeatedLater(pending, result)) {
+  if (result.outcome !== 'ok' && pending.stage.kind === 'forwarded' && pending.stage.isGuess) {
+    queueAgain(raft, request, pending, raft.ticks);
+  } else if (isRepeatedLater(pending, result)) {
     // Wait before the next attempt: two servers that each believe the other leads would pass it back and forth
     // without pause.
     queueAgain(raft, request, pending, raft.ticks + raft.options.heartbeatTicks);
@@ -251,7 +272,7 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
   if (raft.leadership === null || isTransferring(raft)) {
     respond(raft, origin, failed('no-leader', 'The node that was asked is not the leader.'));
   } else if (findMember(configurationInForce(raft).configuration, message.from) === null) {
-    rejectStranger(raft, message.from, message.type);
+    if (!isNewcomer(raft, message.term)) rejectStranger(raft, message.from, message.type);
     // An observer asks again once it has another parent.
     if (isFull(raft))
       respond(raft, origin, failed('no-leader', 'The node that was asked does not supply this one.'));

@@ -40,7 +40,10 @@ export class HandOver {
     let result: LeaveResult = 'failed';
     while (!raft.membership.isRemoved && clock.now() < deadline) {
       const { configuration } = configurationInForce(raft);
-      if (this.#isLast()) return 'alone';
+      if (this.#isLast()) {
+        await this.#untilHeard();
+        return 'alone';
+      }
       if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
       const hasVote = isVoter(configuration, raft.id);
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
@@ -54,6 +57,15 @@ export class HandOver {
       await sleep(clock, isDue ? RETRY_MS : POLL_MS);
     }
     return raft.membership.isRemoved ? 'removed' : result;
+  }
+
+  /** A goodbye could overtake the notice of a removal, because it takes another channel. A pong shows that it has arrived. */
+  async #untilHeard(): Promise<void> {
+    const { raft, clock, pinger } = this.deps;
+    const timeoutMs = raft.election.timeoutRange[0] * raft.options.tickMs;
+    const awaited = new Set(raft.membership.linked.filter((id) => pinger.isReachable(id)));
+    for (const id of awaited) void pinger.ping(id, timeoutMs).then(() => awaited.delete(id));
+    while (raft.membership.linked.some((id) => awaited.has(id))) await sleep(clock, POLL_MS);
   }
 
   /** The leader may be gone, and a lost change is not repeated. The notice of the removal may also come first. */

@@ -36,7 +36,7 @@ export interface PlacerDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly roster: Roster;
-  readonly pinger: Pick<Pinger, 'isReachable' | 'silentMs' | 'roundTripMs'>;
+  readonly pinger: Pick<Pinger, 'isReachable' | 'ping' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
   policy(): VotingPolicy;
 }

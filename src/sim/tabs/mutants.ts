@@ -15,6 +15,7 @@ import { OrderedCalls } from '../../runtime/ordered-calls.ts';
 import { OrderedReads } from '../../runtime/ordered-reads.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
 import { ACTION_MUTANTS } from './action-mutants.ts';
+import { MESH_MUTANTS } from './mesh-mutants.ts';
 import { both, patch, type TabMutant } from './patch.ts';
 
 const NOTHING = (): void => undefined;
@@ -190,4 +191,5 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
     }),
   },
   ...ACTION_MUTANTS,
+  ...MESH_MUTANTS,
 ];

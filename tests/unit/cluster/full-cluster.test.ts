@@ -3,6 +3,9 @@ import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
 const LIMITS = { limits: { maxMembers: 9, maxChildren: 8 } };
 
+/** ICE gives up on a tab that has crashed within this time. */
+const ICE_MS = 21_000;
+
 const rolesOf = (all: readonly OpenTab[]) => all.map(({ cluster }) => cluster.status.role);
 
 async function openReady(tabs: SimTabs, count: number): Promise<OpenTab[]> {
@@ -17,7 +20,7 @@ it(
   inTabs(async (tabs) => {
     await tabs.openThree();
     for (const { tab } of await openReady(tabs, 6)) tab.close();
-    await tabs.sleep(5000);
+    await tabs.sleep(ICE_MS);
     const newcomers = await openReady(tabs, 6);
     await tabs.sleep(5000);
     expect(rolesOf(newcomers)).toEqual(Array(6).fill('learner'));
@@ -34,7 +37,7 @@ it(
       expect(rolesOf(observers)).toEqual(Array(3).fill('observer'));
       const [first, second, last] = observers;
       for (const { tab } of [first, second, learner]) tab.close();
-      await tabs.sleep(10_000);
+      await tabs.sleep(ICE_MS + 4000);
       expect(rolesOf([last])).toEqual(['learner']);
     },
     { limits: { maxMembers: 2, maxChildren: 8 } },

@@ -440,6 +440,15 @@ describe('two pages of one browser', () => {
     expect([request.mock.calls.length, onUnhandled.mock.calls]).toEqual([2, []]);
   });
 
+  it.each(['ab', 'ba'])('link at once if they open in the order %s', async (names) => {
+    const pages = [];
+    for (const name of names) {
+      pages.push(web.open(name, { browser: 'one', signalingUrl: null }));
+      await web.pass(30);
+    }
+    expect(pages.flatMap(({ peers }) => Object.values(peers))).toEqual(['local', 'local']);
+  });
+
   it('leave it to the page that dials to open the link', async () => {
     const openers: string[] = [];
     const channel = web.broadcastIn('one');

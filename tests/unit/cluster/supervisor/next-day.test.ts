@@ -4,7 +4,7 @@ import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/s
 const LOCAL = { consistency: 'local' } as const;
 const newTab = (tabs: SimTabs, { tab }: OpenTab) => tabs.open(tabs.openTab(tab.browser));
 const workersOf = ({ tab }: OpenTab) =>
-  tab.browser.locks.query().held.filter((name) => name.startsWith('tabraft/')).length;
+  tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name)).length;
 
 async function timeOf(tabs: SimTabs, work: Promise<unknown>): Promise<number> {
   const start = tabs.time.now;

@@ -15,7 +15,7 @@ const ENDS = [
 ] as const;
 
 const workersOf = ({ tab }: OpenTab) =>
-  tab.browser.locks.query().held.filter((name) => name.startsWith('tabraft/'));
+  tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name));
 
 describe.each(ENDS)('one browser writes after its tabs are %s', (_, end) => {
   it.each([

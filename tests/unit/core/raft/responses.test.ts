@@ -1,10 +1,11 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { firstConfiguration } from '../../../../src/core/raft/configuration.ts';
+import type { Input } from '../../../../src/core/raft/interface.ts';
 import type { Entry } from '../../../../src/core/raft/log-entry.ts';
 import type { Operation } from '../../../../src/core/raft/message.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
-import { id, options } from '../../../support/core-cluster.ts';
+import { id, nameOf, options } from '../../../support/core-cluster.ts';
 
 const COMMAND: Operation = { kind: 'command', command: new Uint8Array(1), repeatable: true };
 
@@ -61,4 +62,47 @@ it.each([
       .map(({ type }) => type);
   expect(sentOnLink()).toEqual(repeated);
   expect(sentOnLink()).toEqual([]);
+});
+
+describe('a newcomer sends a command behind its join request', () => {
+  function newcomer(request: Partial<Extract<Input, { type: 'request' }>> = {}) {
+    const stored = { hardState: null, snapshot: null, entries: [] };
+    const raft = createRaft(options('B', { repeatsOnNewLink: true, forwardsWithJoin: true }), stored);
+    const sent = (...inputs: Input[]) =>
+      step(raft, inputs).flatMap((effect) =>
+        effect.type === 'send' && effect.message.type.endsWith('Request')
+          ? [`${effect.message.type} to ${nameOf(effect.message.to)}`]
+          : [],
+      );
+    sent({ type: 'request', request: 1, operation: COMMAND, ...request });
+    return { raft, sent, first: sent({ type: 'links', linked: [id('A')] }) };
+  }
+  const heartbeatOf = (name: string): Input => ({
+    type: 'message',
+    message: { type: 'heartbeat', from: id(name), to: id('B'), term: 1, commitIndex: 0, readRound: 0 },
+  });
+
+  it('to its first link only', () => {
+    const { first, sent } = newcomer();
+    expect(first).toEqual(['joinRequest to A', 'forwardRequest to A']);
+    expect(sent({ type: 'links', linked: [id('A'), id('C')] })).toEqual(['joinRequest to C']);
+    expect(sent(heartbeatOf('A'))).toEqual([]);
+  });
+
+  it('and again at once if another server leads', () => {
+    expect(newcomer().sent(heartbeatOf('C'))).toEqual(['forwardRequest to C']);
+  });
+
+  it.each(['no-leader', 'not-a-member'] as const)('and keeps it after the response %s', (code) => {
+    const { raft, sent } = newcomer();
+    const result = { outcome: 'failed', code, reason: '' } as const;
+    const envelope = { from: id('A'), to: id('B'), term: 1 };
+    sent({ type: 'message', message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result } });
+    expect([raft.requests.size, sent(heartbeatOf('A'))]).toEqual([1, ['forwardRequest to A']]);
+  });
+
+  it.each([{ operation: { ...COMMAND, repeatable: false } }, { reportsLoss: true }] as const)(
+    'unless it has %j',
+    (request) => expect(newcomer(request).first).toEqual(['joinRequest to A']),
+  );
 });

@@ -73,10 +73,17 @@ export class SimConnection {
     return Promise.resolve(new Map<string, object>());
   }
 
+  /** The other end learns of it after the last message of every channel, if the path works. */
   close(): void {
+    if (this.isClosed) return;
     this.isClosed = true;
     this.all.delete(this.id);
-    for (const channel of this.channels.values()) channel.close();
+    for (const channel of this.channels.values()) channel.readyState = 'closed';
+    const others = this.#stage === 'open' ? [...(this.other?.channels.values() ?? [])] : [];
+    const { scheduler } = this.page.time;
+    scheduler.at(Math.max(scheduler.now, ...others.map(({ incoming }) => incoming.emptyAt)), () => {
+      for (const channel of others) channel.incoming.send(() => channel.onLost());
+    });
   }
 
   /** Applies the faults in force. A page that has ended sends no packets, but a frozen one does. */

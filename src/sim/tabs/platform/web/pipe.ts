@@ -20,6 +20,11 @@ export class Pipe {
     private readonly route: Route,
   ) {}
 
+  /** When all that is under way has arrived. */
+  get emptyAt(): number {
+    return this.#arrivesAt;
+  }
+
   send(task: () => void): void {
     this.#tasks.push(task);
     this.#held += 1;

@@ -1,0 +1,98 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Page } from 'playwright';
+import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import type { BenchPage } from './build.ts';
+import { placeFar } from './far-server.ts';
+import { forceTurn } from './force-turn.ts';
+import type { FirstWrite } from './newcomer/page.ts';
+import { Tabs } from './tabs.ts';
+
+const NAME = 'join';
+const ROUND_TRIP_MS = 150;
+const MBIT_PER_SECOND = 10;
+/** TCP and TLS take a round trip each before the upgrade. */
+const FAR = { bytesPerMs: (MBIT_PER_SECOND * 1000) / 8, socketDelayMs: 2 * ROUND_TRIP_MS };
+const POLL_MS = 50;
+const PATH_WITHIN_MS = 20_000;
+
+type Path = 'direct' | 'server';
+
+export const join: Benchmark = {
+  name: NAME,
+  about: `from a page’s HTML to its first write, at a round trip of ${ROUND_TRIP_MS} ms and ${MBIT_PER_SECOND} Mbit/s`,
+  note: `The app has nothing but the library, and the same release's \`--serve\` supplies it. Each person has a browser context with an empty cache,
+and this distance to the server. A direct path has the same round trip. A WebSocket pays two round trips for TCP and TLS. Files pay
+none, as they share the page's connection in HTTP/2. A run counts only if the tabs end up on the path that it names.`,
+  run: async (context) => [
+    ...(await measure(context, 'newcomer', '')),
+    ...(await measure(context, 'newcomer without hints', ', without hints')),
+  ],
+};
+
+async function measure(context: BenchContext, page: BenchPage, suffix: string): Promise<Row[]> {
+  const port = Number(new URL(await context.testbed.urlOf(page)).port);
+  const relayed: Times[] = [];
+  const direct: Times[] = [];
+  while (direct.length < context.runs) {
+    context.checkInterrupt();
+    relayed.push(await timeRoom(context, port, 'server'));
+    direct.push(await timeRoom(context, port, 'direct'));
+  }
+  const figures = {
+    'a new member over the relay': relayed.map(({ joinMs }) => joinMs),
+    'a new member where a direct path exists': direct.map(({ joinMs }) => joinMs),
+    'a reload over the relay': relayed.flatMap(({ reloadMs }) => reloadMs ?? []),
+    'founding a room': relayed.map(({ foundMs }) => foundMs),
+  };
+  return Object.entries(figures).map(([figure, values]) =>
+    rowOf(NAME, { figure: figure + suffix, unit: 'ms', values }),
+  );
+}
+
+interface Times {
+  readonly foundMs: number;
+  readonly joinMs: number;
+  /** Measured only over the relay. */
+  readonly reloadMs?: number;
+}
+
+async function timeRoom({ testbed }: BenchContext, port: number, path: Path): Promise<Times> {
+  await using hostsWay = await placeFar(port, ROUND_TRIP_MS / 2, FAR);
+  await using newcomersWay = await placeFar(port, ROUND_TRIP_MS / 2, FAR);
+  await using tabs = new Tabs(await testbed.browser(), '', true);
+  await tabs.addEmptyTabs(2);
+  const [host, newcomer] = tabs.pages as [Page, Page];
+  for (const page of tabs.pages) await (path === 'server' ? page.addInitScript(forceTurn) : delayWebRtc(page));
+  await host.goto(`http://localhost:${hostsWay.port}/`);
+  const { elapsedMs: foundMs, invitation } = await firstWriteOf(host);
+  await newcomer.goto(`http://localhost:${newcomersWay.port}/${invitation}`);
+  const { elapsedMs: joinMs } = await firstWriteOf(newcomer);
+  await untilPath(newcomer, path);
+  if (path === 'direct') return { foundMs, joinMs };
+  await newcomer.reload();
+  return { foundMs, joinMs, reloadMs: (await firstWriteOf(newcomer)).elapsedMs };
+}
+
+async function firstWriteOf(page: Page): Promise<FirstWrite> {
+  return page.evaluate(() => window.firstWrite);
+}
+
+async function delayWebRtc(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  await session.send('Network.enable');
+  await session.send('Network.emulateNetworkConditions', {
+    offline: false,
+    // Both ends delay a packet, on its way there and on its way back.
+    latency: ROUND_TRIP_MS / 4,
+    downloadThroughput: -1,
+    uploadThroughput: -1,
+  });
+}
+
+async function untilPath(page: Page, path: Path): Promise<void> {
+  for (let leftMs = PATH_WITHIN_MS; leftMs > 0; leftMs -= POLL_MS) {
+    if ((await page.evaluate(() => window.paths())).includes(path)) return;
+    await pause(POLL_MS);
+  }
+  throw new Error(`The tabs have not got the path ${path}.`);
+}
