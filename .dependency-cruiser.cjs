@@ -61,7 +61,11 @@ module.exports = {
     ),
     only(
       'sim',
-      [CORE, '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/', PROTOCOL],
+      [
+        CORE,
+        '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/',
+        PROTOCOL,
+      ],
       'The simulator knows none of its users.',
     ),
     only(

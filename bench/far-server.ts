@@ -26,7 +26,11 @@ export interface FarOptions {
 }
 
 /** Starts a `FarServer`. It has no back-pressure, so it suits only light traffic. */
-export async function placeFar(serverPort: number, oneWayMs: number, { bytesPerMs = Infinity, socketDelayMs = 0 }: FarOptions = {}): Promise<FarServer> {
+export async function placeFar(
+  serverPort: number,
+  oneWayMs: number,
+  { bytesPerMs = Infinity, socketDelayMs = 0 }: FarOptions = {},
+): Promise<FarServer> {
   const counts = { sentBytes: 0, receivedBytes: 0, sentPieces: 0 };
   const sockets = new Set<Socket>();
   const freeAt = { up: 0, down: 0 };

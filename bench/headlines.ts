@@ -35,7 +35,11 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
   ],
   'Joining and reloading': [
     ['Three tabs of the lab form a cluster', 'form', 'until ready'],
-    ['A new member loads the page and writes, over the relay at 150 ms', 'join', 'a new member over the relay'],
+    [
+      'A new member loads the page and writes, over the relay at 150 ms',
+      'join',
+      'a new member over the relay',
+    ],
     ['The same where a direct path exists', 'join', 'a new member where a direct path exists'],
     ['A wiped member gets 50 MB and votes again', 'catch-up', 'until it votes'],
     ['A tab with 100,000 keys reloads', 'reload', 'with snapshots: until caught up'],

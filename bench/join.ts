@@ -62,7 +62,8 @@ async function timeRoom({ testbed }: BenchContext, port: number, path: Path): Pr
   await using tabs = new Tabs(await testbed.browser(), '', true);
   await tabs.addEmptyTabs(2);
   const [host, newcomer] = tabs.pages as [Page, Page];
-  for (const page of tabs.pages) await (path === 'server' ? page.addInitScript(forceTurn) : delayWebRtc(page));
+  for (const page of tabs.pages)
+    await (path === 'server' ? page.addInitScript(forceTurn) : delayWebRtc(page));
   await host.goto(`http://localhost:${hostsWay.port}/`);
   const { elapsedMs: foundMs, invitation } = await firstWriteOf(host);
   await newcomer.goto(`http://localhost:${newcomersWay.port}/${invitation}`);

@@ -41,7 +41,10 @@ export interface TabraftPlugin {
   readonly name: string;
   config(): { optimizeDeps: { exclude: string[] } };
   configResolved(config: { readonly base: string; readonly experimental?: object }): void;
-  transformIndexHtml(html: string, page: VitePage): { tag: string; attrs: Record<string, string>; injectTo: 'head' }[];
+  transformIndexHtml(
+    html: string,
+    page: VitePage,
+  ): { tag: string; attrs: Record<string, string>; injectTo: 'head' }[];
   configureServer(server: ViteServer): void;
   configurePreviewServer(server: ViteServer): void;
 }

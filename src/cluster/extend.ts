@@ -76,8 +76,8 @@ export { guestNetworkOf } from './guests/network/guest-network.ts';
 export {
   type Door,
   type GuestNetwork,
-  type GuestNetworkOptions,
   type HostSearch,
+  MAX_WIRE_CHARS,
   type Wire,
 } from './guests/network/network.ts';
 
@@ -91,12 +91,12 @@ export {
   type Fragment,
 } from './mesh/fragment.ts';
 export { IceServers } from './mesh/ice-servers.ts';
-export { Mesh, type MeshHandlers, type PeerView } from './mesh/mesh.ts';
-export { Id, OWN_CAPABILITIES } from './mesh/messages.ts';
+export { Mesh, type MeshHandlers } from './mesh/mesh.ts';
+export { Id, type TopicMessage } from './mesh/messages.ts';
 export { isLocalHost, missingPermission } from './mesh/network-permission.ts';
 export type { CodeProblem, Entered, Pairing, ShownCode } from './mesh/pairing.ts';
 export type { LinkChannel, PathKind } from './mesh/path.ts';
-export { WITHOUT_NODE, type LinkHost } from './mesh/remote-context.ts';
+export { WITHOUT_NODE } from './mesh/remote-context.ts';
 export { createSecret, deriveKeys, SECRET_BYTES } from './mesh/secret.ts';
 export type { KnownPeer } from './mesh/control-router.ts';
 export { FEW_TABS } from './mesh/topology.ts';

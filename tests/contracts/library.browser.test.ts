@@ -391,14 +391,19 @@ describe('clusters of one browser', () => {
     };
     const host = { addChannel: () => null, ...links };
     let responses = 0;
-    const peer = new Mesh(browserMeshWeb(), { keys, memberId: createId(), ...options, iceServers: [] }, host, {
-      onChange: () => undefined,
-      onSignaling: () => undefined,
-      onConnected: () => undefined,
-      // Each page tells its presence without being asked.
-      onMessage: (_, message) => ('type' in message && message.type === 'presence') || (responses += 1) > 0,
-      onRejected: () => undefined,
-    });
+    const peer = new Mesh(
+      browserMeshWeb(),
+      { keys, memberId: createId(), ...options, iceServers: [] },
+      host,
+      {
+        onChange: () => undefined,
+        onSignaling: () => undefined,
+        onConnected: () => undefined,
+        // Each page tells its presence without being asked.
+        onMessage: (_, message) => ('type' in message && message.type === 'presence') || (responses += 1) > 0,
+        onRejected: () => undefined,
+      },
+    );
     kept({
       close() {
         peer.close();

@@ -75,7 +75,10 @@ carrierContract(
 
 let nextLink = 1;
 carrierContract('broadcast', () => {
-  const networks = [new BroadcastNetwork(new BroadcastChannel('tests')), new BroadcastNetwork(new BroadcastChannel('tests'))] as const;
+  const networks = [
+    new BroadcastNetwork(new BroadcastChannel('tests')),
+    new BroadcastNetwork(new BroadcastChannel('tests')),
+  ] as const;
   const link = `link-${nextLink}`;
   nextLink += 1;
   const ends = [

@@ -112,7 +112,10 @@ export class MeshPage {
   }
 }
 
-type Options = Partial<MeshOptions> & { readonly browser?: string; readonly web?: (web: MeshWeb) => Partial<MeshWeb> };
+type Options = Partial<MeshOptions> & {
+  readonly browser?: string;
+  readonly web?: (web: MeshWeb) => Partial<MeshWeb>;
+};
 
 /** Pages of one cluster in a simulated web. */
 export class MeshPages extends SteeredWeb {
@@ -137,15 +140,20 @@ export class MeshPages extends SteeredWeb {
   /** Each page has a browser of its own by default. */
   open(name: string, { browser = name, web: change, ...options }: Options = {}): MeshPage {
     const web = this.webOf(name, browser);
-    const page = new MeshPage(this, name, { ...web, ...change?.(web) }, {
-      page: pageOf(name),
-      memberId: memberOf(name),
-      iceServers: [],
-      signalingUrl: 'ws://signaling.test',
-      reconnectMs: [250, 4000],
-      ...options,
-      keys: { ...(options.keys ?? this.keys), crypto: web.crypto },
-    });
+    const page = new MeshPage(
+      this,
+      name,
+      { ...web, ...change?.(web) },
+      {
+        page: pageOf(name),
+        memberId: memberOf(name),
+        iceServers: [],
+        signalingUrl: 'ws://signaling.test',
+        reconnectMs: [250, 4000],
+        ...options,
+        keys: { ...(options.keys ?? this.keys), crypto: web.crypto },
+      },
+    );
     onTestFinished(() => page.mesh.close());
     return page;
   }

@@ -179,9 +179,15 @@ export class SteeredWeb {
           this.timers -= Number(isSet);
           isSet = false;
         };
-        const cancel = page.after(delayMs, () => (end(), callback()));
+        const cancel = page.after(delayMs, () => {
+          end();
+          callback();
+        });
         this.timers += 1;
-        return () => (end(), cancel());
+        return () => {
+          end();
+          cancel();
+        };
       },
     };
   }
@@ -191,7 +197,9 @@ export class SteeredWeb {
     const held =
       (method: keyof SubtleCrypto) =>
       (...given: unknown[]) =>
-        this.time.holdFor(Reflect.apply(Reflect.get(crypto.subtle, method), crypto.subtle, given) as Promise<unknown>);
+        this.time.holdFor(
+          Reflect.apply(Reflect.get(crypto.subtle, method), crypto.subtle, given) as Promise<unknown>,
+        );
     return {
       subtle: new Proxy(crypto.subtle, { get: (_, method: keyof SubtleCrypto) => held(method) }),
       getRandomValues: (bytes) => crypto.getRandomValues(bytes),

@@ -107,7 +107,8 @@ export class Connection extends Path {
     let hasCandidate = false;
     this.#peer.on('signal', (data) => {
       if (data.type === 'candidate' || !trickle) hasCandidate = true;
-      else this.#cancelCandidateCheck ??= clock.after(CANDIDATE_TIMEOUT_MS, () => hasCandidate || this.close());
+      else
+        this.#cancelCandidateCheck ??= clock.after(CANDIDATE_TIMEOUT_MS, () => hasCandidate || this.close());
       noteCandidate(this.ice.own, data);
       this.onSignal(data);
     });

@@ -57,7 +57,11 @@ export class Neighbourhood {
 
   needs(page: string, isConnected: boolean): boolean {
     const memberId = this.deps.memberOf(page);
-    return this.#topology.needs({ page, memberId, isConnected }, this.deps.isAnnounced(), this.deps.clock.now());
+    return this.#topology.needs(
+      { page, memberId, isConnected },
+      this.deps.isAnnounced(),
+      this.deps.clock.now(),
+    );
   }
 
   /** The page has appeared, perhaps again. */

@@ -25,7 +25,11 @@ export function missingPermission(
 }
 
 /** Resolves once the user has answered, or after `timeoutMs`. */
-export async function untilAnswered(clock: Clock, permission: PermissionStatus, timeoutMs: number): Promise<void> {
+export async function untilAnswered(
+  clock: Clock,
+  permission: PermissionStatus,
+  timeoutMs: number,
+): Promise<void> {
   await new Promise<void>((resolve) => {
     permission.addEventListener('change', () => resolve(), { once: true });
     clock.after(timeoutMs, resolve);

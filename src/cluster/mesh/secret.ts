@@ -56,7 +56,10 @@ async function baseKey(crypto: WebCrypto, secret: string): Promise<CryptoKey> {
 
 async function deriveKey(crypto: WebCrypto, secret: string, parameters: HkdfParams): Promise<CryptoKey> {
   const algorithm = { name: 'AES-GCM', length: 256 };
-  return crypto.subtle.deriveKey(parameters, await baseKey(crypto, secret), algorithm, false, ['encrypt', 'decrypt']);
+  return crypto.subtle.deriveKey(parameters, await baseKey(crypto, secret), algorithm, false, [
+    'encrypt',
+    'decrypt',
+  ]);
 }
 
 function hkdf(info: string, salt = new Uint8Array()): HkdfParams {

@@ -45,7 +45,13 @@ export type RequestStage =
    * `graceTicks`: the extra time that it got, because large commands were in flight when it was overdue. `isGuess`: it was sent before
    * a leader was known.
    */
-  | { readonly kind: 'forwarded'; readonly to: MemberId; readonly atTick: number; graceTicks?: number; isGuess?: true }
+  | {
+      readonly kind: 'forwarded';
+      readonly to: MemberId;
+      readonly atTick: number;
+      graceTicks?: number;
+      isGuess?: true;
+    }
   /** This node accepted the operation as leader, or the operation is a read whose batch waits for its read index. */
   | { readonly kind: 'accepted' }
   /** The client was told to retry. */

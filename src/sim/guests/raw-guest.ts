@@ -1,9 +1,4 @@
-import {
-  GUEST_PROTOCOL,
-  IceServers,
-  parseGuestLink,
-  type HostSearch,
-} from '../../cluster/extend.ts';
+import { GUEST_PROTOCOL, IceServers, parseGuestLink, type HostSearch } from '../../cluster/extend.ts';
 import { SIGNALING_RECONNECT_MS } from '../../config/node-config.ts';
 import type { SimTab } from '../tabs/platform/tab.ts';
 
@@ -23,7 +18,12 @@ export async function createRawGuest(
 ): Promise<RawGuest> {
   const { address, token } = parseGuestLink(link);
   const iceServers = new IceServers([], null, () => undefined);
-  const options = { app, signalingUrl: 'wss://app.test/signaling', reconnectMs: SIGNALING_RECONNECT_MS, iceServers };
+  const options = {
+    app,
+    signalingUrl: 'wss://app.test/signaling',
+    reconnectMs: SIGNALING_RECONNECT_MS,
+    iceServers,
+  };
   return {
     id: `guest-${await guestNetwork.digest(secret)}`,
     search: guestNetwork.search(address, options, () => undefined),

@@ -64,7 +64,10 @@ export const INJECT_ON_PATHS: Record<(typeof PATH_FAULT_KINDS)[number], Inject> 
     time.after(Math.floor(fault.forMs / 2), () => {
       links.server.shutDown();
       links.paths.isServerDown = true;
-      time.after(Math.min(fault.forMs / 2, time.draw([0, MAX_RESTART_MS])), () => (links.paths.isServerDown = false));
+      time.after(
+        Math.min(fault.forMs / 2, time.draw([0, MAX_RESTART_MS])),
+        () => (links.paths.isServerDown = false),
+      );
     });
     return breakDirect(user, fault, stage);
   },

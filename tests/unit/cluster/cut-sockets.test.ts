@@ -28,41 +28,43 @@ it.each([
   { members: 2, apartMs: 3000 },
   { members: 3, apartMs: 3000 },
   { members: 3, apartMs: 0 },
-])('nobody notices that a proxy cuts the sockets of $members members and a guest, $apartMs ms apart', (given) =>
-  inTabs(
-    async (tabs) => {
-      const all = await relayedRoom(tabs, given.members);
-      const presences = all.map(({ cluster }) => cluster.presence('people'));
-      await Promise.all(presences.map((presence, at) => presence.set(at)));
-      await tabs.sleep(15_000);
-      const noticed = new Set<string>();
-      for (const [at, { cluster }] of all.entries())
-        cluster.addEventListener('change', () => {
-          const { message } = cluster.status;
-          if (message !== null) noticed.add(`${at}: ${message}`);
-        });
-      for (const [at, presence] of presences.entries())
-        presence.subscribe(({ entries }) => entries.length < all.length && noticed.add(`${at}: absence`));
+])(
+  'nobody notices that a proxy cuts the sockets of $members members and a guest, $apartMs ms apart',
+  (given) =>
+    inTabs(
+      async (tabs) => {
+        const all = await relayedRoom(tabs, given.members);
+        const presences = all.map(({ cluster }) => cluster.presence('people'));
+        await Promise.all(presences.map((presence, at) => presence.set(at)));
+        await tabs.sleep(15_000);
+        const noticed = new Set<string>();
+        for (const [at, { cluster }] of all.entries())
+          cluster.addEventListener('change', () => {
+            const { message } = cluster.status;
+            if (message !== null) noticed.add(`${at}: ${message}`);
+          });
+        for (const [at, presence] of presences.entries())
+          presence.subscribe(({ entries }) => entries.length < all.length && noticed.add(`${at}: absence`));
 
-      const endsAt = tabs.time.now + 3 * CUT_MS;
-      for (let round = 0; round < 3; round += 1)
-        for (const [at, { tab }] of all.entries())
-          tabs.time.after(round * CUT_MS + at * given.apartMs, () => tabs.links.reset(tab.page, 'server'));
-      const longestMs = await Promise.all(
-        all.map(async ({ run }, at) => {
-          let most = 0;
-          while (tabs.time.now < endsAt) {
-            const start = tabs.time.now;
-            await run('add', `count/${at}`);
-            most = Math.max(most, tabs.time.now - start);
-            await tabs.sleep(200);
-          }
-          return most;
-        }),
-      );
-      expect([[...noticed], all.flatMap(({ tab }) => tab.notices)]).toEqual([[], []]);
-      expect(Math.max(...longestMs)).toBeLessThan(1500);
-    },
-    { networkMs: [25, 25] },
-  )(),
+        const endsAt = tabs.time.now + 3 * CUT_MS;
+        for (let round = 0; round < 3; round += 1)
+          for (const [at, { tab }] of all.entries())
+            tabs.time.after(round * CUT_MS + at * given.apartMs, () => tabs.links.reset(tab.page, 'server'));
+        const longestMs = await Promise.all(
+          all.map(async ({ run }, at) => {
+            let most = 0;
+            while (tabs.time.now < endsAt) {
+              const start = tabs.time.now;
+              await run('add', `count/${at}`);
+              most = Math.max(most, tabs.time.now - start);
+              await tabs.sleep(200);
+            }
+            return most;
+          }),
+        );
+        expect([[...noticed], all.flatMap(({ tab }) => tab.notices)]).toEqual([[], []]);
+        expect(Math.max(...longestMs)).toBeLessThan(1500);
+      },
+      { networkMs: [25, 25] },
+    )(),
 );

@@ -105,7 +105,9 @@ class Listener {
     const prologue = prologueOf(this.options.app);
     const { crypto } = this.web;
     const session = await createKeyPair(crypto)
-      .then(async (ephemeral) => respond(crypto.subtle, prologue, this.door.keys, ephemeral, new Uint8Array(), message))
+      .then(async (ephemeral) =>
+        respond(crypto.subtle, prologue, this.door.keys, ephemeral, new Uint8Array(), message),
+      )
       .catch(() => null);
     if (session === null || wire.isClosed || !sendPayload(wire.route, Payload.more, session.answer)) {
       wire.close();

@@ -131,8 +131,6 @@ async function hkdf(subtle: SubtleCrypto, chainingKey: Bytes, material: Bytes): 
 }
 
 async function hmac(subtle: SubtleCrypto, secret: Bytes, bytes: Bytes): Promise<Bytes> {
-  const key = await subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, [
-    'sign',
-  ]);
+  const key = await subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign']);
   return new Uint8Array(await subtle.sign('HMAC', key, bytes));
 }

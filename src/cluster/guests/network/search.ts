@@ -6,7 +6,12 @@ import { Offers, Payload, SecureWire, sendPayload } from './secure-wire.ts';
 import { Station } from './station.ts';
 
 /** The guest's half of the network. */
-export function search(web: Web, address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch {
+export function search(
+  web: Web,
+  address: string,
+  options: GuestNetworkOptions,
+  onChange: () => void,
+): HostSearch {
   const station = new Station(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
   const { local, server } = station;
   let dials = 0;
@@ -44,7 +49,14 @@ class GuestWire extends SecureWire {
       });
     const ephemeral = await createKeyPair(web.crypto);
     this.begin(
-      await initiate(web.crypto.subtle, prologueOf(app), publicKeyOf(address), ephemeral, Uint8Array.of(offers), exchange),
+      await initiate(
+        web.crypto.subtle,
+        prologueOf(app),
+        publicKeyOf(address),
+        ephemeral,
+        Uint8Array.of(offers),
+        exchange,
+      ),
     );
   }
 

@@ -8,7 +8,10 @@ export class Turns {
   readonly #budget: Budget;
   #hasTimer = false;
 
-  constructor(private readonly clock: Clock, private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>) {
+  constructor(
+    private readonly clock: Clock,
+    private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>,
+  ) {
     this.#budget = new Budget(clock, limits.perSecond, limits.burst);
   }
 

@@ -87,7 +87,8 @@ export class SimBrowser implements Device {
 
   /** Call it within the page's last task. */
   hide(hidden: Thread): void {
-    for (const { page, event, listener } of this.#listeners) if (page === hidden && event === 'pagehide') listener();
+    for (const { page, event, listener } of this.#listeners)
+      if (page === hidden && event === 'pagehide') listener();
   }
 
   whenAwake(task: () => void): void {

@@ -6,7 +6,8 @@ import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 /** Returns a function that tells for how many guests each member's page sends something in the next five seconds. */
 function watchLoads(tabs: SimTabs): () => Promise<number[]> {
   const served = new Map<unknown, Set<unknown>>();
-  tabs.taps.onDial = (guest) => (_text, member) => served.set(member, (served.get(member) ?? new Set()).add(guest));
+  tabs.taps.onDial = (guest) => (_text, member) =>
+    served.set(member, (served.get(member) ?? new Set()).add(guest));
   return async () => {
     served.clear();
     await tabs.sleep(5000);

@@ -232,7 +232,9 @@ describe('a circuit opens', () => {
 
   it('again if only the page that does not dial needs it', async () => {
     const [a, b] = await relayed();
-    const needs = vi.spyOn(Neighbourhood.prototype, 'needs').mockImplementation((page) => page === pageOf('b'));
+    const needs = vi
+      .spyOn(Neighbourhood.prototype, 'needs')
+      .mockImplementation((page) => page === pageOf('b'));
     onTestFinished(() => needs.mockRestore());
     web.stopServer();
     await web.pass(1000);
@@ -257,7 +259,10 @@ describe('a circuit opens', () => {
     const a = web.open('a');
     web.open('b');
     await web.pass(4600);
-    expect([a.peers, web.payloads.filter(({ payload }) => payload[0] === 0).length]).toEqual([{ b: 'server' }, 1]);
+    expect([a.peers, web.payloads.filter(({ payload }) => payload[0] === 0).length]).toEqual([
+      { b: 'server' },
+      1,
+    ]);
   });
 
   it('once, although the attempt at WebRTC fails meanwhile', async () => {

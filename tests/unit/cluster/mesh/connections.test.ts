@@ -434,7 +434,9 @@ describe('two pages of one browser', () => {
     process.once('unhandledRejection', onUnhandled);
     const request = vi.fn(() => Promise.reject(new DOMException('The page is going away.', 'AbortError')));
     // A plain function, because a mock handles the promises that it returns.
-    web.open('a', { web: () => ({ withLock: async () => await request() }) }).mesh.whenGone(pageOf('b'), () => undefined);
+    web
+      .open('a', { web: () => ({ withLock: async () => await request() }) })
+      .mesh.whenGone(pageOf('b'), () => undefined);
     await web.pass(10);
     process.off('unhandledRejection', onUnhandled);
     expect([request.mock.calls.length, onUnhandled.mock.calls]).toEqual([2, []]);
@@ -630,7 +632,9 @@ describe('the socket to the server', () => {
       a.signaling.length = 0;
       web.socketOf('a')?.end();
       await web.pass(50);
-      expect(a.signaling.map((each) => each.state)).toEqual(state === 'lost' ? [state] : [state, 'connected']);
+      expect(a.signaling.map((each) => each.state)).toEqual(
+        state === 'lost' ? [state] : [state, 'connected'],
+      );
     }
   });
 

@@ -410,7 +410,8 @@ describe('startAnew()', () => {
     inTabs(async (tabs) => {
       const [a, b, other, caller, closed] = await tabs.gather('abcdd');
       for (const { tab } of [closed, a, b]) tab.reload();
-      const held = () => caller.tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name));
+      const held = () =>
+        caller.tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name));
       await tabs.until(() => !caller.cluster.status.hasQuorum && !other.cluster.status.hasQuorum);
       await tabs.sleep(10_000);
       const old = held();

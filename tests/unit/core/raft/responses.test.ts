@@ -97,7 +97,10 @@ describe('a newcomer sends a command behind its join request', () => {
     const { raft, sent } = newcomer();
     const result = { outcome: 'failed', code, reason: '' } as const;
     const envelope = { from: id('A'), to: id('B'), term: 1 };
-    sent({ type: 'message', message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result } });
+    sent({
+      type: 'message',
+      message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result },
+    });
     expect([raft.requests.size, sent(heartbeatOf('A'))]).toEqual([1, ['forwardRequest to A']]);
   });
 

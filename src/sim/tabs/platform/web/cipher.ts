@@ -39,7 +39,8 @@ export function createCipher(page: Thread): WebCrypto {
   };
   const subtle = {
     digest: (_name: string, data: Bytes) => Promise.resolve(hashOf(KEY_BYTES, data).buffer),
-    sign: (_name: string, key: Key, data: Bytes) => Promise.resolve(hashOf(KEY_BYTES, key.bytes, data).buffer),
+    sign: (_name: string, key: Key, data: Bytes) =>
+      Promise.resolve(hashOf(KEY_BYTES, key.bytes, data).buffer),
     importKey: (_format: string, data: Bytes | { readonly d: string }) =>
       Promise.resolve({ bytes: 'd' in data ? fromBase64Url(data.d) : data.slice() }),
     exportKey: (format: string, { bytes }: Key) =>
@@ -51,13 +52,16 @@ export function createCipher(page: Thread): WebCrypto {
     // A handshake spans several tasks, so other events come between its steps.
     deriveBits: (how: Derivation, key: Key, bits: number) =>
       page.sleep(0).then(() => derive(how, key, bits / 8).buffer),
-    deriveKey: (how: Derivation, key: Key) => page.sleep(0).then(() => ({ bytes: derive(how, key, KEY_BYTES) })),
+    deriveKey: (how: Derivation, key: Key) =>
+      page.sleep(0).then(() => ({ bytes: derive(how, key, KEY_BYTES) })),
     encrypt: (how: Sealing, key: Key, plain: Bytes) =>
       Promise.resolve(concatenate([plain, tagOf(how, key, plain)]).buffer),
     decrypt: (how: Sealing, key: Key, sealed: Bytes) => {
       const plain = sealed.slice(0, -TAG_BYTES);
       const isWhole = tagOf(how, key, plain).every((byte, at) => byte === sealed[plain.length + at]);
-      return isWhole ? Promise.resolve(plain.buffer) : Promise.reject(new Error('The text does not decrypt.'));
+      return isWhole
+        ? Promise.resolve(plain.buffer)
+        : Promise.reject(new Error('The text does not decrypt.'));
     },
   };
   return { subtle, getRandomValues: fillRandomly } as unknown as WebCrypto;

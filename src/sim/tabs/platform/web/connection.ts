@@ -128,7 +128,8 @@ export class SimConnection {
   }
 
   protected gather(): void {
-    if (!this.isClosed) this.onicecandidate?.({ candidate: { candidate: 'candidate:1 1 udp 1 192.0.2.1 9 typ host' } });
+    if (!this.isClosed)
+      this.onicecandidate?.({ candidate: { candidate: 'candidate:1 1 udp 1 192.0.2.1 9 typ host' } });
   }
 
   #arrivalAt(): number {

@@ -214,7 +214,8 @@ describe('a guest that breaks the rules', () => {
   async function shakeHands({ site, door }: Awaited<ReturnType<typeof start>>, host: string) {
     const peer = await joinRoom(site, `guest-0123456789-${count++}`, { room: roomOf(door.address) });
     const send = (type: number, body: Uint8Array): void => peer.sendFrame(host, latin1([type, 0], body));
-    const { sending } = await initiate(crypto.subtle, 
+    const { sending } = await initiate(
+      crypto.subtle,
       prologueOf('test'),
       publicKeyOf(door.address),
       await createKeyPair(crypto),
@@ -254,7 +255,8 @@ describe('a guest that breaks the rules', () => {
     // A member cannot tell a repeated opening from a new one.
     const opening = await new Promise<Uint8Array>((resolve) => {
       void createKeyPair(crypto).then((keys) =>
-        initiate(crypto.subtle, 
+        initiate(
+          crypto.subtle,
           prologueOf('test'),
           publicKeyOf(world.door.address),
           keys,

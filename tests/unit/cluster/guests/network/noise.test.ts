@@ -57,10 +57,17 @@ async function respondTo(message: Bytes, prologue = PROLOGUE): ReturnType<typeof
 
 async function initiateWith(answer: Bytes): ReturnType<typeof initiate> {
   const ephemeral = await keyPair(VECTOR.initiatorEphemeral);
-  return initiate(crypto.subtle, PROLOGUE, bytes(VECTOR.responderPublic), ephemeral, bytes(firstPayload), (message) => {
-    expect(message).toEqual(bytes(first));
-    return Promise.resolve(answer);
-  });
+  return initiate(
+    crypto.subtle,
+    PROLOGUE,
+    bytes(VECTOR.responderPublic),
+    ephemeral,
+    bytes(firstPayload),
+    (message) => {
+      expect(message).toEqual(bytes(first));
+      return Promise.resolve(answer);
+    },
+  );
 }
 
 test('both ends write and read the messages of the published vector', async () => {

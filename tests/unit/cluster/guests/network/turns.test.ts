@@ -5,7 +5,10 @@ import { systemClock } from '../../../../../src/runtime/clock.ts';
 test('jobs start in order, within the number at once and the rate', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const turns = new Turns({ ...systemClock, now: () => performance.now() }, { atOnce: 2, perSecond: 1, burst: 3 });
+  const turns = new Turns(
+    { ...systemClock, now: () => performance.now() },
+    { atOnce: 2, perSecond: 1, burst: 3 },
+  );
   let started = '';
   const job = (name: string) => () => void (started += name);
   const a = job('a');

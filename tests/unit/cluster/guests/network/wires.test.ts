@@ -3,7 +3,12 @@ import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/net
 import { IceServers } from '../../../../../src/cluster/mesh/ice-servers.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
-const OPTIONS = { app: 'test', signalingUrl: 'wss://app.test/', reconnectMs: [250, 4000], iceServers: new IceServers([], null, () => undefined) } as const;
+const OPTIONS = {
+  app: 'test',
+  signalingUrl: 'wss://app.test/',
+  reconnectMs: [250, 4000],
+  iceServers: new IceServers([], null, () => undefined),
+} as const;
 
 function heard(wire: Wire): string[] {
   const events: string[] = [];
