@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type IncomingHttpHeaders, type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { type ServerOptions, startServer } from '../../signaling/http.ts';
@@ -31,6 +31,7 @@ export async function serveFolder(
 ): Promise<ServedFolder> {
   const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
   for (const [name, content] of Object.entries({ 'index.html': 'the page', ...files })) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
     await writeFile(join(folder, name), content);
   }
   const appDir = kind === 'an app' ? folder : null;

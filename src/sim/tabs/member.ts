@@ -9,13 +9,15 @@ export abstract class Member extends Person<Cluster> {
   /** Opens the cluster, and calls `start` if that succeeds. The referee follows the app's phases. */
   protected async openApp(options: ClusterOptions, start: (app: App<Cluster>) => void): Promise<void> {
     const { tab, referee } = this;
+    const { page } = tab;
     const name = `${this.name}${(this.#openings += 1)}`;
     const cluster = await tab.openCluster(options).catch((error: unknown) => {
       referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
       return null;
     });
-    if (cluster === null) return;
-    this.app = new App(name, tab.page, cluster, referee);
+    // The goodbye of a page also ends its opening.
+    if (cluster === null || !page.isAlive) return;
+    this.app = new App(name, page, cluster, referee);
     cluster.addEventListener('change', () => {
       const { phase, role } = cluster.status;
       referee.note(`phase ${phase}`, `${name} ${role}`);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
 import { seamOf } from '../../../src/sim/workload/action-client.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
@@ -182,5 +182,19 @@ it(
     await tabs.until(() => guest.status.phase === 'revoked');
     await tabs.sleep(10);
     expect(live({ key: 'n' }).getSnapshot().error).toMatchObject(FORBIDDEN);
+  }),
+);
+
+it(
+  'a tab sends no further call while 128 KB of arguments have no result',
+  inTabs(async (tabs) => {
+    const options = { version: 1, actions: { take: (_tx: Tx, text: string) => text.length } };
+    const [, b] = await threeWith(tabs, () => options);
+    const transmit = vi.spyOn(seamOf(b.cluster as Cluster).topics, 'transmit');
+    await Promise.all(Array.from({ length: 8 }, () => b.run('take', 'x'.repeat(50_000))));
+    const counts = transmit.mock.calls.flatMap(
+      ([, { body }]) => (body as { calls?: unknown[] }).calls?.length ?? [],
+    );
+    expect(Math.max(...counts)).toBe(3);
   }),
 );

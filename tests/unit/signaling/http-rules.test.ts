@@ -35,6 +35,23 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect((await ask('/missing.js', { 'if-none-match': '*' })).status).toBe(404);
   });
 
+  test('lets browsers keep only a script whose name has a hash', async () => {
+    const names = [
+      'assets/worker-Bp6_cadG.js',
+      'assets/my-settings.js',
+      'assets/logo-20240101.png',
+      'sw-Bp6_cadG.js',
+    ];
+    const { ask } = await serveFolder(kind, Object.fromEntries(names.map((name) => [name, 'text'])));
+    const answers = await Promise.all(names.map((name) => ask(`/${name}`)));
+    expect(answers.map(({ headers }) => headers['cache-control'])).toEqual([
+      'max-age=600',
+      'no-cache',
+      'no-cache',
+      'no-cache',
+    ]);
+  });
+
   test('accepts a whole URL as the target', async () => {
     const { ask, port } = await serveFolder(kind, { 'a.js': 'script', '.env': 'secret' });
     expect(String((await ask('http://localhost/a.js?b')).body)).toBe('script');

@@ -1,0 +1,71 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { build, type InlineConfig } from 'vite';
+import { afterAll, expect, test } from 'vitest';
+import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'tabraft-hints-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const workerOf = (file: string, name: string) =>
+  `export const start = () => new Worker(new URL('./${file}', import.meta.url), { type: 'module', name: '${name}' });`;
+const SCRIPTS = {
+  'index.html': "import { start } from '/library.js'; import * as own from '/own.js'; start(); own.start();",
+  'deep/page.html': "import { start } from '/library.js'; start();",
+  'lazy.html': "onclick = async () => (await import('/library.js')).start();",
+};
+const FILES = {
+  ...Object.fromEntries(
+    Object.entries(SCRIPTS).map(([page, code]) => [
+      page,
+      `<head><script type="module">${code}</script></head>`,
+    ]),
+  ),
+  'library.js': workerOf('worker.js', 'tabraft'),
+  'worker.js': 'postMessage(1);',
+  'own.js': workerOf('other.js', 'mine'),
+  'other.js': 'postMessage(2);',
+};
+for (const [name, text] of Object.entries(FILES)) {
+  mkdirSync(dirname(join(root, name)), { recursive: true });
+  writeFileSync(join(root, name), text);
+}
+
+/** The workers that each built page preloads, without their hashes. */
+async function hintsOf(config: InlineConfig, options?: PluginOptions): Promise<string[][]> {
+  const pages = Object.keys(SCRIPTS);
+  const input = pages.map((page) => join(root, page));
+  await build({
+    root,
+    configFile: false,
+    logLevel: 'error',
+    plugins: [tabraft(options)],
+    build: { rolldownOptions: { input } },
+    ...config,
+  });
+  return pages.map((page) =>
+    Array.from(
+      readFileSync(join(root, 'dist', page), 'utf8').matchAll(
+        /rel="modulepreload"[^>]* href="([^"]*\/(?:worker|other))-/g,
+      ),
+      ([, url = '']) => url,
+    ),
+  );
+}
+
+test.each([
+  ['/', '/assets/worker', '/assets/worker'],
+  ['/quiz/', '/quiz/assets/worker', '/quiz/assets/worker'],
+  ['./', './assets/worker', '../assets/worker'],
+])(
+  'with the base %s, a page that imports the library preloads its worker, and no other',
+  async (base, top, deep) => {
+    expect(await hintsOf({ base })).toEqual([[top], [deep], []]);
+  },
+);
+
+test('a page has no hint if the app declines it, or makes its URLs itself', async () => {
+  const experimental = { renderBuiltUrl: (file: string) => `https://cdn.test/${file}` };
+  expect([await hintsOf({}, { hints: false }), await hintsOf({ experimental })].flat(2)).toEqual([]);
+});
