@@ -36,7 +36,7 @@ export function answerConditions(request: IncomingMessage, response: ServerRespo
     .setHeader('ETag', tag)
     .setHeader(
       'Cache-Control',
-      HASHED_SCRIPT.test(request.url ?? '') ? `max-age=${HASHED_SECONDS}` : 'no-cache',
+      isHashedScript(request) ? `max-age=${HASHED_SECONDS}` : 'no-cache',
     )
     .appendHeader('Vary', 'Accept-Encoding');
   const { 'if-match': required, 'if-none-match': known } = request.headers;
@@ -49,6 +49,11 @@ export function answerConditions(request: IncomingMessage, response: ServerRespo
     return true;
   }
   return false;
+}
+
+/** A request for HTML gets the app's page if the file is missing. */
+function isHashedScript({ url = '', headers }: IncomingMessage): boolean {
+  return HASHED_SCRIPT.test(url) && headers.accept?.includes('text/html') !== true;
 }
 
 function matchesStrongly(header: string, tag: string): boolean {

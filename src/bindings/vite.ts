@@ -3,6 +3,8 @@
 import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../signaling/index.ts';
 import { urlOf, workersOf, type BuiltFile, type BuiltFiles } from './vite-hints.ts';
 
+export type { BuiltFile, BuiltFiles };
+
 export interface PluginOptions {
   /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;

@@ -58,6 +58,8 @@ export class ControlChannel {
     const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
     });
+    // The queue sends in a later task, so these follow the greeting.
+    if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
     this.#lossy = lossy;
     this.send(path, {
       type: 'hello',

@@ -27,6 +27,12 @@ export class LossyQueue {
     this.web.inNextTask(this.#drain);
   }
 
+  /** Removes the messages that wait, so that another path can carry them. */
+  takeWaiting(): string[] {
+    this.#waitingChars = 0;
+    return this.#waiting.splice(0);
+  }
+
   /** The window grows only while it is too small, so a burst after a quiet time is paced too. */
   onEcho(): void {
     this.#window.onAck(this.web.clock.now(), this.#waiting.length > 0);

@@ -52,6 +52,12 @@ describe.each(KINDS)('the server of %s', (kind) => {
     ]);
   });
 
+  test('lets no browser keep the answer for a missing script', async () => {
+    const { ask } = await serveFolder(kind);
+    const { headers } = await ask('/assets/gone-Bp6_cadG.js', { accept: 'text/html' });
+    expect(headers['cache-control'] ?? '').not.toContain('max-age');
+  });
+
   test('accepts a whole URL as the target', async () => {
     const { ask, port } = await serveFolder(kind, { 'a.js': 'script', '.env': 'secret' });
     expect(String((await ask('http://localhost/a.js?b')).body)).toBe('script');

@@ -123,6 +123,18 @@ describe('WebRTC is the path on which pages end up', () => {
     expect(web.payloads).toHaveLength(sent);
   });
 
+  it('and takes over the lossy messages that wait for the circuit’s credit', async () => {
+    const [a, b] = await relayed();
+    delayRelay(300);
+    const bodies = upTo(30).map((number) => String(number).repeat(500));
+    for (const body of bodies) a.mesh.send(pageOf('b'), { type: 'topic', topic: 'channel', body, lossy: true });
+    await web.pass(20);
+    web.hasPath = () => true;
+    b.endTo(a).open();
+    await web.pass(3000);
+    expect(b.topics).toEqual(bodies);
+  });
+
   it('and stays if it opens while a circuit is opening', async () => {
     delayRelay(300);
     const a = web.open('a');
@@ -324,6 +336,17 @@ describe('a circuit opens', () => {
     expect(web.payloads.filter(({ from }) => from === pageOf('a'))).toEqual([]);
     // The page that dials learns from the server that the other one takes no circuit, and backs off.
     expect(web.payloads.length).toBeLessThanOrEqual(ofServer && ofB ? 9 : 0);
+  });
+
+  it('again within a second if the other page has refused it', async () => {
+    const forward = web.links.server.forward.bind(web.links.server);
+    web.links.server.forward = () => web.socketOf('b')?.pass(pageOf('a'), new Uint8Array());
+    const a = web.open('a');
+    web.open('b');
+    await web.pass(100);
+    web.links.server.forward = forward;
+    await web.pass(1100);
+    expect(a.peers).toEqual({ b: 'server' });
   });
 
   it('never to a page that knows the room but not the secret', async () => {
