@@ -94,8 +94,9 @@ export class Runtime implements Context {
     const hasCalls = this.caller.pending.size > 0 || this.seam.clock.now() < this.#guestsWaitUntil;
     const isWaiting = versionLead(this) >= 0 && (hasCalls || dueTimers(this).length > 0);
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
-    this.#election.silentSeconds =
-      isWaiting && this.cluster.status.hasQuorum ? this.#election.silentSeconds + 1 : 0;
+    // Until a read has returned, this tab may not have measured how long a response takes.
+    const mayJudge = this.cluster.status.hasQuorum && this.caller.recentRevision.value !== null;
+    this.#election.silentSeconds = isWaiting && mayJudge ? this.#election.silentSeconds + 1 : 0;
     this.caller.recentRevision.renew();
     if (isWaiting) this.caller.ask();
     if (isExecutor(this)) this.#election.collect(this.#executorPage ?? '');

@@ -198,3 +198,14 @@ it(
     expect(Math.max(...counts)).toBe(3);
   }),
 );
+
+it(
+  'a tab that has just opened over a slow link does not take the executor for blocked',
+  inTabs(async (tabs) => {
+    const [, b] = await threeWith(tabs, where);
+    b.tab.closeWithGoodbye();
+    b.tab.browser.extraDelayMs = 2900;
+    const { run } = await openWith(tabs, { ...where(1), timeoutMs: 120_000 }, b.tab);
+    expect(await run('where')).toBe(0);
+  }),
+);
