@@ -10,9 +10,19 @@ const executablePath = findHeadlessShell() ?? findBrowser();
 const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 /** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
 const LONG = [
-  'tests/sim/command.test.ts',
-  'tests/unit/scripts/npm-shell.test.ts',
-  'tests/unit/signaling/{fleet,redis,turn}.test.ts',
+  'tests/sim/{command,guest-fuzz,tabs}.test.ts',
+  'tests/unit/check/check-{linearizability,store}.test.ts',
+  'tests/unit/cluster/{cut-sockets,five-voters}.test.ts',
+  'tests/unit/cluster/data/{full-disk,lock-faults}.test.ts',
+  'tests/unit/cluster/guests/network/network.test.ts',
+  'tests/unit/cluster/supervisor/{departures,next-day,successors}.test.ts',
+  'tests/unit/core/raft/raft-random.test.ts',
+  'tests/unit/lab/{consistency/library,learn/lessons/lessons,simulated/controller}.test.ts',
+  'tests/unit/scripts/{npm-shell,start}.test.ts',
+  'tests/unit/signaling/{fleet,redis,signaling-server,turn}.test.ts',
+  'tests/unit/sim/tabs/paths.test.ts',
+  'tests/unit/storage/wal/log-files.test.ts',
+  'tests/unit/testing/{auction,block-direct,explore,slow-networks}.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];
 /** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */

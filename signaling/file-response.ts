@@ -34,10 +34,7 @@ export function sendContent(
 export function answerConditions(request: IncomingMessage, response: ServerResponse, tag: string): boolean {
   response
     .setHeader('ETag', tag)
-    .setHeader(
-      'Cache-Control',
-      isHashedScript(request) ? `max-age=${HASHED_SECONDS}` : 'no-cache',
-    )
+    .setHeader('Cache-Control', isHashedScript(request) ? `max-age=${HASHED_SECONDS}` : 'no-cache')
     .appendHeader('Vary', 'Accept-Encoding');
   const { 'if-match': required, 'if-none-match': known } = request.headers;
   if (required !== undefined && !matchesStrongly(required, tag)) {

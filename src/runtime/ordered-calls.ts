@@ -5,7 +5,7 @@ import type { Clock } from './clock.ts';
 import type { Lease } from './lease.ts';
 import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from './results.ts';
-import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
+import { isWorthTrying, NOT_HANDED_OVER, type NodeSession, type Request } from './session.ts';
 import { isUpgradeDue, rejectTooNew } from './version-gate.ts';
 import type { KeyValueMachine } from '../core/kv/machine.ts';
 import { COORDINATION_VERSION } from '../core/cluster-version.ts';
@@ -17,6 +17,7 @@ export interface OrderedCallsDeps {
   readonly values: Pick<KeyValueMachine, 'hasRevisions'>;
   readonly request: Request;
   readonly lease: Lease;
+  readonly session: Pick<NodeSession, 'prepare'>;
   readonly reads: OrderedReads;
 }
 
@@ -119,9 +120,11 @@ export class OrderedCalls {
 
   /** The id of the lease. Null: it is being opened. */
   #owner(call: QueuedCall, leftMs: number): number | null {
-    const { clock, lease } = this.deps;
+    const { clock, lease, session } = this.deps;
     if (lease.id === null && this.#opener === call) return null;
     this.#opener = call;
+    // The write needs a session too. Opened after the lease, it would cost two more round trips.
+    session.prepare(lease.ttlMs);
     lease.open(leftMs === Infinity ? lease.ttlMs : leftMs, (result) => {
       if (result.outcome === 'ok') {
         this.#opener = null;

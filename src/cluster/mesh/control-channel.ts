@@ -31,6 +31,8 @@ export class ControlChannel {
   #joiner = new PartJoiner();
   /** Belongs to the current path. */
   #lossy: LossyQueue | null = null;
+  /** A replaced path that has not carried `moved` yet. Only the page's greeting tells whether it reads that. */
+  #former: Path | null = null;
 
   constructor(
     private readonly page: string,
@@ -53,7 +55,8 @@ export class ControlChannel {
 
   /** Sends the last message over `former`, and the first one over `path`. */
   greet(path: Path, former: Path | null): void {
-    if (former !== null && this.reads('moved')) this.send(former, { type: 'moved' });
+    this.#former = former;
+    this.#announceMove();
     this.#sender.onOpen();
     const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
@@ -83,6 +86,12 @@ export class ControlChannel {
     for (const [other, text] of this.#held.splice(0)) if (other !== path) this.onText(other, text);
   }
 
+  #announceMove(): void {
+    if (this.#former === null || !this.reads('moved')) return;
+    this.send(this.#former, { type: 'moved' });
+    this.#former = null;
+  }
+
   #deliver(path: Path, text: string): void {
     const { page, context } = this;
     const parsed = parseControl(text);
@@ -108,6 +117,7 @@ export class ControlChannel {
         this.memberId = message.memberId;
         context.host.setCapabilities(path.link, message.node ?? FIRST_CAPABILITIES);
         this.#sender.onGreeted(path, message.reads ?? []);
+        this.#announceMove();
         for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);
       }
       context.onControl(page, message);

@@ -66,7 +66,9 @@ export class Events {
 
   async #openTab(person: Person): Promise<void> {
     const { room } = this;
-    const restored = room.chance(0.5) ? person.closedTabs.pop() : undefined;
+    const { closedTabs } = person;
+    // The oldest tab's copy may not know where the browser's vote has moved since.
+    const restored = room.chance(0.5) ? closedTabs.splice(room.pick([0, -1]), 1)[0] : undefined;
     await room.sleep(room.draw([0, 300]));
     await this.judge.shown.check(await room.open(person, restored ?? room.network.openTab(person.browser)));
   }

@@ -16,7 +16,12 @@ async function eagerPlacer(tabs: SimTabs) {
     clock,
     raft,
     roster: new Roster(raft.id, clock),
-    pinger: { isReachable: () => true, ping: () => Promise.resolve(0), silentMs: () => 0, roundTripMs: () => 0 },
+    pinger: {
+      isReachable: () => true,
+      ping: () => Promise.resolve(0),
+      silentMs: () => 0,
+      roundTripMs: () => 0,
+    },
     request: (_step, _timeoutMs, onResult) => answers.push(onResult),
     policy: () => ({ quorum: 'fixed', voters: 3 }),
   });

@@ -17,6 +17,8 @@ const SERVED_FACTOR = 8;
 const STABLE_MS = 10_000;
 /** A guest moves to a member that it prefers only after a random part of this time. */
 const REBALANCE_MS = 8000;
+/** The former member deletes a guest's presences when their line ends. So that line stays until the next has written them. */
+const LINGER_MS = 2000;
 
 interface Candidate {
   readonly host: Host;
@@ -50,6 +52,8 @@ export class Dialer {
   aloneSince: number;
   readonly #candidates = new Map<string, Candidate>();
   #serving: Candidate | null = null;
+  /** The line to the former member, whose messages are ignored. */
+  #lingering: Line | null = null;
   #cancelTick: () => void;
   #isClosed = false;
   /** The date minus the monotonic time, at the last tick. */
@@ -88,14 +92,14 @@ export class Dialer {
 
   /** The page is unloaded or frozen, so the members need not wait for its silence. */
   hangUp(): void {
-    for (const candidate of this.#candidates.values()) this.#drop(candidate);
+    this.#dropAll();
     this.deps.onChange();
   }
 
   close(): void {
     this.#isClosed = true;
     this.#cancelTick();
-    for (const candidate of this.#candidates.values()) this.#drop(candidate);
+    this.#dropAll();
     this.search.close();
   }
 
@@ -151,11 +155,16 @@ export class Dialer {
     const wire = this.search.dial(candidate.host);
     wire.onPath = () => this.#review();
     candidate.changedAt = clock.now();
-    candidate.line = new Line(wire, clock, {
-      onMessage: (message) => this.#onMessage(candidate, message as MemberMessage),
-      onEnd: () => this.#onLost(candidate, null),
+    const line: Line = new Line(wire, clock, {
+      onMessage: (message) => {
+        if (line === candidate.line) this.#onMessage(candidate, message as MemberMessage);
+      },
+      onEnd: () => {
+        if (line === candidate.line) this.#onLost(candidate, null);
+      },
     });
-    candidate.line.send(hello);
+    candidate.line = line;
+    line.send(hello);
   }
 
   #onMessage(candidate: Candidate, message: MemberMessage): void {
@@ -165,6 +174,7 @@ export class Dialer {
       return;
     }
     if (message.type === 'welcome') {
+      if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
       for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
       candidate.refusal = null;
       this.#serving = candidate;
@@ -178,6 +188,21 @@ export class Dialer {
     candidate.refusal = refusal;
     this.#drop(candidate);
     this.#review();
+  }
+
+  #retire(former: Candidate): void {
+    const { clock } = this.deps;
+    const { line } = former;
+    this.#lingering?.close();
+    this.#lingering = line;
+    former.line = null;
+    former.changedAt = clock.now();
+    clock.after(LINGER_MS, () => line?.close());
+  }
+
+  #dropAll(): void {
+    this.#lingering?.close();
+    for (const candidate of this.#candidates.values()) this.#drop(candidate);
   }
 
   #drop(candidate: Candidate): void {

@@ -127,7 +127,8 @@ describe('WebRTC is the path on which pages end up', () => {
     const [a, b] = await relayed();
     delayRelay(300);
     const bodies = upTo(30).map((number) => String(number).repeat(500));
-    for (const body of bodies) a.mesh.send(pageOf('b'), { type: 'topic', topic: 'channel', body, lossy: true });
+    for (const body of bodies)
+      a.mesh.send(pageOf('b'), { type: 'topic', topic: 'channel', body, lossy: true });
     await web.pass(20);
     web.hasPath = () => true;
     b.endTo(a).open();

@@ -13,7 +13,9 @@ async function survivorsOf(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
   for (const { tab } of [a, b, c]) tab.reload();
   await tabs.sleep(7000);
   behind.tab.browser.isOffline = false;
+  // The last messages of the voters arrive only now, so they seem present for a moment.
   await tabs.sleep(1000);
+  await tabs.until(() => behind.cluster.status.outage?.missing.length === 3);
   return [behind, newest];
 }
 
