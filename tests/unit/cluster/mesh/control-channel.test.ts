@@ -34,7 +34,8 @@ function carry(from: End, to: End, path: 'circuit' | 'connection'): void {
 it.each(['before', 'after'])(
   'delivers the messages of a connection that replaces a circuit %s the greeting, while that is still open',
   (order) => {
-    const [a, b] = [createEnd('a'), createEnd('b')];
+    const a = createEnd('a');
+    const b = createEnd('b');
     for (const { channel, circuit } of [a, b]) channel.greet(circuit, null);
     if (order === 'after') carry(b, a, 'circuit');
     a.channel.send(a.circuit, { type: 'first' });
