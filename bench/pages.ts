@@ -82,7 +82,7 @@ function summaryOf(rows: readonly SavedRow[]): string[] {
     .filter((row) => row.met === false && !shown.includes(row))
     .map((row) => summaryCellsOf(`\`${row.benchmark}\`: ${row.figure}`, row.benchmark, row));
   const distinct = (field: 'measured' | 'machine'): string =>
-    [...new Set(rows.map((row) => row[field]))].join(' and ');
+    [...new Set(rows.map((row) => row[field]))].sort().join(' and ');
   const headings = ['', 'measured', 'ratio to the baseline', 'target'];
   return [
     `A cluster has three voters, unless its row says otherwise. [Missed targets](unmet.md) explains each miss.
