@@ -11,7 +11,7 @@ const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --unit | --e2e | -
        npm run test:watch [-- ARGUMENT...]
 
 Installs missing packages and a missing browser, and builds the page. Then runs the unit tests, some seeds
-of the simulator, and the main tests in real tabs. This takes five to ten minutes on two cores.
+of the simulator, and the main tests in real tabs. This takes about four minutes on two cores.
 
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants

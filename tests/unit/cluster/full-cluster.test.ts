@@ -5,6 +5,8 @@ const LIMITS = { limits: { maxMembers: 9, maxChildren: 8 } };
 
 /** ICE gives up on a tab that has crashed within this time. */
 const ICE_MS = 21_000;
+/** A learner does not know who is absent, so it proposes its observer to a full cluster only this often. */
+const PROPOSAL_PAUSE_MS = 10_000;
 
 const rolesOf = (all: readonly OpenTab[]) => all.map(({ cluster }) => cluster.status.role);
 
@@ -15,16 +17,18 @@ async function openReady(tabs: SimTabs, count: number): Promise<OpenTab[]> {
   return all;
 }
 
-it(
-  'absent members make room for newcomers that arrive together',
-  inTabs(async (tabs) => {
-    await tabs.openThree();
-    for (const { tab } of await openReady(tabs, 6)) tab.close();
-    await tabs.sleep(ICE_MS);
-    const newcomers = await openReady(tabs, 6);
-    await tabs.sleep(5000);
-    expect(rolesOf(newcomers)).toEqual(Array(6).fill('learner'));
-  }, LIMITS),
+it.each([1, 3, 4])('absent members make room for newcomers that arrive together, with seed %i', (seed) =>
+  inTabs(
+    async (tabs) => {
+      await tabs.openThree();
+      for (const { tab } of await openReady(tabs, 6)) tab.close();
+      await tabs.sleep(ICE_MS);
+      const newcomers = await openReady(tabs, 6);
+      await tabs.sleep(PROPOSAL_PAUSE_MS + 2000);
+      expect(rolesOf(newcomers)).toEqual(Array(6).fill('learner'));
+    },
+    { ...LIMITS, seed },
+  )(),
 );
 
 it(
