@@ -54,11 +54,12 @@ export async function openDatabase(
   onLost: (error: StorageError) => void,
 ): Promise<readonly [NodeDatabase, OpenVersion]> {
   const found = { isMissing: false, isOld: false };
+  let isExpected = mustExist;
   const openVersion: OpenVersion = (version) =>
     openUnblocked(databaseName(identity), version, {
       upgrade(created, oldVersion, newVersion, transaction) {
         found.isOld = oldVersion > 0 && oldVersion < OLDEST_VERSION;
-        found.isMissing = oldVersion === 0 && mustExist;
+        found.isMissing = oldVersion === 0 && isExpected;
         if (found.isOld || found.isMissing) {
           transaction.done.catch(() => undefined); // opening fails for the same reason, and reports it
           transaction.abort();
@@ -67,15 +68,19 @@ export async function openDatabase(
       blocking: () => onLost(new StorageError('lost', 'Another tab deletes or upgrades this tab’s storage.')),
       terminated: () => onLost(takenAway()),
     });
-  try {
-    const db = await openOldest(openVersion);
-    await checkIdentity(db, identity);
-    return [db, openVersion];
-  } catch (error) {
-    // The database was deleted after the member was listed.
+  const fail = (error: unknown): never => {
     if (found.isMissing) throw deleted();
     if (found.isOld) throw olderVersion();
     throw databaseError(error);
+  };
+  try {
+    const db = await openOldest(openVersion);
+    await checkIdentity(db, identity);
+    // A deletion does not call `blocking` while the database is closed for an upgrade.
+    isExpected = true;
+    return [db, (version) => openVersion(version).catch(fail)];
+  } catch (error) {
+    return fail(error);
   }
 }
 

@@ -1,0 +1,14 @@
+import { deleteDB } from 'idb';
+import { expect, it } from 'vitest';
+import { databaseName, openDatabase } from '../../src/storage/member-database.ts';
+
+it('does not create the database of a new member again that was deleted while it was closed for an upgrade', async () => {
+  const identity = { clusterId: crypto.randomUUID(), memberId: 'new' };
+  const [db, openVersion] = await openDatabase(identity, false, () => undefined);
+  db.close();
+  await deleteDB(databaseName(identity));
+
+  await expect(openVersion(db.version + 1)).rejects.toThrow('storage has been deleted');
+  const names = (await indexedDB.databases()).map(({ name }) => name);
+  expect(names).not.toContain(databaseName(identity));
+});
