@@ -10,20 +10,26 @@ const executablePath = findHeadlessShell() ?? findBrowser();
 const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 /** `npm test` leaves these out. They take long, start commands, or need servers such as Redis. */
 const LONG = [
-  'tests/sim/{command,guest-fuzz,tabs}.test.ts',
+  'tests/sim/command.test.ts',
+  'tests/unit/cluster/guests/network/network.test.ts',
+  'tests/unit/lab/{consistency/library,learn/lessons/lessons}.test.ts',
+  'tests/unit/scripts/{npm-shell,start}.test.ts',
+  'tests/unit/signaling/{fleet,redis,signaling-server,turn}.test.ts',
+  'tests/unit/testing/explore.test.ts',
+  'tests/unit/tools/**/{*-command,mutate}.test.ts',
+];
+/** `npm test` leaves these out too. They compute for long, so they run as bundles. */
+const HEAVY = [
+  'tests/sim/{guest-fuzz,tabs}.test.ts',
   'tests/unit/check/check-{linearizability,store}.test.ts',
   'tests/unit/cluster/{cut-sockets,five-voters}.test.ts',
   'tests/unit/cluster/data/{full-disk,lock-faults}.test.ts',
-  'tests/unit/cluster/guests/network/network.test.ts',
   'tests/unit/cluster/supervisor/{departures,next-day,successors}.test.ts',
   'tests/unit/core/raft/raft-random.test.ts',
-  'tests/unit/lab/{consistency/library,learn/lessons/lessons,simulated/controller}.test.ts',
-  'tests/unit/scripts/{npm-shell,start}.test.ts',
-  'tests/unit/signaling/{fleet,redis,signaling-server,turn}.test.ts',
+  'tests/unit/lab/simulated/controller.test.ts',
   'tests/unit/sim/tabs/paths.test.ts',
   'tests/unit/storage/wal/log-files.test.ts',
-  'tests/unit/testing/{auction,block-direct,explore,slow-networks}.test.ts',
-  'tests/unit/tools/**/{*-command,mutate}.test.ts',
+  'tests/unit/testing/{auction,block-direct,slow-networks}.test.ts',
 ];
 /** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
 const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,seeds,simulator,steered}.test.ts'];
@@ -55,12 +61,13 @@ export default defineConfig({
             'tests/{unit,paper,scenarios,sim,replays}/**/*.test.ts',
             'tests/contracts/**/*.node.test.ts',
           ],
-          exclude: [...ISOLATED, ...LONG, ...SWEEPS, ...MUTANTS],
+          exclude: [...ISOLATED, ...LONG, ...HEAVY, ...SWEEPS, ...MUTANTS],
         },
       },
-      { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: LONG } },
+      { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: [...LONG, ...HEAVY] } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
+      { plugins: [bundledTests], test: { ...IN_NODE, name: 'heavy', include: HEAVY } },
       { test: { ...IN_NODE, name: 'long', include: LONG } },
       {
         // Found while a test runs, a dependency makes Vite reload the page under it: name them all.

@@ -34,14 +34,14 @@ const MAIN = projects('node', 'isolated');
 /** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
   ...MAIN,
-  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'sweeps'] : [])),
+  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'sweeps'] : [])),
   ...args,
 ];
 
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
-  '--rest': () => ({ unit: projects('long', 'browser'), e2e: ['--grep-invert=@main'] }),
+  '--rest': () => ({ unit: projects('long', 'heavy', 'browser'), e2e: ['--grep-invert=@main'] }),
   '--sweeps': () => ({ unit: projects('mutants', 'sweeps') }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
