@@ -32,7 +32,9 @@ const HEAVY = [
   'tests/unit/testing/{auction,block-direct,slow-networks}.test.ts',
 ];
 /** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
-const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,seeds,simulator,steered}.test.ts'];
+const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,simulator,steered}.test.ts'];
+/** The longest sweep. Projects start in the order of their names, so it does not end alone on one core. */
+const SEEDS = ['tests/sim/seeds.test.ts'];
 const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };
 const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
@@ -61,11 +63,12 @@ export default defineConfig({
             'tests/{unit,paper,scenarios,sim,replays}/**/*.test.ts',
             'tests/contracts/**/*.node.test.ts',
           ],
-          exclude: [...ISOLATED, ...LONG, ...HEAVY, ...SWEEPS, ...MUTANTS],
+          exclude: [...ISOLATED, ...LONG, ...HEAVY, ...SEEDS, ...SWEEPS, ...MUTANTS],
         },
       },
       { test: { ...IN_NODE, name: 'isolated', include: ISOLATED, exclude: [...LONG, ...HEAVY] } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
+      { plugins: [bundledTests], test: { ...PATIENT, name: 'seeds', include: SEEDS } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
       { plugins: [bundledTests], test: { ...IN_NODE, name: 'heavy', include: HEAVY } },
       { test: { ...IN_NODE, name: 'long', include: LONG } },

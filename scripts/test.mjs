@@ -11,7 +11,7 @@ const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --unit | --e2e | -
        npm run test:watch [-- ARGUMENT...]
 
 Installs missing packages and a missing browser, and builds the page. Then runs the unit tests, some seeds
-of the simulator, and the main tests in real tabs. This takes about four minutes on two cores.
+of the simulator, and the main tests in real tabs. This takes about five minutes on two cores.
 
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants
@@ -34,7 +34,10 @@ const MAIN = projects('node', 'isolated');
 /** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
   ...MAIN,
-  ...projects('mutants', ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'sweeps'] : [])),
+  ...projects(
+    'mutants',
+    ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'seeds', 'sweeps'] : []),
+  ),
   ...args,
 ];
 
@@ -42,7 +45,7 @@ const quick = (args) => [
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
   '--rest': () => ({ unit: projects('long', 'heavy', 'browser'), e2e: ['--grep-invert=@main'] }),
-  '--sweeps': () => ({ unit: projects('mutants', 'sweeps') }),
+  '--sweeps': () => ({ unit: projects('mutants', 'seeds', 'sweeps') }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
   '--unit': (args) => ({ unit: args }),
