@@ -58,7 +58,7 @@ export type Instruction =
   /** Deletes the session's ephemeral keys, and releases its locks. */
   | { readonly op: 'DISOWN'; readonly key: ''; readonly owner: number };
 
-/** A `SET` whose value is valid UTF-8. The value is a view of the command, so whoever keeps it must copy it. */
+/** A `SET` with its value as UTF-8 bytes, already validated. The bytes share the command's buffer. Copy them to keep them. */
 interface EncodedSet {
   readonly op: 'SET';
   readonly key: string;

@@ -17,7 +17,7 @@ const SERVED_FACTOR = 8;
 const STABLE_MS = 10_000;
 /** A guest moves to a member that it prefers only after a random part of this time. */
 const REBALANCE_MS = 8000;
-/** The former member deletes a guest's presences when their line ends. So that line stays until the next has written them. */
+/** A member deletes a guest's presences when the line closes. So the old line stays open this long, while the new member writes them. */
 const LINGER_MS = 2000;
 
 interface Candidate {

@@ -20,7 +20,7 @@ export class Pipe {
     private readonly route: Route,
   ) {}
 
-  /** When all that is under way has arrived. */
+  /** The time at which the last message in flight arrives. */
   get emptyAt(): number {
     return this.#arrivesAt;
   }
