@@ -161,8 +161,8 @@ export interface VotingStatus {
   readonly ballot: readonly (readonly Voter[])[];
   /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
   readonly electionTimeoutMs: number;
-  /** The round trip of this node's writes, in whole seconds. The election timeout follows it only up to a limit. */
-  readonly roundTripSeconds?: number;
+  /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
+  readonly roundTripMs?: number;
   /**
    * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
    * that information.

@@ -15,6 +15,9 @@ import type { WorkerPlatform } from './platform.ts';
 import type { Replica } from './replica.ts';
 import { Siblings } from './siblings.ts';
 
+/** The status has the round trip in these steps, so that it does not change with each measurement. */
+const ROUND_TRIP_STEP_MS = 250;
+
 interface DeparturesDeps {
   readonly platform: WorkerPlatform;
   readonly clusterId: string;
@@ -104,6 +107,7 @@ export class Departures {
     const { index, configuration } = configurationInForce(raft);
     const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
     const committed = configurationUpTo(raft, raft.commitIndex).configuration;
+    const roundTripMs = writeRoundTripMs(raft, this.deps.pinger);
     return {
       policy: this.#policy,
       electorates: electorates(configuration),
@@ -113,7 +117,7 @@ export class Departures {
       idleIndex: driver.idleIndex,
       ballot: ballotOf(raft),
       electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
-      roundTripSeconds: Math.floor(writeRoundTripMs(raft, this.deps.pinger) / 1000),
+      roundTripMs: roundTripMs - (roundTripMs % ROUND_TRIP_STEP_MS),
       origin: originOf(raft),
       siblings: this.#siblings.list,
       left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),

@@ -8,7 +8,7 @@ describe.each([
   { algorithm: 'tabs', nodes: 3, from: 101, seeds: 36 },
   { algorithm: 'tabs', nodes: 5, from: 201, seeds: 24 },
   { algorithm: 'days', nodes: 3, from: 301, seeds: 60 },
-  { algorithm: 'days', nodes: 5, from: 402, seeds: 19 },
+  { algorithm: 'days', nodes: 5, from: 401, seeds: 20 },
   { algorithm: 'guests', nodes: 3, from: 501, seeds: 18 },
   { algorithm: 'guests', nodes: 5, from: 601, seeds: 6 },
   { algorithm: 'waits', nodes: 3, from: 701, seeds: 20 },
@@ -27,15 +27,5 @@ describe.each([
         expect(acknowledged).toBeGreaterThan(0);
       },
     );
-  },
-);
-
-// A known fault: a leaving leader gives its vote to a tab that leaves too. On a slow network, the `leave()` of that tab then
-// throws `not-handed-over`, and the tab keeps its data. Once that is mended, this test fails, and the seed belongs above.
-it.fails(
-  'hands over when two tabs of one browser and a third tab leave together, with seed 401',
-  async () => {
-    const { violation } = await run({ seed: 401, nodes: 5, algorithm: 'days', mutant: null });
-    expect(violation).toBeNull();
   },
 );

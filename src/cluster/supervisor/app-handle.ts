@@ -146,15 +146,29 @@ export class AppHandle extends NodeHandle {
     await this.giveUpLease();
     if (!isRunning || this.#announcements === null) return null;
     this.#announcements.setIntent(intent);
-    const roundTripMs = 1000 * (this.status?.voting?.roundTripSeconds ?? 0);
-    const timeoutMs =
+    const { clock } = this.options.platform;
+    const startedAt = clock.now();
+    let result: LeaveResult | null = null;
+    // The limit may grow meanwhile. A learner measures its round trips to the voters only once it has a vote itself.
+    for (let limitMs = 0; limitMs < this.#handOverMs(intent);) {
+      limitMs = this.#handOverMs(intent);
+      const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
+      const handOver = this.node.handOver(intent, timeoutMs).catch(nullIfGone);
+      const attempt = await this.within(timeoutMs + GRACE_MS, handOver);
+      if (attempt === null && intent === 'leave') return 'unknown';
+      // An earlier request for the removal may still be committed.
+      if (result !== 'unknown' || attempt !== 'failed') result = attempt;
+      if (clock.now() < startedAt + limitMs || result === 'removed' || result === 'alone') break;
+    }
+    return result;
+  }
+
+  #handOverMs(intent: 'yield' | 'leave'): number {
+    const roundTripMs = this.status?.voting?.roundTripMs ?? 0;
+    return (
       Math.max(HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status), HAND_OVER_ROUND_TRIPS * roundTripMs) +
-      (intent === 'leave' ? QUORUM_MS : 0);
-    const result = await this.within(
-      timeoutMs + GRACE_MS,
-      this.node.handOver(intent, timeoutMs).catch(nullIfGone),
+      (intent === 'leave' ? QUORUM_MS : 0)
     );
-    return result ?? (intent === 'leave' ? 'unknown' : null);
   }
 
   async #sayGoodbye(): Promise<void> {
