@@ -67,6 +67,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
+      onWelcome: (welcome) => this.#onWelcome(welcome),
       onMessage: (message) => this.#onMessage(message),
       onRevoked: () => this.#end(new ClusterError('forbidden', 'failed', REVOKED)),
       onChange: () => this.#onChange(),
@@ -183,20 +184,20 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     )
       return;
     if (message.type === 'topic') this.#topicListeners.get(message.topic)?.(message.body as never, MEMBER);
-    else if (message.type === 'welcome') this.#onWelcome(message);
     else if ('id' in message) this.#data.onMessage(message);
   }
 
-  #onWelcome({ terms, history, time }: Extract<MemberMessage, { type: 'welcome' }>): void {
+  async #onWelcome({ terms, history, time }: Extract<MemberMessage, { type: 'welcome' }>): Promise<void> {
     const seam = this[SEAM];
     this.#terms ??= terms;
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#clock.isSet) this.#clock.set(time - seam.clock.deviceNow());
     this.#clock.ask();
     this.#data.onWelcome(new Permit(terms, this.#tab), history);
-    for (const presence of this.#presences.values()) presence.onWelcome();
+    const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of seam.listeners) listener();
     this.#onChange();
+    await Promise.allSettled(writes);
   }
 
   /** Null: the guest is closed. */

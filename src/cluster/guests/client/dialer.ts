@@ -17,8 +17,6 @@ const SERVED_FACTOR = 8;
 const STABLE_MS = 10_000;
 /** A guest moves to a member that it prefers only after a random part of this time. */
 const REBALANCE_MS = 8000;
-/** A member deletes a guest's presences when the line closes. So the old line stays open this long, while the new member writes them. */
-const LINGER_MS = 2000;
 
 interface Candidate {
   readonly host: Host;
@@ -38,7 +36,9 @@ interface DialerDeps {
   /** From 0 to 1. */
   random(): number;
   search(onChange: () => void): HostSearch;
-  /** The messages of the member that serves this guest. The first is its `welcome`. */
+  /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
+  onWelcome(welcome: Extract<MemberMessage, { type: 'welcome' }>): Promise<void>;
+  /** The further messages of that member. */
   onMessage(message: MemberMessage): void;
   onRevoked(): void;
   /** Called after any change, and each second. */
@@ -52,7 +52,10 @@ export class Dialer {
   aloneSince: number;
   readonly #candidates = new Map<string, Candidate>();
   #serving: Candidate | null = null;
-  /** The line to the former member, whose messages are ignored. */
+  /**
+   * The line to the former member, whose messages are ignored. That member deletes the guest's presences when the line closes.
+   * So it stays open until the new member has written them.
+   */
   #lingering: Line | null = null;
   #cancelTick: () => void;
   #isClosed = false;
@@ -173,13 +176,16 @@ export class Dialer {
       else this.#onLost(candidate, message.reason);
       return;
     }
-    if (message.type === 'welcome') {
-      if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
-      for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
-      candidate.refusal = null;
-      this.#serving = candidate;
+    if (message.type !== 'welcome') {
+      this.deps.onMessage(message);
+      return;
     }
-    this.deps.onMessage(message);
+    if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
+    for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
+    candidate.refusal = null;
+    this.#serving = candidate;
+    const former = this.#lingering;
+    void this.deps.onWelcome(message).then(() => former?.close());
   }
 
   #onLost(candidate: Candidate, refusal: Refusal | null): void {
@@ -191,13 +197,10 @@ export class Dialer {
   }
 
   #retire(former: Candidate): void {
-    const { clock } = this.deps;
-    const { line } = former;
     this.#lingering?.close();
-    this.#lingering = line;
+    this.#lingering = former.line;
     former.line = null;
-    former.changedAt = clock.now();
-    clock.after(LINGER_MS, () => line?.close());
+    former.changedAt = this.deps.clock.now();
   }
 
   #dropAll(): void {

@@ -41,9 +41,8 @@ export class GuestPresence<V> {
   }
 
   /** The last member removes its entry, so the next one has to own it. */
-  onWelcome(): void {
-    this.#isDirty ||= this.#text !== null;
-    if (this.#isDirty && !this.#isWriting) void this.#write();
+  async writeAgain(): Promise<void> {
+    if (this.#text !== null) await this.#writeSoon();
   }
 
   #open(): { view: LiveView<V>; presence: Presence<V>; holders: number } {
@@ -80,11 +79,15 @@ export class GuestPresence<V> {
     // A value that the view would leave out throws here.
     if (val !== null) data.decode(this.#key, val);
     this.#text = val;
+    return this.#writeSoon().finally(data.waits.begin('cluster'));
+  }
+
+  #writeSoon(): Promise<void> {
     this.#isDirty = true;
     return new Promise<void>((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
       if (!this.#isWriting) void this.#write();
-    }).finally(data.waits.begin('cluster'));
+    });
   }
 
   async #write(): Promise<void> {

@@ -162,3 +162,26 @@ it(
     expect(again.cluster.now()).toBeLessThan(expiresAt);
   }),
 );
+
+it(
+  'a guest that moves over a slow link stays in its presences, and then leaves its former member',
+  inTabs(
+    async (tabs) => {
+      const loads = watchLoads(tabs);
+      const { cluster } = await tabs.open();
+      const link = await cluster.invite({ presence: ['people'], timeoutMs: 60_000 });
+      const all = await Promise.all(Array.from({ length: 12 }, () => visit(tabs, link)));
+      await Promise.all(all.map(({ guest }) => guest.presence('people').set(1)));
+      const counts = new Set<number>();
+      cluster.live({ prefix: 'people/' }).subscribe(({ loaded, entries }) => {
+        if (loaded) counts.add(entries.length);
+      });
+      await tabs.gather('b');
+      await tabs.sleep(60_000);
+      const served = await loads();
+      expect([served.length, served.reduce((sum, count) => sum + count)]).toEqual([2, 12]);
+      expect([...counts]).toEqual([12]);
+    },
+    { networkMs: [800, 900] },
+  ),
+);
