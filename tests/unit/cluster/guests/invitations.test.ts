@@ -280,3 +280,36 @@ it('ClusterError accepts the errors of another copy of its class, and its subcla
   ]);
   expect([foreign, own].map((each) => each instanceof Own)).toEqual([false, true]);
 });
+
+it(
+  'the guests of an invitation are listed in the order of their ids',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    const link = await cluster.invite({});
+    const all = await Promise.all(Array.from({ length: 8 }, () => visit(tabs, link)));
+    await Promise.all(all.map(({ guest }) => guest.ready()));
+    const ids = all.map(({ guest }) => guest.self.id).sort();
+    expect((await cluster.invitations())[0]?.guests.map(({ id }) => id)).toEqual(ids);
+  }),
+);
+
+it(
+  'the list of guests forgets a member that has fallen silent within 35 seconds',
+  inTabs(async (tabs) => {
+    const [a, b] = await tabs.openThree();
+    const link = await a.cluster.invite({});
+    const { guest } = await visit(tabs, link, tabs.openTab(b.tab.browser));
+    const listed = async () => (await a.cluster.invitations())[0]?.guests.length;
+    await guest.ready();
+    await tabs.sleep(12_000);
+    expect([guest.status.path, await listed()]).toEqual(['local', 1]);
+    const broadcast = vi.spyOn(Topics.prototype, 'broadcast').mockImplementation(() => undefined);
+    await tabs.sleep(20_000);
+    expect(await listed()).toBe(1);
+    await tabs.sleep(16_000);
+    expect(await listed()).toBe(0);
+    broadcast.mockRestore();
+    await tabs.sleep(11_000);
+    expect(await listed()).toBe(1);
+  }),
+);
