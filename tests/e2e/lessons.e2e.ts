@@ -1,15 +1,6 @@
 import type { Page } from '@playwright/test';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
-import {
-  agreedLeader,
-  expect,
-  goTo,
-  openCluster,
-  openTabs,
-  showDetails,
-  test,
-  type Tab,
-} from './support/fixtures.ts';
+import { agreedLeader, expect, goTo, openCluster, openTabs, test, type Tab } from './support/fixtures.ts';
 import { answers, goOn, lesson, next, sentence } from './support/lesson-reader.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 
@@ -19,7 +10,6 @@ interface Reader {
   /** Where the lesson is read. */
   readonly own: string;
   readonly leader: string;
-  readonly others: readonly string[];
 }
 
 /** Begins the lesson in the tab of the leader or of a follower. */
@@ -36,8 +26,7 @@ async function begin(tabs: readonly Tab[], title: string, where: 'leader' | 'fol
   if (await allLessons.isVisible()) await allLessons.click();
   // "Again" where somebody has seen it to its end.
   await page.getByRole('button', { name: new RegExp(`^(?:Begin|Again): ${title}$`) }).click();
-  const others = ['A', 'B', 'C'].filter((name) => name !== leader);
-  return { page, tabs, own, leader, others };
+  return { page, tabs, own, leader };
 }
 
 /** Reads on until the reader has to act or to wait, and returns all that was said. */
@@ -63,15 +52,14 @@ async function press(page: Page, name: string): Promise<string> {
   return readOn(page);
 }
 
-/** Gives a wrong answer, and returns why it is wrong. */
-async function answerWrongly(page: Page, name: string): Promise<string> {
+/** Gives a wrong answer, and waits until the page says so. */
+async function answerWrongly(page: Page, name: string): Promise<void> {
   await readOn(page);
   await answers(page).getByRole('button', { name, exact: true }).click();
   const wrong = lesson(page)
     .locator('.wrong')
     .filter({ hasText: `${name}: Not so.` });
   await expect(wrong).toBeVisible();
-  return wrong.innerText();
 }
 
 /** Gives the right answer, and returns what was seen. */
@@ -107,76 +95,6 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     tabs = await cluster.tabs();
   });
 
-  test('one value, three copies: two of three are enough', async () => {
-    const reader = await begin(tabs, 'One value, three copies', 'follower');
-    const { page, leader } = reader;
-    expect(await press(page, 'Write “blue”')).toContain('on the disks of A, B and C');
-    await expect(page.getByRole('group', { name: 'Client' })).toContainText(
-      `write colour=blue at ${leader} → ok`,
-    );
-    expect(await answerWrongly(page, 'All three')).toContain('is cut off and does not have it');
-    expect(await answer(page, 'Two')).toMatch(/^Right\. [ABC] and [ABC] have it/);
-    expect(await press(page, 'Heal')).toContain('All three logs end with entry');
-    expect(await press(page, 'Read it three times')).toContain(`${leader} says “green”`);
-    await expectHealed(reader);
-  });
-
-  test('the leader dies: the reader guesses first, and wrongly', async () => {
-    // Its own tab leads, and so hands over first.
-    const reader = await begin(tabs, 'The leader dies', 'leader');
-    const { page } = reader;
-    await answerWrongly(page, 'Nobody can write any more');
-    const alive: Tab[] = [];
-    for (const tab of tabs) if ((await tab.status()).role !== 'stopped') alive.push(tab);
-    expect(alive.length).toBe(2);
-    await expect(page.locator('tabraft-stage .member.off .box.committed')).not.toHaveCount(0);
-    const leading = await (await agreedLeader(alive)).status();
-    const dead =
-      ['A', 'B', 'C'].find((name) => alive.every((tab) => tab !== tabs['ABC'.indexOf(name)])) ?? '';
-    const seen = await answer(page, 'Another tab becomes the leader');
-    expect(seen).toContain(`Right. ${dead} fell silent`);
-    expect(seen).toContain(`${leading.name} has been the leader since`);
-    expect(seen).toContain(`this one is term ${leading.term}.`);
-    expect(await press(page, 'Write x=1')).toMatch(/entry \d+ is on the disks of [ABC] and [ABC]/);
-    expect(await press(page, `Restart ${dead}`)).toContain(`${dead} is a follower of ${leading.name} now.`);
-    await expectHealed(reader);
-    await lesson(page).getByRole('button', { name: 'All lessons' }).click();
-    const row = page.locator('tabraft-lessons li').filter({ hasText: 'The leader dies' });
-    await expect(row).toContainText('seen');
-    await page.reload();
-    await expect(page.locator('tabraft-lessons')).toContainText(/[12] of 7 seen/);
-  });
-
-  for (const where of ['leader', 'follower'] as const)
-    test(`the network splits, read in the tab of a ${where}`, async () => {
-      const reader = await begin(tabs, 'The network splits', where);
-      const { page, leader } = reader;
-      expect(await press(page, 'Split the network')).toMatch(
-        /^There are two leaders: [ABC] in term \d+, and [ABC] in term \d+\./,
-      );
-      const both = await Promise.all(tabs.map((tab) => tab.status()));
-      const leaders = both.filter(({ role }) => role === 'leader').map(({ name, term }) => ({ name, term }));
-      expect(leaders.length).toBe(2);
-      expect(new Set(leaders.map(({ term }) => term)).size).toBe(2);
-      const young = leaders.find(({ name }) => name !== leader)?.name ?? '';
-      const old = leaders.find(({ name }) => name === leader);
-      await answerWrongly(page, 'Both');
-      expect(await answer(page, `That of ${young}`)).toContain(`have stored the write of ${young}`);
-      expect(await press(page, 'Heal')).toContain(`of term ${old?.term ?? 0} is gone`);
-      await expectHealed(reader);
-    });
-
-  test('what “unknown” means: one write is kept, and one is lost', async () => {
-    const reader = await begin(tabs, 'What “unknown” means', 'follower');
-    const { page, leader } = reader;
-    expect(await press(page, 'Make the first write')).toMatch(/^The answer is “ok”: entry \d+ of term \d+/);
-    const seen = await press(page, `Cut ${leader} off, and make the second write`);
-    expect(seen).toContain(`in the log of ${leader} only. The answer is “unknown”`);
-    await answerWrongly(page, 'Neither');
-    expect(await answer(page, 'The first only')).toContain('The client reads “1” for x, and nothing for y.');
-    await expectHealed(reader);
-  });
-
   for (const where of ['leader', 'follower'] as const)
     test(`Figure 8, read in the tab of a ${where}`, async () => {
       const reader = await begin(tabs, 'Figure 8', where);
@@ -195,34 +113,6 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
       expect(await press(page, 'Heal')).toContain('has taken its place');
       await expectHealed(reader);
     });
-
-  test('a stale read', async () => {
-    const reader = await begin(tabs, 'A stale read', 'follower');
-    const { page, own } = reader;
-    expect(await press(page, 'Set it to blue')).toMatch(/^A, B and C have applied entry \d+/);
-    expect(await press(page, 'Set it to green')).toContain(`The log of ${own} still ends with entry`);
-    await answerWrongly(page, 'Green');
-    expect(await answer(page, 'Blue')).toMatch(/The local read said “blue” after .* said “green”/);
-    await expectHealed(reader);
-  });
-
-  test('Raft and ABD under the same fault', async () => {
-    const reader = await begin(tabs, 'Without a leader: ABD', 'follower');
-    const { page, leader } = reader;
-    expect(await press(page, 'Write with both')).toMatch(/^Raft took .*s to commit x=1 .* ABD took .*s for/);
-    await answerWrongly(page, 'Raft');
-    await showDetails(page);
-    await page.getByRole('button', { name: 'ABD view' }).click();
-    await expect(page.locator('tabraft-stage .member .box').filter({ hasText: /^22·[ABC]$/ })).toHaveCount(2);
-    expect(await answer(page, 'ABD')).toMatch(
-      /Raft took .*, because it first had to elect a leader: [ABC], in term \d+/,
-    );
-    expect(await press(page, `Write at ${leader}`)).toMatch(
-      /Raft says “(unknown|failed)”, and ABD says “(unknown|failed)”/,
-    );
-    await press(page, 'Heal');
-    await expectHealed(reader);
-  });
 
   test('a lesson that is left in the middle is healed, and so is one whose tab goes', async () => {
     const reader = await begin(tabs, 'The network splits', 'follower');
@@ -277,6 +167,8 @@ test('all lessons, one after the other, in a browser as a person runs it: the ot
     if (at + 1 < LESSONS.length) await following.click();
     else await expect(following).toHaveCount(0);
   }
+  await page.reload();
+  await expect(page.locator('tabraft-lessons')).toContainText('7 of 7 seen');
 });
 
 test('a lesson leaves what the person has set alone, and says what it lacks', async ({ context, server }) => {

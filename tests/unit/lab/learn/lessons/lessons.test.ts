@@ -68,6 +68,50 @@ describe.concurrent('on three real nodes', () => {
     replaceVoterMs: null,
   });
 
+  /** What each lesson must report of its run, step by step. */
+  const SEEN: Record<LessonName, RegExp[]> = {
+    'one-value': [
+      /on the disks of A, B and C/,
+      /^Right\. [ABC] and [ABC] have it/,
+      /All three logs end with entry/,
+      /[ABC] says “green”/,
+    ],
+    'leader-dies': [
+      /^Right\. ([ABC]) fell silent.* (?!\1)[ABC] has been the leader since.*this one is term \d+\./,
+      /entry \d+ is on the disks of [ABC] and [ABC]/,
+      /([ABC]) is a follower of (?!\1)[ABC] now\./,
+    ],
+    'two-leaders': [
+      /^There are two leaders: ([ABC]) in term (\d+), and (?!\1)[ABC] in term (?!\2\.)\d+\./,
+      /have stored the write of [ABC]/,
+      /of term \d+ is gone/,
+    ],
+    'lost-write': [
+      /^The answer is “ok”: entry \d+ of term \d+/,
+      /in the log of [ABC] only\. The answer is “unknown”/,
+      /The client reads “1” for x, and nothing for y\./,
+    ],
+    'figure-8': [
+      /part \(a\)/,
+      /part \(b\)/,
+      /part \(c\)/,
+      /has committed nothing/,
+      /has committed up to/,
+      /taken its place/,
+    ],
+    'stale-read': [
+      /^A, B and C have applied entry \d+/,
+      /The log of [ABC] still ends with entry/,
+      /The local read said “blue” after .* said “green”/,
+    ],
+    'raft-and-abd': [
+      /^Raft took .*s to commit x=1 .* ABD took .*s for/,
+      /Raft took .*, because it first had to elect a leader: [ABC], in term \d+/,
+      /Raft says “(unknown|failed)”, and ABD says “(unknown|failed)”/,
+      /./,
+    ],
+  };
+
   const cases = LESSONS.flatMap(({ name }) => [0, 1].map((seat) => [name, seat] as const));
 
   it.each(cases)('%s is seen to its end from tab %i, and leaves nothing behind', async (name, seat) => {
@@ -79,7 +123,7 @@ describe.concurrent('on three real nodes', () => {
       expect(now, told).toEqual({ kind: 'over', end: 'done', text: 'That was it. All is healed.' });
       expect(isAnswered).toBe(true);
       expect(steps).toHaveLength(LESSONS.find((one) => one.name === name)?.steps ?? 0);
-      expect(steps.map(({ seen }) => seen)).not.toContain(null);
+      expect(steps.map(({ seen }) => seen)).toEqual(SEEN[name].map((text) => expect.stringMatching(text)));
       expect(nodes.rules).toEqual([]);
       expect(nodes.view.nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
     });
